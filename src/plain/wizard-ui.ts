@@ -3,8 +3,8 @@ import { explainWords } from '../wizard/glossary.ts';
 import {
   type ChoiceScreen,
   filterOptions,
+  hasFilter,
   type KeyAction,
-  longestPlainList,
   type Option,
   type Reply,
   type ReviewScreen,
@@ -71,7 +71,7 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
       });
     open(title, lines);
     list(options);
-    const part = options.length > longestPlainList ? ', part of a name,' : ',';
+    const part = hasFilter(screen) ? ', part of a name,' : ',';
     const usual = Math.max(
       0,
       options.findIndex(({ value }) => value === selected),

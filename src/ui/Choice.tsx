@@ -4,7 +4,7 @@ import {
   type Advice,
   type ChoiceScreen,
   filterOptions,
-  longestPlainList,
+  hasFilter,
   type Option,
   type Reply,
 } from '../wizard/ui.ts';
@@ -27,7 +27,7 @@ interface ChoiceProps {
 /** Choose one of several; below them, what the checks say about the highlighted one. */
 export function Choice({ screen, onReply }: ChoiceProps) {
   const { title, lines, selected, advise } = screen;
-  const isLong = screen.options.length > longestPlainList;
+  const isTyping = hasFilter(screen);
   const [filter, newestFilter, setFilter] = useLiveState('');
   const options = filterOptions(screen.options, filter);
   const start = options.findIndex(({ value }) => value === selected);
@@ -47,15 +47,16 @@ export function Choice({ screen, onReply }: ChoiceProps) {
     const shown = filterOptions(screen.options, typed);
     const value = shown[now]?.value;
     // Fixes belong to the option that is drawn, which the cursor may have left.
-    const action = now === index && actions.find((one) => one.key === input && key.ctrl === isLong);
+    const action =
+      now === index && actions.find((one) => one.key === input && key.ctrl === isTyping);
     if (key.escape) return typed === '' ? onReply({ kind: 'back' }) : filterBy('');
     if (value !== undefined) {
       if (key.return) return onReply({ kind: 'chosen', value });
       if (action) return onReply({ kind: 'action', id: action.id, value });
-      const next = moveTo(isLong ? '' : input, key, now, shown.length);
+      const next = moveTo(isTyping ? '' : input, key, now, shown.length);
       if (next !== undefined) return setIndex(next);
     }
-    if (isLong) {
+    if (isTyping && input !== '?') {
       const { text } = typeInto(fieldWith(typed), input, key);
       if (text !== typed) filterBy(text);
     }
@@ -70,9 +71,10 @@ export function Choice({ screen, onReply }: ChoiceProps) {
       backLabel={screen.backLabel ?? 'back'}
       said={[...options, ...advice.lines].map((one) => Object.values(one).join(' ')).join('\n')}
       follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
-      isTyping={isLong}
+      isTyping={isTyping}
+      hasHelp
       bottom={
-        isLong && (
+        isTyping && (
           <Text dimColor={filter === ''}>
             {filter === '' ? 'Type to filter.' : `Filter: ${filter}`}
           </Text>

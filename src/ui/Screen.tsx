@@ -26,8 +26,10 @@ interface ScreenProps {
   readonly follow?: Row | undefined;
   /** What Esc does; undefined where there is nothing to go back to. */
   readonly backLabel?: string | undefined;
-  /** Whether letters are text here: then `?` is one, too. */
+  /** Whether letters are text here: then the keys of actions need Ctrl. */
   readonly isTyping?: boolean;
+  /** Whether `?` opens the help; by default where it cannot be text. */
+  readonly hasHelp?: boolean;
   /** Stays in sight below the content. */
   readonly bottom?: ReactNode;
   readonly children?: ReactNode;
@@ -38,8 +40,9 @@ interface ScreenProps {
 /** A screen, or the help that `?` puts over it. */
 export function Screen(props: ScreenProps) {
   const { isOpen, setIsOpen } = useContext(Help);
+  const hasHelp = props.hasHelp ?? !props.isTyping;
   useKeys((input) => {
-    if (input === '?' && !props.isTyping) setIsOpen(true);
+    if (input === '?' && hasHelp) setIsOpen(true);
   });
   useKeys((_, key) => {
     const scrolls = key.upArrow || key.downArrow || key.pageUp || key.pageDown;
@@ -49,7 +52,7 @@ export function Screen(props: ScreenProps) {
     <>
       {/* It stays where it is, scrolled as before. */}
       <Box display={isOpen ? 'none' : 'flex'}>
-        <Frame {...props} />
+        <Frame {...props} hasHelp={hasHelp} />
       </Box>
       {isOpen && <HelpFrame {...props} />}
     </>
@@ -85,7 +88,7 @@ function HelpFrame({ title, lines = [], actions = [], said = '' }: ScreenProps) 
  */
 function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const { title, lines = [], keys = [], actions = [], follow, backLabel, isTyping = false } = props;
-  const { bottom, children, isHelp = false } = props;
+  const { bottom, children, hasHelp, isHelp = false } = props;
   const { columns, rows } = useWindowSize();
   const { place } = useContext(Look);
   const viewport = useRef<DOMElement>(null);
@@ -121,7 +124,7 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
     ...actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`),
     ...(scrolls ? [offset < last ? '↓ more' : '↑ more'] : []),
     ...(backLabel ? [`esc ${backLabel}`] : []),
-    ...(isTyping || isHelp ? [] : ['? help']),
+    ...(hasHelp ? ['? help'] : []),
   ];
   return (
     <Box flexDirection="column" width={columns} height={rows} paddingX={1}>

@@ -12,7 +12,15 @@ import { leaves } from '../values/tree.ts';
 import { whyBlocked } from './blocked-options.ts';
 import { act, actionsFor } from './fixes.ts';
 import { judgeOptions } from './judge-options.ts';
-import { categories, type Decision, decisionOn, followUps, path, selectedOption } from './path.ts';
+import {
+  categories,
+  type Decision,
+  decisionOn,
+  followUps,
+  listsNames,
+  path,
+  selectedOption,
+} from './path.ts';
 import {
   currentValues,
   forgetAnswers,
@@ -100,6 +108,7 @@ async function choose(state: WizardState, decision: Decision): Promise<WizardSta
     let failed: readonly Finding[] = [];
     const reply = await now.ui.choose({
       title: decision.title,
+      listsNames: listsNames(decision),
       options: [
         ...options.map((option, index) => ({
           ...option,

@@ -1,5 +1,5 @@
 import type { Category } from '../checks/types.ts';
-import type { ClusterFacts } from '../cluster/facts.ts';
+import type { ClusterFacts, FactName } from '../cluster/facts.ts';
 import { questions } from '../questions/catalogue.ts';
 import type { Question, Section } from '../questions/question.ts';
 import { originOf } from '../values/layers.ts';
@@ -138,6 +138,13 @@ const leftOpen = ['replicas', 'storage-class', 'mesh', 'autoscaling', 'service-m
 /** Whether a preset or values file does not decide it for every cluster. */
 export function dependsOnCluster({ questions: [{ id }], isMissing }: Decision): boolean {
   return isMissing !== undefined || leftOpen.includes(id);
+}
+
+const namedThings: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];
+
+/** Whether its options are the Secrets or classes of the cluster. */
+export function listsNames({ questions: [{ kind, needs = [] }] }: Decision): boolean {
+  return kind === 'text' && needs.some((fact) => namedThings.includes(fact));
 }
 
 /** The option that the values correspond to. */

@@ -64,9 +64,10 @@ async function askFile(state: WizardState): Promise<WizardState | undefined> {
   for (;;) {
     const reply = await state.ui.choose({
       title: 'Which values file?',
+      listsNames: true,
       options: [
         ...paths.map((path) => ({ value: path, label: path })),
-        { value: other, label: 'Other…', hint: last in found ? undefined : last },
+        { value: other, label: 'Other…', hint: last in found ? undefined : last, stays: true },
       ],
       selected,
     });

@@ -24,8 +24,13 @@ export interface Option {
   readonly stays?: boolean;
 }
 
-/** A longer list does not fit on most screens: typing a part of a name filters it. */
-export const longestPlainList = 15;
+/** A longer list does not fit on most screens. */
+const longestPlainList = 15;
+
+/** Whether typing filters the list. Elsewhere letters and digits are keys. */
+export function hasFilter({ listsNames, options }: ChoiceScreen): boolean {
+  return listsNames || options.length > longestPlainList;
+}
 
 /** The options that fit what was typed. */
 export function filterOptions(options: readonly Option[], typed: string): readonly Option[] {
@@ -48,6 +53,8 @@ export interface Advice {
 /** Choose one of several. */
 export interface ChoiceScreen extends Screen {
   readonly options: readonly Option[];
+  /** The options are things that users know by name, such as Secrets or files. */
+  readonly listsNames?: boolean;
   /** What Esc does, if it does not go back. */
   readonly backLabel?: string;
   /** By default the first one. */

@@ -8,7 +8,7 @@ describeCluster('a text field of the wizard', (cluster) => {
   it.each(['gp3-fast', 'csi-rbd'])('takes each letter of %s', async (name) => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
     await wizard.on(/How many replicas\?/, 'enter');
-    await wizard.on(/Which StorageClass[\s\S]*Other…/, 'k', 'enter');
+    await wizard.on(/Which StorageClass[\s\S]*Other…/, 'up', 'enter');
     await wizard.on(/❯ *\n +e\.g\. /, ...name);
     await wizard.on(new RegExp(`❯ ${name}`), 'enter');
     await wizard.on(new RegExp(`class ${name}`), 'ctrl-c');
@@ -44,5 +44,28 @@ describeCluster('a text field of the wizard', (cluster) => {
     await wizard.on(/Type prod-eu to install:/, ...'prod-eu');
     await wizard.on(/❯ prod-eu/, 'enter');
     expect(await wizard.exit).toMatchObject({ code: 0 });
+  });
+});
+
+describeCluster('a short list of names in the wizard', (cluster) => {
+  it('filters classes by what is typed, and still has its help', async () => {
+    const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
+    await wizard.on(/How many replicas\?/, 'enter');
+    await wizard.on(/Which StorageClass[\s\S]*Type to filter/, ...'fas');
+    expect(await wizard.on(/❯ fast[\s\S]*Filter: fas/, '?')).not.toContain('standard');
+    await wizard.on(/Help\n/, 'x');
+    await wizard.on(/Filter: fas *\n/, 'enter');
+    await wizard.on(/class fast/, 'ctrl-c');
+  });
+
+  it('takes a digit as part of a file’s name, not as the number of an option', async () => {
+    const place = await newPlace(cluster);
+    for (const name of ['eu-2.yaml', 'us-1.yaml'])
+      await writeFile(join(place.directory, name), 'replicaCount: 1\n');
+    const wizard = runWizard(place);
+    await wizard.on(/❯ Evaluation/, 'up', 'enter');
+    await wizard.on(/Which values file\?/, ...'us-1');
+    const filtered = await wizard.on(/❯ \.\/us-1\.yaml[\s\S]*Other…/, 'ctrl-c');
+    expect(filtered).not.toContain('eu-2');
   });
 });

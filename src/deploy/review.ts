@@ -2,7 +2,7 @@ import type { Finding } from '../checks/types.ts';
 import { withoutOwnCommands } from '../command-text.ts';
 import type { Line } from '../plain/line.ts';
 import type { ReleaseClaim } from '../release/claims.ts';
-import { describeForgotten } from '../release/forgotten-pipelines.ts';
+import { describeForgotten, keepByHand } from '../release/forgotten-pipelines.ts';
 import { ownClaims, type UninstallPlan } from '../release/plan-uninstall.ts';
 import type { ObjectAction, PlannedData, Preview } from '../release/preview.ts';
 import { changesNothing, type Plan } from './plan.ts';
@@ -51,6 +51,7 @@ export function reviewLines(plan: Plan): readonly Line[] {
     ...changeLines(plan),
     blank,
     ...effectLines(preview),
+    ...(preview.forgotten ? keepByHand(preview.forgotten) : []).map((text) => ({ text })),
     ...findings.filter(({ status }) => status === 'fail').flatMap((one) => findingLines(one)),
     ...warningLines(plan),
     passedLine(findings),

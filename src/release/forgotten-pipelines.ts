@@ -35,6 +35,7 @@ export async function findForgotten(
   );
   const pods = stopping.map(({ pod }) => pod);
   const answers = await askXerv(api, namespace, pods, signal);
+  const kubectl = (...args: string[]) => kubectlCommand({ ...target, namespace: '' }, ...args);
   const pipelines = stopping.flatMap(({ pod, workload }) => {
     const { name } = pod.metadata;
     const answer = answers.find((one) => one.pod === name);
@@ -43,12 +44,15 @@ export async function findForgotten(
     return answer.pipelines.map((pipeline) => {
       const file = `./${`${name}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
       const url = encodeURI(`${xervPath(namespace, after)}/pipelines`);
+      const path = encodeURI(`${xervPath(namespace, before)}/pipelines/${pipeline}`);
       return {
         pod: name,
         pipeline,
-        path: encodeURI(`${xervPath(namespace, before)}/pipelines/${pipeline}`),
+        path,
         file,
-        deploy: kubectlCommand({ ...target, namespace: '' }, 'create', '--raw', url, '-f', file),
+        // Pasted after the restart, a plain `>` would empty the only copy.
+        save: `${kubectl('get', '--raw', path)} > ${file}.new && mv ${file}.new ${file}`,
+        deploy: kubectl('create', '--raw', url, '-f', file),
       };
     });
   });
@@ -106,6 +110,17 @@ export function describeForgotten(
     ...(names ? [saving] : []),
     ...(isComplete ? [] : ['Not all pods could be asked for theirs: save those yourself.']),
   ].join(' ');
+}
+
+/** The commands that keep the pipelines if something else makes the change, or its end is never seen. */
+export function keepByHand({ pipelines }: ForgottenPipelines): string[] {
+  if (pipelines.length === 0) return [];
+  return [
+    'To save them yourself, before the change:',
+    ...pipelines.map(({ save }) => `  ${save}`),
+    'To deploy them again afterwards:',
+    ...pipelines.map(({ deploy }) => `  ${deploy}`),
+  ];
 }
 
 /**

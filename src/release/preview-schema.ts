@@ -47,7 +47,14 @@ export const planOutput = z.strictObject({
   forgotten: z.optional(
     z.strictObject({
       pipelines: z.array(
-        z.strictObject({ pod: text, pipeline: text, path: text, file: text, deploy: text }),
+        z.strictObject({
+          pod: text,
+          pipeline: text,
+          path: text,
+          file: text,
+          save: text,
+          deploy: text,
+        }),
       ),
       /** False if not all pods could be asked, so that there may be more. */
       isComplete: z.boolean(),

@@ -59,6 +59,8 @@ export interface ForgottenPipelines {
     readonly path: string;
     /** The change saves it to this file. */
     readonly file: string;
+    /** The command that saves it to that file by hand. */
+    readonly save: string;
     /** The command that deploys it again from that file, after the change. */
     readonly deploy: string;
   }[];

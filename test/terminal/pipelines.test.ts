@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { deployPipeline, pipeline } from '../support/pipeline.ts';
+import { runCommand } from '../support/run-command.ts';
 
 describeCluster('pipelines', (cluster) => {
   test('are named before a restart that forgets them, and nothing is said without any', async () => {
@@ -29,5 +30,29 @@ describeCluster('pipelines', (cluster) => {
     const removed = await run(['uninstall', '--yes']);
     const file = /kept pipeline hello@v1 of .*: saved to (.*)/.exec(removed.stdout)?.[1] ?? '';
     expect(await readFile(join(directory, file), 'utf8')).toBe(pipeline);
+  });
+
+  test('survive a restart through the commands that plan and review print', async () => {
+    const namespace = await makeNamespace(cluster);
+    const { run, directory, env } = await openWorkplace(cluster, namespace);
+    const PATH = `${dirname(cluster.tools.kubectl)}:${process.env.PATH}`;
+    const paste = (line: string) =>
+      runCommand('/bin/sh', ['-c', line], { env: { ...env, PATH }, cwd: directory });
+    await run(['install', '--preset', 'evaluation', '--yes']);
+    await deployPipeline(cluster, namespace, 'services/xerv:http');
+
+    const plan = await run(['plan', '--reuse-values', '--log-level', 'debug']);
+    const [save = 'false', deploy = 'false'] = plan.stdout.match(/kubectl .*--raw .*/g) ?? [];
+    const readSaved = () => readFile(join(directory, deploy.split(' ').at(-1) ?? ''), 'utf8');
+    expect(await paste(save)).toMatchObject({ code: 0 });
+    expect(await readSaved()).toBe(pipeline);
+
+    const upgraded = await run(['upgrade', '--log-level', 'debug', '--yes']);
+    expect(upgraded.stdout).toContain(save);
+    // Pasted too late, it must not empty the only copy.
+    expect(await paste(save)).toMatchObject({ code: 1 });
+    expect(await readSaved()).toBe(pipeline);
+    expect(await paste(deploy)).toMatchObject({ code: 0 });
+    expect((await run(['status'])).stdout).toContain('pipelines: hello@v1');
   });
 });

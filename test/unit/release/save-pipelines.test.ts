@@ -14,7 +14,7 @@ const api = createApi(
 
 async function save(pipeline: string) {
   const file = join(await mkdtemp(join(tmpdir(), 'xerv-pipelines-')), 'saved.yaml');
-  const known = { pod: 'xerv-0', pipeline, path: `/${pipeline}`, file, deploy: '' };
+  const known = { pod: 'xerv-0', pipeline, path: `/${pipeline}`, file, save: '', deploy: '' };
   const problem = await savePipelines({ api, cleanup: createCleanup() }, [known]);
   return { problem, saved: await readFile(file, 'utf8').catch(() => undefined) };
 }

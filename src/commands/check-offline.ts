@@ -6,7 +6,7 @@ import { server } from '../cluster/reads/server.ts';
 import { type Cluster, savedCluster } from '../cluster/reads.ts';
 import type { CommandContext } from '../command-context.ts';
 import { commandTarget } from '../command-text.ts';
-import { typedValues } from '../deploy/chart.ts';
+import { typedValuesFor } from '../deploy/chart.ts';
 import { describeChart } from '../deploy/draft.ts';
 import { checksFor } from '../deploy/judge.ts';
 import { openOfflineHelm, renderValues } from '../deploy/render.ts';
@@ -51,7 +51,7 @@ export async function checkOffline(
     {
       target,
       action: undefined,
-      values: typedValues(chart, effective),
+      values: typedValuesFor(chart, effective),
       effective,
       given,
       live: undefined,

@@ -2,7 +2,7 @@ import { bundledChart } from '../bundled-chart.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Problem } from '../errors.ts';
 import type { Chart } from '../release/types.ts';
-import * as bundledValues from '../values/chart-values.ts';
+import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
 
@@ -21,6 +21,6 @@ export function chartOf({ flags, packageRoot }: CommandContext, problems: Proble
 }
 
 /** Effective values with the types of our schema; for another chart, our defaults. */
-export function typedValues({ bundled }: Pick<Chart, 'bundled'>, effective: Tree): Values {
-  return bundledValues.typedValues(bundled ? effective : bundledValues.chartDefaults);
+export function typedValuesFor({ bundled }: Pick<Chart, 'bundled'>, effective: Tree): Values {
+  return typedValues(bundled ? effective : chartDefaults);
 }

@@ -11,7 +11,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { Problem } from '../errors.ts';
 import type { ChangePlan, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
-import { typedValues } from './chart.ts';
+import { typedValuesFor } from './chart.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
@@ -201,7 +201,7 @@ function toDeployment(
     target: session.target,
     action: live ? 'upgrade' : 'install',
     isRollback: action === 'rollback',
-    values: typedValues(chart, effective),
+    values: typedValuesFor(chart, effective),
     effective,
     given: values,
     live: live?.values as Tree | undefined,

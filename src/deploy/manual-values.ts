@@ -14,7 +14,7 @@ import {
   setNode,
   type Tree,
 } from '../values/tree.ts';
-import { typedValues } from './chart.ts';
+import { typedValuesFor } from './chart.ts';
 import { segmentsOf } from './compare/field-path.ts';
 
 /**
@@ -71,7 +71,7 @@ function valuesFor({ object, path, live = null }: ManualChange, effective: Tree)
 /** @param live the value, or the whole entry of the list `env`; null if it was removed */
 function valuesForVariable(name: string, live: Node, effective: Tree): Tree | undefined {
   const value = typeof live === 'string' ? live : getNode(live, ['value']);
-  const managed = managedVariables(typedValues({ bundled: true }, effective));
+  const managed = managedVariables(typedValuesFor({ bundled: true }, effective));
   const setting = managed.find((one) => one.name === name)?.setting;
   if (setting && typeof value === 'string') {
     const path = setting.split('.');

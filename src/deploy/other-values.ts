@@ -4,7 +4,7 @@ import { originOf, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { overlap } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
-import { typedValues } from './chart.ts';
+import { typedValuesFor } from './chart.ts';
 import type { Draft } from './draft.ts';
 
 /**
@@ -20,7 +20,7 @@ export function otherValues({
 }: Pick<Draft, 'chart' | 'chartDefaults' | 'effective' | 'live' | 'layers'>): readonly string[] {
   const before = coalesce(chartDefaults, (live?.values ?? {}) as Tree);
   const described = chart.bundled
-    ? describedPaths(typedValues(chart, effective), live && typedValues(chart, before))
+    ? describedPaths(typedValuesFor(chart, effective), live && typedValuesFor(chart, before))
     : [];
   const changes = live
     ? // The program names the Secrets that it creates.

@@ -21,7 +21,7 @@ import type { Values } from '../values/schema/index.ts';
 import type { ExtractedSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
-import { typedValues } from './chart.ts';
+import { typedValuesFor } from './chart.ts';
 import type { LiveObject } from './compare/objects.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft, DraftInput } from './draft.ts';
@@ -169,7 +169,7 @@ export function choicesOf(
 ): Plan['choices'] {
   if (!chart.bundled) return [];
   const read = (values: Tree, version: string) =>
-    withTag(typedValues(chart, mergeTrees(values, stays)), version);
+    withTag(typedValuesFor(chart, mergeTrees(values, stays)), version);
   return describeChoices(
     read(effective, appVersion),
     live && read(coalesce(chartDefaults, live.values as Tree), live.appVersion),

@@ -20,7 +20,7 @@ import { diffTrees } from '../values/diff.ts';
 import { coalesce } from '../values/merge.ts';
 import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
-import { typedValues } from './chart.ts';
+import { typedValuesFor } from './chart.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft } from './draft.ts';
 import { judge } from './judge.ts';
@@ -183,7 +183,7 @@ function toDraft(
 }
 
 const replicasOf = ({ chartValues, values }: StoredRelease): number =>
-  typedValues({ bundled: true }, coalesce(chartValues as Tree, values as Tree)).replicaCount;
+  typedValuesFor({ bundled: true }, coalesce(chartValues as Tree, values as Tree)).replicaCount;
 
 /** Volumes cannot shrink: they keep the size that they have, whatever the revision says. */
 function keptSizes({ data }: Preview, objects: readonly ManifestObject[]): Tree {

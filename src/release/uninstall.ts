@@ -25,7 +25,7 @@ import {
   reportDeletions,
   reportKept,
   stateUnderPods,
-  type UninstallOptions,
+  type UninstallChoices,
 } from './uninstall/messages.ts';
 import { missingDeletePermission, protect } from './uninstall/protect.ts';
 import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
@@ -40,7 +40,7 @@ import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
 export async function* uninstallRelease(
   deps: ReleaseDependencies,
   plan: UninstallPlan,
-  options: UninstallOptions,
+  options: UninstallChoices,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { target } = plan;
@@ -126,7 +126,7 @@ export async function* uninstallRelease(
 async function* cancelled(
   { releases }: ReleaseDependencies,
   plan: UninstallPlan,
-  options: UninstallOptions,
+  options: UninstallChoices,
   deletions: readonly Deletion[] = [],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { namespace, release: name } = plan.target;

@@ -1,6 +1,6 @@
 import { inParallel } from '../cluster/in-parallel.ts';
 import type { ReleaseHistory, ReleaseRevision, StoredRelease } from '../cluster/types.ts';
-import { typedValues } from '../deploy/chart.ts';
+import { typedValuesFor } from '../deploy/chart.ts';
 import { otherValues } from '../deploy/other-values.ts';
 import { changedChoices } from '../questions/describe.ts';
 import { ranBefore } from '../release/working-revisions.ts';
@@ -87,7 +87,7 @@ function describeRevision(record: StoredRelease, before: StoredRelease | undefin
   const changes = [
     ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
     ...(appVersion === before.appVersion ? [] : [`XERV ${appVersion}`]),
-    ...changedChoices(typedValues(chart, effective), typedValues(chart, former)),
+    ...changedChoices(typedValuesFor(chart, effective), typedValuesFor(chart, former)),
     ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
   ];
   return changes.join(', ') || 'the same values';

@@ -3,7 +3,7 @@ import type { ReleaseEvent } from '../events.ts';
 import { namespaceEnding, ownClaims, type UninstallPlan } from '../plan-uninstall.ts';
 import type { Deletion } from './delete-claims.ts';
 
-export interface UninstallOptions {
+export interface UninstallChoices {
   /** Whether to delete the release's PVCs. PVCs of the user always stay. */
   readonly deleteData: boolean;
   /** The release's values file, as the user sees its path. */
@@ -33,14 +33,14 @@ export function describeLeft(left: readonly Deletion[]): string {
 }
 
 /** The command that finishes an uninstall. */
-export function finishCommand({ target }: UninstallPlan, { deleteData }: UninstallOptions): string {
+export function finishCommand({ target }: UninstallPlan, { deleteData }: UninstallChoices): string {
   return `To finish: ${ownCommand(target, 'uninstall', deleteData ? '--delete-data' : '--keep-data')}`;
 }
 
 /** Describes the data while pods still run. */
 export function stateUnderPods(
   { namespaceEnds, target }: UninstallPlan,
-  { deleteData }: UninstallOptions,
+  { deleteData }: UninstallChoices,
 ): string {
   if (namespaceEnds) return namespaceEnding(target, []);
   return deleteData
@@ -57,7 +57,7 @@ function keptClaims(plan: UninstallPlan) {
 }
 
 /** Describes what remains after the uninstall. */
-export function finalState(plan: UninstallPlan, { deleteData }: UninstallOptions): string {
+export function finalState(plan: UninstallPlan, { deleteData }: UninstallChoices): string {
   if (plan.namespaceEnds) return namespaceEnding(plan.target, []);
   const { withData, empty } = deleteData ? { withData: [], empty: [] } : keptClaims(plan);
   return [
@@ -74,7 +74,7 @@ export function finalState(plan: UninstallPlan, { deleteData }: UninstallOptions
 /** Suggests what to do with the PVCs that were kept. */
 export function nextSteps(
   plan: UninstallPlan,
-  { deleteData, valuesFile }: UninstallOptions,
+  { deleteData, valuesFile }: UninstallChoices,
 ): string[] {
   if (deleteData || plan.namespaceEnds) return [];
   const { withData, empty } = keptClaims(plan);
@@ -110,7 +110,7 @@ export function* reportDeletions(deletions: readonly Deletion[]): Generator<Rele
 /** Reports what the uninstall keeps. */
 export function* reportKept(
   { claims, leaves }: UninstallPlan,
-  { deleteData }: UninstallOptions,
+  { deleteData }: UninstallChoices,
 ): Generator<ReleaseEvent, void> {
   for (const object of leaves)
     yield { type: 'kept', object, why: 'the chart tells helm to leave it' };

@@ -5,7 +5,7 @@ import type { Problem } from '../../errors.ts';
 import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
 import { ownClaims, type UninstallPlan } from '../plan-uninstall.ts';
 import type { ReleaseDependencies, ReleaseReader } from '../types.ts';
-import type { UninstallOptions } from './messages.ts';
+import type { UninstallChoices } from './messages.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.
@@ -34,7 +34,7 @@ export async function missingDeletePermission(
 export async function protect(
   deps: ReleaseDependencies,
   { release, manifest, target, claims }: UninstallPlan,
-  { deleteData }: UninstallOptions,
+  { deleteData }: UninstallChoices,
 ): Promise<Problem | undefined> {
   if (!release) return undefined;
   const { api, access, sleep } = deps;

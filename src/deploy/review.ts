@@ -45,13 +45,14 @@ export function reviewScreen(
  */
 export function reviewLines(plan: Plan): readonly Line[] {
   const { findings, preview } = plan;
+  const commands = preview.forgotten ? keepByHand(preview.forgotten) : [];
   return [
     ...choiceLines(plan),
     blank,
     ...changeLines(plan),
+    ...commands.map((text, index) => ({ label: index === 0 ? 'Pipelines' : '', text })),
     blank,
     ...effectLines(preview),
-    ...(preview.forgotten ? keepByHand(preview.forgotten) : []).map((text) => ({ text })),
     ...findings.filter(({ status }) => status === 'fail').flatMap((one) => findingLines(one)),
     ...warningLines(plan),
     passedLine(findings),

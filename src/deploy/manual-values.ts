@@ -2,6 +2,7 @@ import { maskField } from '../checks/concerns/manual-changes.ts';
 import { managedVariables } from '../checks/managed-environment.ts';
 import type { ManualChange } from '../cluster/reads/change.ts';
 import { questions } from '../questions/catalogue.ts';
+import { typedValues } from '../values/chart-values.ts';
 import { type Layers, originOf } from '../values/layers.ts';
 import { mergeTrees } from '../values/merge.ts';
 import {
@@ -14,7 +15,6 @@ import {
   setNode,
   type Tree,
 } from '../values/tree.ts';
-import { typedValuesFor } from './chart.ts';
 import { segmentsOf } from './compare/field-path.ts';
 
 /**
@@ -71,7 +71,7 @@ function valuesFor({ object, path, live = null }: ManualChange, effective: Tree)
 /** @param live the value, or the whole entry of the list `env`; null if it was removed */
 function valuesForVariable(name: string, live: Node, effective: Tree): Tree | undefined {
   const value = typeof live === 'string' ? live : getNode(live, ['value']);
-  const managed = managedVariables(typedValuesFor({ bundled: true }, effective));
+  const managed = managedVariables(typedValues(effective));
   const setting = managed.find((one) => one.name === name)?.setting;
   if (setting && typeof value === 'string') {
     const path = setting.split('.');

@@ -1,6 +1,6 @@
 import type { Finding } from '../checks/types.ts';
 import { withoutOwnCommands } from '../command-text.ts';
-import type { Line } from '../plain/line.ts';
+import { type Line, labelled } from '../plain/line.ts';
 import type { ReleaseClaim } from '../release/claims.ts';
 import { describeForgotten, keepByHand } from '../release/forgotten-pipelines.ts';
 import { ownClaims, type UninstallPlan } from '../release/plan-uninstall.ts';
@@ -50,7 +50,7 @@ export function reviewLines(plan: Plan): readonly Line[] {
     ...choiceLines(plan),
     blank,
     ...changeLines(plan),
-    ...commands.map((text, index) => ({ label: index === 0 ? 'Pipelines' : '', text })),
+    ...labelled('Pipelines', commands),
     blank,
     ...effectLines(preview),
     ...findings.filter(({ status }) => status === 'fail').flatMap((one) => findingLines(one)),
@@ -79,10 +79,10 @@ function choiceLines({ choices, otherValues: values }: Plan, most?: number): rea
 function effectLines({ data, disruption, forgotten }: Preview): readonly Line[] {
   return [
     ...volumeLines(data.filter(({ fate }) => fate === 'deleted')),
-    ...disruption.map(({ workload, message }, index) => ({
-      label: index === 0 ? 'Pods' : '',
-      text: `${workload}: ${message}`,
-    })),
+    ...labelled(
+      'Pods',
+      disruption.map(({ workload, message }) => `${workload}: ${message}`),
+    ),
     ...(forgotten
       ? [{ text: describeForgotten(forgotten, disruption), sign: 'warning' as const }]
       : []),
@@ -115,10 +115,12 @@ function changeLines(plan: Plan, most?: number): readonly Line[] {
       label: `${of === 'chart' ? 'Chart' : 'XERV'} ${version}`,
       text: note,
     })),
-    ...steps.map(({ step, meanwhile }, index) => ({
-      label: index === 0 ? 'Steps' : '',
-      text: [`${index + 1}. ${step}`, ...(meanwhile ? [`   ${meanwhile}`] : [])].join('\n'),
-    })),
+    ...labelled(
+      'Steps',
+      steps.map(({ step, meanwhile }, index) =>
+        [`${index + 1}. ${step}`, ...(meanwhile ? [`   ${meanwhile}`] : [])].join('\n'),
+      ),
+    ),
   ];
 }
 
@@ -142,13 +144,11 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
 /** One row for all volumes of the same size and fate. */
 function volumeLines(data: readonly PlannedData[]): readonly Line[] {
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
-  return [...kinds].map((kind, index) => {
+  const texts = [...kinds].map((kind) => {
     const count = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`).length;
-    return {
-      label: index === 0 ? 'Volumes' : '',
-      text: `${count === 1 ? '1 volume' : `${count} volumes`} ${kind}`,
-    };
+    return `${count === 1 ? '1 volume' : `${count} volumes`} ${kind}`;
   });
+  return labelled('Volumes', texts);
 }
 
 /** Warnings with their fixes, then the skipped checks. */

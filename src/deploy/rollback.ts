@@ -16,11 +16,11 @@ import { isInstalled, isPending, nothingInstalled } from '../release/release-sta
 import { withReplicas } from '../release/steps/hand-over-replicas.ts';
 import type { RollbackPlan } from '../release/types.ts';
 import { type ReleaseVersion, serverVersion, versionOf } from '../release/upgrade-notes.ts';
+import { typedValues } from '../values/chart-values.ts';
 import { diffTrees } from '../values/diff.ts';
 import { coalesce } from '../values/merge.ts';
 import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
-import { typedValuesFor } from './chart.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft } from './draft.ts';
 import { judge } from './judge.ts';
@@ -183,7 +183,7 @@ function toDraft(
 }
 
 const replicasOf = ({ chartValues, values }: StoredRelease): number =>
-  typedValuesFor({ bundled: true }, coalesce(chartValues as Tree, values as Tree)).replicaCount;
+  typedValues(coalesce(chartValues as Tree, values as Tree)).replicaCount;
 
 /** Volumes cannot shrink: they keep the size that they have, whatever the revision says. */
 function keptSizes({ data }: Preview, objects: readonly ManifestObject[]): Tree {

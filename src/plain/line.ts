@@ -14,6 +14,11 @@ export interface Line {
 /** Width of the column for labels. */
 export const labelWidth = 13;
 
+/** Rows that share a label: only the first shows it. */
+export function labelled(label: string, texts: readonly string[]): readonly Line[] {
+  return texts.map((text, index) => ({ label: index === 0 ? label : '', text }));
+}
+
 /** For each line, whether it is a detail of the signed line above, such as the evidence of a failed check. */
 export function findDetails(lines: readonly Line[]): readonly boolean[] {
   let isBelowSign = false;

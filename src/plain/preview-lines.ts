@@ -41,10 +41,9 @@ export function formatPreview(
     }),
     ...section('Disruption', disruption, ({ workload, message }) => `  ${workload}: ${message}`),
     ...section('Pipelines', forgotten ? [forgotten] : [], (one) =>
-      [
-        ...indented(describeForgotten(one, disruption), 2),
-        ...keepByHand(one).map((line) => `  ${line}`),
-      ].join('\n'),
+      [describeForgotten(one, disruption), ...keepByHand(one)]
+        .flatMap((text) => indented(text, 2))
+        .join('\n'),
     ),
     ...section('No effect', noEffect, (path) => `  ${path} changes no object`),
     ...section('Steps', steps, ({ step, why, meanwhile }, index) =>

@@ -2,7 +2,7 @@ import { serverAddressCheck } from '../checks/concerns/server-address.ts';
 import type { Finding } from '../checks/types.ts';
 import { savedCluster } from '../cluster/reads.ts';
 import { findingLines } from '../deploy/review.ts';
-import type { Line } from '../plain/line.ts';
+import { type Line, labelled } from '../plain/line.ts';
 import { answerOf } from '../questions/describe.ts';
 import { type Question, sections } from '../questions/question.ts';
 import { type Origin, originOf } from '../values/layers.ts';
@@ -48,7 +48,7 @@ export async function skippedLines(state: WizardState): Promise<readonly Line[]>
     if (reasons.size === 0 || options.filter(({ blocked }) => !blocked).length > 1) return [];
     return [`${sections[decision.section]}: ${[...reasons].join(' ')}`];
   });
-  return skipped.map((text, index) => ({ label: index === 0 ? 'Unavailable' : '', text }));
+  return labelled('Unavailable', skipped);
 }
 
 /** Whether there is something to decide: the decision matters, and several options can work. */

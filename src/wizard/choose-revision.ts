@@ -1,9 +1,9 @@
 import { inParallel } from '../cluster/in-parallel.ts';
 import type { ReleaseHistory, ReleaseRevision, StoredRelease } from '../cluster/types.ts';
-import { typedValuesFor } from '../deploy/chart.ts';
 import { otherValues } from '../deploy/other-values.ts';
 import { changedChoices } from '../questions/describe.ts';
 import { ranBefore } from '../release/working-revisions.ts';
+import { typedValues } from '../values/chart-values.ts';
 import { coalesce } from '../values/merge.ts';
 import type { Tree } from '../values/tree.ts';
 import type { WizardState } from './state.ts';
@@ -87,7 +87,7 @@ function describeRevision(record: StoredRelease, before: StoredRelease | undefin
   const changes = [
     ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
     ...(appVersion === before.appVersion ? [] : [`XERV ${appVersion}`]),
-    ...changedChoices(typedValuesFor(chart, effective), typedValuesFor(chart, former)),
+    ...changedChoices(typedValues(effective), typedValues(former)),
     ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
   ];
   return changes.join(', ') || 'the same values';

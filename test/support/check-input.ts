@@ -6,7 +6,7 @@ import { runCheck as run } from '../../src/checks/run.ts';
 import type { CheckId, Verdict } from '../../src/checks/types.ts';
 import type { Deployment } from '../../src/cluster/deployment.ts';
 import { type Cluster, known, savedCluster } from '../../src/cluster/reads.ts';
-import { typedValuesFor } from '../../src/deploy/chart.ts';
+import { typedValues } from '../../src/values/chart-values.ts';
 import { coalesce } from '../../src/values/merge.ts';
 import { valuesSchema } from '../../src/values/schema/index.ts';
 import type { Tree } from '../../src/values/tree.ts';
@@ -46,7 +46,7 @@ export function checkInput({
   return {
     target: { context: 'test', namespace: 'xerv', release: 'xerv', flags: undefined, ...target },
     action,
-    values: typedValuesFor({ bundled: true }, effective),
+    values: typedValues(effective),
     effective,
     given: values,
     live,

@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -24,9 +23,7 @@ describeCluster('with real containers', (cluster) => {
         return result.stdout;
       };
       const paste = async (line: string) => {
-        const path = `${dirname(cluster.tools.kubectl)}:${process.env.PATH}`;
-        const options = { env: { ...env, PATH: path }, cwd: place.directory };
-        const result = await runCommand('/bin/sh', ['-c', line], options);
+        const result = await place.paste(line);
         expect(result).toMatchObject({ code: 0 });
         return result.stdout;
       };

@@ -1,11 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Finding } from '../../src/checks/types.ts';
 import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
 import { type ProgramOptions, runProgram } from './run.ts';
-import type { CommandResult } from './run-command.ts';
+import { type CommandResult, runCommand } from './run-command.ts';
 
 export type HelmName = 'helm3' | 'helm4';
 
@@ -16,6 +16,8 @@ export interface Workplace {
   readonly env: Readonly<Record<string, string>>;
   readonly run: (args: readonly string[], options?: ProgramOptions) => Promise<CommandResult>;
   readonly kubectl: (...args: string[]) => Promise<CommandResult>;
+  /** Runs a printed kubectl command in a shell. */
+  readonly paste: (line: string) => Promise<CommandResult>;
 }
 
 export async function openWorkplace(
@@ -42,6 +44,7 @@ export async function openWorkplace(
     XERV_DEPLOY_KUBECTL: cluster.tools.kubectl,
     XERV_DEPLOY_NAMESPACE: namespace,
   };
+  const PATH = `${dirname(cluster.tools.kubectl)}:${process.env.PATH}`;
   return {
     namespace,
     directory,
@@ -49,6 +52,7 @@ export async function openWorkplace(
     run: (args, options = {}) =>
       runProgram(args, { cwd: directory, ...options, env: { ...env, ...options.env } }),
     kubectl: (...args) => kubectl(cluster, ['-n', namespace, ...args]),
+    paste: (line) => runCommand('/bin/sh', ['-c', line], { cwd: directory, env: { ...env, PATH } }),
   };
 }
 

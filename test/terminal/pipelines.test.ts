@@ -1,10 +1,9 @@
 import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { deployPipeline, pipeline } from '../support/pipeline.ts';
-import { runCommand } from '../support/run-command.ts';
 
 describeCluster('pipelines', (cluster) => {
   test('are named before a restart that forgets them, and nothing is said without any', async () => {
@@ -34,10 +33,7 @@ describeCluster('pipelines', (cluster) => {
 
   test('survive a restart through the commands that plan and review print', async () => {
     const namespace = await makeNamespace(cluster);
-    const { run, directory, env } = await openWorkplace(cluster, namespace);
-    const PATH = `${dirname(cluster.tools.kubectl)}:${process.env.PATH}`;
-    const paste = (line: string) =>
-      runCommand('/bin/sh', ['-c', line], { env: { ...env, PATH }, cwd: directory });
+    const { run, directory, paste } = await openWorkplace(cluster, namespace);
     await run(['install', '--preset', 'evaluation', '--yes']);
     await deployPipeline(cluster, namespace, 'services/xerv:http');
 

@@ -1,11 +1,11 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { describeCluster, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { apply } from '../support/pods.ts';
-import { type CommandResult, runCommand } from '../support/run-command.ts';
+import type { CommandResult } from '../support/run-command.ts';
 
 const first = 'hunter2-canary';
 /** With what `openssl rand -base64` may put into a password. */
@@ -152,7 +152,7 @@ describeCluster('a password in the connection URL', (cluster) => {
   });
 
   it('alone in the Secret of the Redis chart becomes a URL with the printed command', async () => {
-    const { run, namespace, env, secrets, kubectl } = await open();
+    const { run, namespace, paste, secrets, kubectl } = await open();
     const labels = { 'app.kubernetes.io/name': 'redis', 'app.kubernetes.io/instance': 'cache' };
     const metadata = { name: 'cache-redis', labels };
     const ports = [{ port: 6379 }];
@@ -179,8 +179,7 @@ describeCluster('a password in the connection URL', (cluster) => {
     }
     const [command = ''] = /^ *kubectl .*$/m.exec(refusals[1]?.stderr ?? '') ?? [];
     expect(refusals[0]?.stderr).toContain(command);
-    const path = `${dirname(cluster.tools.kubectl)}:${process.env.PATH}`;
-    const pasted = await runCommand('/bin/sh', ['-c', command], { env: { ...env, PATH: path } });
+    const pasted = await paste(command);
     expect(pasted, pasted.stderr).toMatchObject({ code: 0 });
     expect(await secrets()).toContainEqual({
       name: 'xerv-redis-url',

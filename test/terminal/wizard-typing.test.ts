@@ -63,7 +63,7 @@ describeCluster('a short list of names in the wizard', (cluster) => {
     for (const name of ['eu-2.yaml', 'us-1.yaml'])
       await writeFile(join(place.directory, name), 'replicaCount: 1\n');
     const wizard = runWizard(place);
-    await wizard.on(/❯ Evaluation/, 'up', 'enter');
+    await wizard.on(/❯ Evaluation/, 'k', 'enter');
     await wizard.on(/Which values file\?/, ...'us-1');
     const filtered = await wizard.on(/❯ \.\/us-1\.yaml[\s\S]*Other…/, 'ctrl-c');
     expect(filtered).not.toContain('eu-2');

@@ -58,7 +58,11 @@ try {
   terminal.write(enter);
   await terminal.picture(/Which StorageClass/, '');
   terminal.write(enter);
-  await take('review', 'The review: the choices, what will change, and the checks', /y install/);
+  await take(
+    'review',
+    'The review: the choices, what will change, and the checks',
+    /y install.*↓ more/,
+  );
   terminal.write('y');
   await take('rollout', 'The rollout, with every step and pod', /[1-4] of 5 pods are ready/);
   await terminal.picture(/XERV is running/, '');

@@ -63,7 +63,14 @@ function breakCommand(text: string, columns: number): readonly string[] {
     if (row !== '' && row.length + word.length + ' \\ '.length > columns) rows.push(`  ${word}`);
     else rows[rows.length - 1] = row === '' ? word : `${row} ${word}`;
   }
-  return rows.map((row, index) => (index < rows.length - 1 ? `${row} \\` : row));
+  const continued = rows.map((row, index) => (index < rows.length - 1 ? `${row} \\` : row));
+  return continued.every((row) => row.length <= columns) ? continued : commentOut(text, columns);
+}
+
+/** Cut within a word, a pasted command would run as several, such as a bare `> file`. */
+function commentOut(text: string, columns: number): readonly string[] {
+  const rows = text.match(new RegExp(`.{1,${Math.max(1, columns - '# '.length)}}`, 'gu')) ?? [];
+  return ['Widen the terminal to copy this:', ...rows].map((row) => `# ${row}`);
 }
 
 function foldLine(text: string, columns: number): string {

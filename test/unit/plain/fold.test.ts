@@ -74,4 +74,15 @@ describe('foldRows', () => {
     const { stdout } = await runCommand('/bin/sh', ['-c', script]);
     expect(stdout.trimEnd().split('\n')).toEqual([...words, path]);
   });
+
+  it('shows a command with a word wider than the screen so that no part of it runs', async () => {
+    const command = `kubectl get --raw /api/${'v'.repeat(60)} > /dev/null && echo saved`;
+    const text = foldRows(command, 50);
+    const pasted = await runCommand('/bin/sh', ['-c', `kubectl() { :; }\n${text}`]);
+    expect(pasted).toMatchObject({ stdout: '', stderr: '' });
+    const [advice, ...rows] = text.split('\n');
+    expect(advice).toBe('# Widen the terminal to copy this:');
+    expect(rows.map((row) => row.slice(2)).join('')).toBe(command);
+    for (const row of rows) expect(row.length).toBeLessThanOrEqual(50);
+  });
 });

@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.4.0
+version: 0.5.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,6 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart xerv 0.4.0 has volumePermissions.enabled: an init container makes XERV the owner of its volume, for storage that ignores fsGroup."
-    - kind: changed
-      description: "The chart encodes passwords with / or # in the URLs of Redis and NATS, as the program does."
+      description: "The chart xerv is 0.5.0."

@@ -1,6 +1,7 @@
 import type { FlagValues } from './cli/flag-values.ts';
 import type { Invocation } from './cli/parse.ts';
 import type { Terminal } from './cli/terminal.ts';
+import type { Writes } from './cluster/writes.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Cleanup } from './files/cleanup.ts';
 import type { Ask } from './plain/ask.ts';
@@ -34,6 +35,7 @@ export interface CommandContext {
   readonly signal: AbortSignal;
   /** Removes temporary files and child processes, however the process ends. */
   readonly cleanup: Cleanup;
+  readonly writes: Writes;
   /** Records the exit code of a finished change: a later signal no longer alters it. */
   readonly concluded: (code: ExitCode) => void;
 }

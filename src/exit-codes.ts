@@ -16,6 +16,12 @@ export const exitCodes = {
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
+/** The code for a command that has written to the cluster: 1, 2 and 3 promise that it has not. */
+export function afterWrites(code: ExitCode): ExitCode {
+  const { failure, usage, unfit, applyFailed } = exitCodes;
+  return code === failure || code === usage || code === unfit ? applyFailed : code;
+}
+
 /** What each code means to a script, in the order of `--help`. */
 export const exitCodeMeanings: readonly { code: ExitCode; meaning: string }[] = [
   { code: exitCodes.done, meaning: 'done' },
@@ -25,7 +31,7 @@ export const exitCodeMeanings: readonly { code: ExitCode; meaning: string }[] = 
   },
   {
     code: exitCodes.usage,
-    meaning: 'invalid before asking a cluster: a flag, preset, file, name or missing consent',
+    meaning: 'a wrong flag, preset, file, value or name, or missing consent; nothing changed',
   },
   {
     code: exitCodes.unfit,

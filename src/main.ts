@@ -7,9 +7,10 @@ import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
 import { detectTerminal } from './cli/terminal.ts';
+import { createWrites } from './cluster/writes.ts';
 import type { CommandContext } from './command-context.ts';
 import { commands } from './commands/catalogue.ts';
-import { type ExitCode, exitCodes } from './exit-codes.ts';
+import { afterWrites, type ExitCode, exitCodes } from './exit-codes.ts';
 import { createCleanup } from './files/cleanup.ts';
 import { describeFileProblem, errorCode } from './files/file-problem.ts';
 import { createAsk } from './plain/ask.ts';
@@ -84,6 +85,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     },
     signal,
     cleanup,
+    writes: createWrites(),
     concluded: (code) => {
       concluded = code;
     },
@@ -101,15 +103,17 @@ async function main(proc: NodeJS.Process): Promise<void> {
     proc.exitCode = ending(signalled);
   };
   proc.once('exit', reportEarlyExit);
+  let code: ExitCode;
   try {
     const command = usesWizard ? wizard : commands[invocation.command];
-    proc.exitCode = ending(await command(context));
+    code = ending(await command(context));
   } catch (error) {
-    proc.exitCode = reportFailure(error, context, invocation, cancellation.exitCode());
+    code = reportFailure(error, context, invocation, cancellation.exitCode());
   } finally {
     proc.removeListener('exit', reportEarlyExit);
     cancellation.end();
   }
+  proc.exitCode = context.writes.any() ? afterWrites(code) : code;
   if (concluded === undefined) return;
   // Exit at once: Node drops its signal handlers shortly before it ends, and a late signal would
   // kill a process that has already reported success.

@@ -1,5 +1,6 @@
 import { changesCluster } from './cli/command-table.ts';
 import type { Invocation } from './cli/parse.ts';
+import type { Writes } from './cluster/writes.ts';
 import { commandTarget, ownCommand } from './command-text.ts';
 import { DeployError, type Problem } from './errors.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
@@ -14,21 +15,20 @@ interface Output {
   /** To standard output. */
   readonly print: (text: string) => void;
   readonly palette: Palette;
+  readonly writes: Writes;
 }
 
 type Outcome = Extract<ReleaseEvent, { type: 'outcome' }>;
 
-const unchanged = 'Nothing was changed.';
-
 /**
- * Reports why a command failed before it changed anything, as text and, with `-o json`, as the
+ * Reports why a command failed before its steps began, as text and, with `-o json`, as the
  * final outcome event.
  * @param signalled the exit code for the received signal, if any
  * @returns the exit code of the process
  */
 export function reportFailure(
   error: unknown,
-  { say, print, palette }: Output,
+  { say, print, palette, writes }: Output,
   { flags }: Invocation,
   signalled: ExitCode | undefined,
 ): ExitCode {
@@ -42,13 +42,14 @@ export function reportFailure(
       print(outcomeLine({ outcome, message, state, problems, next: [] }));
   };
   if (error instanceof AskCancelled || (signalled !== undefined && isBeforeChange(error))) {
-    say(`Cancelled. ${unchanged}\n`);
-    conclude('cancelled', 'Cancelled.', unchanged);
+    say(`Cancelled. ${writes.describe()}\n`);
+    conclude('cancelled', 'Cancelled.', writes.describe());
     return signalled ?? exitCodes.cancelled;
   }
   if (error instanceof DeployError) {
     for (const line of formatProblems(error.problems, palette)) say(`${line}\n`);
-    conclude('failed', error.message, unchanged, error.problems);
+    if (writes.any()) say(`${writes.describe()}\n`);
+    conclude('failed', error.message, writes.describe(), error.problems);
     return error.exitCode;
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);

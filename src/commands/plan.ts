@@ -8,6 +8,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
+import { writesToCluster } from '../release/preview.ts';
 import { maskNode } from '../values/mask.ts';
 import { savePlan } from './save-plan.ts';
 
@@ -64,6 +65,6 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
 
 function exitCodeOf({ flags }: CommandContext, { findings, preview }: DraftPlan): ExitCode {
   if (findings.some(({ status }) => status === 'fail')) return exitCodes.unfit;
-  const changes = preview.objects.some(({ action }) => action !== 'unchanged' && action !== 'kept');
+  const changes = writesToCluster(preview.steps);
   return changes && flags.isOn('detailed-exitcode') ? exitCodes.changesFound : exitCodes.done;
 }

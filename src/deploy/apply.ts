@@ -3,10 +3,11 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { applyRelease } from '../release/apply.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { conclude, notice } from '../release/outcome.ts';
+import { writesToCluster } from '../release/preview.ts';
 import { formatChanges } from '../values/diff.ts';
-import { askToChange, consentGiven } from './consent.ts';
+import { askToChange } from './consent.ts';
 import { describeFindings } from './finding-problems.ts';
-import { changesNothing, type Plan } from './plan.ts';
+import type { Plan } from './plan.ts';
 import { createReporter, reportAll, showReview } from './report.ts';
 import { reviewLines } from './review.ts';
 import { typedNameFor } from './typed-name.ts';
@@ -18,16 +19,13 @@ export async function applyPlan(context: CommandContext, plan: Plan): Promise<Ex
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else showReview(context, plan.action, plan.target, reviewLines(plan));
   if (context.flags.isOn('dry-run')) return reportAll(context, reporter, dryRun(plan));
-  const consent = changesNothing(plan)
-    ? consentGiven
-    : await askToChange(context, plan.action, plan.target, { findings, preview });
-  if (!consent) return reportAll(context, reporter, declined());
-  const events = applyRelease(
-    session.withConsent(consent),
-    toStdout(context, plan),
-    context.signal,
-  );
-  return reportAll(context, reporter, events);
+  let deps = session.withoutConsent;
+  if (writesToCluster(plan.steps)) {
+    const consent = await askToChange(context, plan.action, plan.target, { findings, preview });
+    if (!consent) return reportAll(context, reporter, declined(context));
+    deps = session.withConsent(consent);
+  }
+  return reportAll(context, reporter, applyRelease(deps, toStdout(context, plan), context.signal));
 }
 
 /** A values file named `-` is printed; the plan then writes none. */
@@ -60,7 +58,7 @@ function dryRun(plan: Plan) {
     message: 'Dry run: nothing was written, neither to disk nor to the cluster.',
     state: '',
     next: [
-      changesNothing(plan)
+      !writesToCluster(plan.steps)
         ? `Already up to date. Without --dry-run, nothing in ${target.context} would change either.`
         : `Without --dry-run, ${target.context} would be changed${writes}.`,
       ...(typed?.yesIsEnough === false
@@ -70,9 +68,9 @@ function dryRun(plan: Plan) {
   });
 }
 
-function declined() {
+function declined({ writes }: CommandContext) {
   return conclude('cancelled', exitCodes.cancelled, {
-    message: 'Not confirmed. Nothing was changed.',
+    message: `Not confirmed. ${writes.describe()}`,
     state: '',
   });
 }

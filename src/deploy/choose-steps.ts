@@ -74,6 +74,7 @@ export function chooseSteps(input: StepsInput): Step[] {
     step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
     why: 'several at once can cost the majority, and XERV with it',
     meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
+    writes: true,
     run: scaleMembers,
     isGuided: true as const,
   };
@@ -81,11 +82,13 @@ export function chooseSteps(input: StepsInput): Step[] {
     valuesFile !== undefined && {
       step: `write the values to ${valuesFile.shown}`,
       why: 'first, so that the install can be repeated whatever happens next',
+      writes: false,
       run: writeValues,
     },
     pipelines.length > 0 && {
       step: `save the pipelines to ${pipelines.map(({ file }) => file).join(', ')}`,
       why: 'before the pods stop, which forget them',
+      writes: false,
       run: async ({ deps }) => {
         const problem = await savePipelines(deps, pipelines);
         return problem && { problem };
@@ -94,43 +97,51 @@ export function chooseSteps(input: StepsInput): Step[] {
     isNew && {
       step: `create namespace ${target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
+      writes: true,
       run: createNamespace,
     },
     plan.takesOver === true && {
       step: 'take over the objects that no helm release manages',
       why: 'before helm, which refuses objects that are not its own',
+      writes: true,
       run: takeOverObjects,
     },
     claimsToKeep.length > 0 && {
       step: `mark ${claimsToKeep.join(', ')} to be kept`,
       why: 'before helm, which would delete the PVCs and their data',
+      writes: true,
       run: keepClaims,
     },
     switchesToRecreate(objects) && {
       step: 'set the live Deployment to Recreate',
       why: 'before helm 4, whose apply leaves rolling-update settings that conflict with it',
+      writes: true,
       run: allowRecreate,
     },
     secrets.length > 0 && {
       step: `create Secret ${secrets.join(', ')}`,
       why: 'before the pods that read it',
+      writes: true,
       run: makeSecrets,
     },
     kept.length > 0 && {
       step: `enter ${kept.join(', ')} into helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
+      writes: true,
       run: (change) => recordKeptObjects(change, kept),
     },
     plan.action === 'rollback' &&
       plan.lacksReplicas === true && {
         step: `enter the number of pods into helm’s record of revision ${plan.revision}`,
         why: 'a later change left it to an autoscaler and took it out',
+        writes: true,
         run: enterReplicas,
       },
     first === undefined && addMembers,
     forKeda.length > 0 && {
       step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
       why: 'KEDA refuses a workload that another autoscaler controls',
+      writes: true,
       run: allowKeda,
       isGuided: true,
     },
@@ -138,6 +149,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       step: `grow PVC ${growing.join(', ')}${small[0] ? ` to ${small[0].wanted}` : ''}`,
       why: 'before the StatefulSet, which never changes the size of its PVCs',
       meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
+      writes: true,
       run: growVolumes,
       isGuided: true,
     },
@@ -145,59 +157,70 @@ export function chooseSteps(input: StepsInput): Step[] {
       step: `replace StatefulSet ${replaced.join(', ')}; its pods keep running on their volumes`,
       why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
       meanwhile: 'a pod that fails meanwhile comes back when helm is done',
+      writes: true,
       run: replaceStatefulSets,
       isGuided: true,
     },
     handOvers.length > 0 && {
       step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
       why: 'otherwise helm would reduce the number to 1, or fail',
+      writes: true,
       run: handOverReplicas,
       isGuided: true,
     },
     copy !== undefined && {
       step: 'remove helm’s record, which was copied from another namespace',
       why: 'before helm, which would change the release there',
+      writes: true,
       run: removeCopiedRecord,
     },
     first !== undefined && {
       step: `${helm}, still with ${first} replicas (${tally(objects)})`,
       why: 'new pods join by the new rules only when the running ones have them, too',
+      writes: true,
       run: (change) => changePodsFirst(change, first),
       isGuided: true,
     },
     first !== undefined && {
       step: `watch these ${first} pods for up to ${describeSeconds(plan.timeoutSeconds)}`,
       why: 'others join only when all are ready',
+      writes: false,
       run: (change) => watchPods(change, { isLast: false }),
     },
     first !== undefined && addMembers,
     input.isChange && {
       step: first === undefined ? `${helm} (${tally(objects)})` : `${helm} with all replicas`,
       why: `makes revision ${(live?.revision ?? 0) + (first === undefined ? 1 : 2)}`,
+      writes: true,
       run: runHelm,
     },
     isStopped && {
       step: 'start the first pod',
       why: 'KEDA has stopped all, and a HorizontalPodAutoscaler starts none',
+      writes: true,
       run: startFirstPods,
       isGuided: true,
     },
     {
       step: `watch the pods for up to ${describeSeconds(plan.timeoutSeconds)}`,
       why: 'helm does not wait for pods',
+      writes: false,
       run: watchPods,
     },
     small.length > 0 && {
       step: `wait until the volumes of PVC ${small.map(({ name }) => name).join(', ')} have grown`,
       why: 'the driver grows them in the background',
       meanwhile: 'one pod at a time restarts, where the driver needs that',
+      writes: true,
       run: awaitVolumes,
       isGuided: true,
     },
-    live !== undefined &&
+    input.isChange &&
+      live !== undefined &&
       ownSecrets + secrets.length > 1 && {
         step: 'delete Secrets of this program that no revision uses',
         why: 'last, so that a rollback still has what it needs',
+        writes: true,
         run: removeSupersededSecrets,
       },
   ];

@@ -10,7 +10,6 @@ import { claimsToProtect } from '../release/claims.ts';
 import { expectedSeconds } from '../release/expected-seconds.ts';
 import { describeOtherInstalls } from '../release/find-other-releases.ts';
 import type { Preview } from '../release/preview.ts';
-import { runHelm } from '../release/steps/run-helm.ts';
 import type { SteppedPlan } from '../release/steps/step.ts';
 import type { ApplyPlan } from '../release/types.ts';
 import { notesBetween, versionOf } from '../release/upgrade-notes.ts';
@@ -67,11 +66,6 @@ export type Plan = SteppedPlan & {
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
 };
-
-/** Whether the plan changes neither objects nor values. */
-export function changesNothing({ steps }: Plan): boolean {
-  return steps.every(({ run }) => run !== runHelm);
-}
 
 /** The plan of an install or upgrade, which can also be saved. */
 export interface DraftPlan extends Extract<Plan, ApplyPlan> {

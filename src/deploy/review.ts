@@ -5,7 +5,8 @@ import type { ReleaseClaim } from '../release/claims.ts';
 import { describeForgotten, keepByHand } from '../release/forgotten-pipelines.ts';
 import { ownClaims, type UninstallPlan } from '../release/plan-uninstall.ts';
 import type { ObjectAction, PlannedData, Preview } from '../release/preview.ts';
-import { changesNothing, type Plan } from './plan.ts';
+import { writesToCluster } from '../release/preview.ts';
+import type { Plan } from './plan.ts';
 
 /** How many entries of a list fit on a screen; the details have all. */
 const mostOnScreen = 4;
@@ -99,7 +100,7 @@ const verbs: readonly (readonly [ObjectAction, string])[] = [
 
 /** What a plan does to objects and volumes, step by step, and how to undo it. */
 function changeLines(plan: Plan, most?: number): readonly Line[] {
-  if (changesNothing(plan)) return [{ text: 'Nothing would change.' }];
+  if (!writesToCluster(plan.steps)) return [{ text: 'Nothing would change.' }];
   const { objects, data, steps, upgradeNotes = [], wayBack } = plan.preview;
   const rows = verbs.flatMap(([action, label]) => {
     const own = objects.filter((one) => one.action === action).map(({ object }) => object);

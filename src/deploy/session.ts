@@ -8,6 +8,7 @@ import { resolveAccess } from '../cluster/kubeconfig.ts';
 import { openReleaseStorage } from '../cluster/releases.ts';
 import { createRunInPod } from '../cluster/run-in-pod.ts';
 import type { HelmResult, HelmVersion } from '../cluster/types.ts';
+import { forbiddenWrites, noteApiWrites, noteHelmWrites, type Writes } from '../cluster/writes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { commandTarget, typedCommand } from '../command-text.ts';
 import { DeployError, type Problem } from '../errors.ts';
@@ -24,6 +25,8 @@ export interface Session extends ReleaseReader {
   readonly timeoutSeconds: number | undefined;
   readonly helmVersion: HelmVersion;
   readonly withConsent: (consent: Consent) => ReleaseDependencies;
+  /** For steps that write nothing, and so need no consent. A write through it throws. */
+  readonly withoutConsent: ReleaseDependencies;
   readonly close: () => Promise<void>;
 }
 
@@ -65,23 +68,30 @@ export async function openSession(
     ]);
     signal.throwIfAborted();
     const target: Target = { ...named, server: access.server ?? 'unknown address', ...identity };
-    const dependencies: ReleaseDependencies = {
-      api,
-      helm,
-      access,
-      releases: openReleaseStorage(api, helmDependencies),
-      runInPod: createRunInPod({ kubectl, exec, env, access }),
-      contextNamespace: otherNamespace(context, target, resolved.namespace),
-      cleanup,
-      now: Date.now,
-      sleep: pause,
+    const noting = (writes: Writes): ReleaseDependencies => {
+      const noted = noteApiWrites(api, writes);
+      const releases = openReleaseStorage(noted, helmDependencies);
+      return {
+        api: noted,
+        helm: noteHelmWrites(helm, releases, writes),
+        access,
+        releases,
+        writes,
+        runInPod: createRunInPod({ kubectl, exec, env, access }),
+        contextNamespace: otherNamespace(context, target, resolved.namespace),
+        cleanup,
+        now: Date.now,
+        sleep: pause,
+      };
     };
+    const withoutConsent = noting(forbiddenWrites);
     return {
-      ...dependencies,
+      ...withoutConsent,
       helmVersion: usableVersion(version),
       timeoutSeconds,
       target,
-      withConsent: () => dependencies,
+      withConsent: () => noting(context.writes),
+      withoutConsent,
       close,
     };
   } catch (error) {

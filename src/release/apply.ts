@@ -27,6 +27,7 @@ export async function* applyRelease(
   const conflict = await findConflict(deps, plan);
   if (conflict)
     return yield* concludeConflict(
+      deps,
       `The ${plan.action} was not started`,
       conflict,
       'Nothing was changed, neither on disk nor in the cluster.',
@@ -38,7 +39,6 @@ export async function* applyRelease(
     done: {
       wroteValues: false,
       namespaceCreated: false,
-      changedObjects: false,
       secrets: [],
       removedSets: [],
       startedHelm: false,
@@ -53,11 +53,11 @@ export async function* applyRelease(
 }
 
 /** However a change ends, it says how to get back the pipelines of pods that may have stopped. */
-function withSavedPipelines(event: ReleaseEvent, { plan, done }: Change): ReleaseEvent {
+function withSavedPipelines(event: ReleaseEvent, { deps, plan }: Change): ReleaseEvent {
   const saved = plan.forgotten?.pipelines ?? [];
   if (event.type !== 'outcome' || saved.length === 0) return event;
   // Raft members leave before helm runs.
-  if (event.outcome !== 'done' && !done.startedHelm && !done.changedObjects) return event;
+  if (event.outcome !== 'done' && !deps.writes.any()) return event;
   return { ...event, saved, next: [...event.next, ...deployAgain(saved, event.xerv)] };
 }
 
@@ -107,7 +107,7 @@ async function* failBeforeHelm(
   problem: Problem,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const left = await undoSteps(change);
-  return yield* concludeFailed(hasChangedCluster(change, left), {
+  return yield* concludeFailed(change.deps.writes.any(), {
     message: `The ${change.plan.action} stopped before helm was started.`,
     state: describeChange(change, left),
     problems: [problem],
@@ -116,10 +116,10 @@ async function* failBeforeHelm(
 
 /** helm is done and the pods run; only a later step failed. */
 function failAfterHelm(
-  { plan: { action, target } }: Change,
+  { deps, plan: { action, target } }: Change,
   problem: Problem,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  return concludeFailed(true, {
+  return concludeFailed(deps.writes.any(), {
     message: `The ${action} is not finished: ${problem.message}`,
     state: `Release ${target.release} is deployed.`,
     problems: [problem],
@@ -162,7 +162,7 @@ async function* failInHelm(
       state,
       next,
     });
-  return yield* concludeFailed(!untouched || hasChangedCluster(change, left), {
+  return yield* concludeFailed(deps.writes.any(), {
     message: `The ${action} failed: ${failure.message}`,
     state,
     problems: [
@@ -205,17 +205,14 @@ async function undoSteps(change: Change, { keepsSecrets = false } = {}): Promise
   return { secrets, sets };
 }
 
-function hasChangedCluster({ done }: Change, { secrets }: UndoResult): boolean {
-  return done.namespaceCreated || done.changedObjects || secrets.length > 0;
-}
-
-function describeChange({ plan, done }: Change, left: UndoResult): string {
+function describeChange({ deps, plan, done }: Change, left: UndoResult): string {
   const { target, live, valuesFile } = plan;
   const release = live
-    ? `Release ${target.release} is unchanged at revision ${live.revision}.`
+    ? `Release ${target.release} is ${deps.writes.any() ? 'still' : 'unchanged'} at revision ${live.revision}.`
     : `No release ${target.release} was created.`;
   return [
     release,
+    ...(deps.writes.any() ? [deps.writes.describe()] : []),
     ...left.sets,
     ...(done.namespaceCreated ? [`Namespace ${target.namespace} was created and stays.`] : []),
     ...(valuesFile && done.wroteValues

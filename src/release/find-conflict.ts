@@ -4,7 +4,7 @@ import { ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { concludeFailed } from './outcome.ts';
 import { isInstalled } from './release-state.ts';
-import type { ChangePlan, ReleaseReader } from './types.ts';
+import type { ChangePlan, ReleaseDependencies, ReleaseReader } from './types.ts';
 
 /** Why a change must not start. */
 export interface Conflict {
@@ -56,16 +56,17 @@ export async function findConflict(
 /**
  * Ends a change that must not start.
  * @param message such as `The upgrade was not started`
- * @param state what is true of disk and cluster now
+ * @param untouched the state, if nothing was written before
  */
 export const concludeConflict = (
+  { writes }: Pick<ReleaseDependencies, 'writes'>,
   message: string,
   { why, problem }: Conflict,
-  state = 'Nothing was changed.',
+  untouched: string,
 ) =>
-  concludeFailed(false, {
+  concludeFailed(writes.any(), {
     message: `${message}: ${why}.`,
-    state,
+    state: writes.describe(untouched),
     problems: [problem],
   });
 

@@ -51,7 +51,7 @@ export async function* watchPods(
   const status = `See the state: ${ownCommand(target, 'status')}`;
   switch (result.kind) {
     case 'ready':
-      if (isLast)
+      if (isLast && done.startedHelm)
         await deps.releases.markRan({
           namespace: target.namespace,
           name: target.release,
@@ -67,14 +67,14 @@ export async function* watchPods(
         next: [status],
       });
     case 'blind':
-      return yield* concludeFailed(true, {
+      return yield* concludeFailed(deps.writes.any(), {
         message: `The rollout can no longer be watched: ${result.message}`,
         state: `Release ${target.release} is deployed; the state of its pods is unknown.`,
         next: [status],
       });
     case 'failing':
     case 'timeout':
-      return yield* concludeFailed(true, {
+      return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, plan),
         state: `${describeServing(result.state)} Nothing was rolled back.`,
         diagnoses: result.diagnoses,
@@ -108,14 +108,14 @@ export async function* concludeRollout({
   const objects = plan.manifest.objects;
   const wrong = objectProblems(await readObjectStates(deps.api, target, objects), target);
   if (wrong.length > 0)
-    return yield* concludeFailed(true, {
+    return yield* concludeFailed(deps.writes.any(), {
       message: `The ${plan.action} is done, but not all of it is in the cluster.`,
       state: `Release ${target.release} is deployed in namespace ${target.namespace}.`,
       problems: wrong,
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
   const restored = plan.action === 'rollback' ? `Revision ${plan.revision} is restored. ` : '';
-  const upToDate = done.startedHelm ? '' : 'Already up to date. ';
+  const upToDate = deps.writes.any() ? '' : 'Already up to date. ';
   return yield* concludeDone({
     message: `${upToDate}${restored}${doneMessage(done.rollout)}`,
     state: [

@@ -60,7 +60,9 @@ export const planOutput = z.strictObject({
       isComplete: z.boolean(),
     }),
   ),
-  steps: z.array(z.strictObject({ step: text, why: text, meanwhile: z.optional(text) })),
+  steps: z.array(
+    z.strictObject({ step: text, why: text, meanwhile: z.optional(text), writes: z.boolean() }),
+  ),
   /** What the new chart or XERV version changes for this release. */
   upgradeNotes: z.array(
     z.strictObject({ of: z.enum(['chart', 'server']), version: text, note: text }),

@@ -73,7 +73,13 @@ export interface PlanStep {
   readonly why: string;
   /** What the step interrupts, or what cannot be undone; absent if nothing. */
   readonly meanwhile?: string;
+  /** Whether it may write to the cluster. */
+  readonly writes: boolean;
 }
+
+/** Whether a plan changes the cluster, and so needs consent. */
+export const writesToCluster = (steps: readonly PlanStep[]): boolean =>
+  steps.some(({ writes }) => writes);
 
 /** Everything that a change will do. */
 export interface Preview {

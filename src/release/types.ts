@@ -10,6 +10,7 @@ import type {
   Release,
   ReleaseStorage,
 } from '../cluster/types.ts';
+import type { Writes } from '../cluster/writes.ts';
 import type { Cleanup } from '../files/cleanup.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
@@ -36,6 +37,7 @@ export interface ReleaseReader {
   readonly access: ClusterAccess;
   /** helm's records, read through the API. */
   readonly releases: Pick<ReleaseStorage, 'history' | 'revision' | 'chart' | 'list'>;
+  readonly runInPod: RunInPod;
   /** Set if the context's namespace is not the target's. */
   readonly contextNamespace?: ContextNamespace | undefined;
   /** Clean-up that runs before the process ends, for whatever reason. */
@@ -52,7 +54,8 @@ export interface ReleaseDependencies extends ReleaseReader {
   readonly api: Api;
   readonly helm: Helm;
   readonly releases: ReleaseStorage;
-  readonly runInPod: RunInPod;
+  /** What `api`, `helm` and `releases` have written. */
+  readonly writes: Writes;
   /** Shorter ones let a test see a failure sooner. */
   readonly graces?: Graces;
 }

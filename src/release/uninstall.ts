@@ -48,6 +48,7 @@ export async function* uninstallRelease(
   const conflict = await findConflict(deps, reviewed, { goneIsFine: true });
   if (conflict)
     return yield* concludeConflict(
+      deps,
       'The uninstall was not started',
       conflict,
       'Nothing was removed.',
@@ -57,9 +58,9 @@ export async function* uninstallRelease(
   const refused =
     forbidden ?? (await savePipelines(deps, pipelines)) ?? (await protect(deps, plan, options));
   if (refused)
-    return yield* concludeFailed(false, {
+    return yield* concludeFailed(deps.writes.any(), {
       message: 'Nothing was removed.',
-      state: `Release ${target.release} is unchanged.`,
+      state: deps.writes.describe(`Release ${target.release} is unchanged.`),
       problems: [refused],
     });
   for (const { pipeline, pod, file } of pipelines)
@@ -73,7 +74,7 @@ export async function* uninstallRelease(
   const stopped = yield* waitForPodsToStop(deps, plan, options.timeoutSeconds, signal);
   if (signal.aborted) return yield* cancelled(deps, plan, options);
   if (stopped.kind !== 'gone')
-    return yield* concludeFailed(true, {
+    return yield* concludeFailed(deps.writes.any(), {
       message: 'The release is removed, but not all of its pods have stopped.',
       state: stateUnderPods(plan, options),
       problems: [describeStuckPods(stopped, target)],
@@ -88,7 +89,7 @@ export async function* uninstallRelease(
   yield* reportKept(plan, options);
   const left = deletions.filter(({ fate }) => fate !== 'gone');
   if (left.length > 0)
-    return yield* concludeFailed(true, {
+    return yield* concludeFailed(deps.writes.any(), {
       message: left.some(({ fate }) => fate === 'there')
         ? 'The release is removed, but not all of its data.'
         : 'The release is removed, but it is unknown whether all of its data is.',
@@ -103,7 +104,7 @@ export async function* uninstallRelease(
   );
   const problems = leftProblems(stuck, target);
   if (problems.length > 0)
-    return yield* concludeFailed(true, {
+    return yield* concludeFailed(deps.writes.any(), {
       message: 'The release is removed, but not all of its objects.',
       state: finalState(plan, options),
       problems,

@@ -1,10 +1,11 @@
 import type { Finding } from '../checks/types.ts';
 import { consentGiven } from '../deploy/consent.ts';
-import { changesNothing, type DraftPlan, makePlan } from '../deploy/plan.ts';
+import { type DraftPlan, makePlan } from '../deploy/plan.ts';
 import { reviewScreen } from '../deploy/review.ts';
 import { typedNameFor } from '../deploy/typed-name.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { applyRelease } from '../release/apply.ts';
+import { writesToCluster } from '../release/preview.ts';
 import { skippedLines } from './ask.ts';
 import { chosenCommand, commandOf } from './command.ts';
 import { problemLines } from './connect.ts';
@@ -43,8 +44,8 @@ export async function reviewPlan(start: WizardState): Promise<Ending | WizardSta
     const madeAt = Date.now();
     const failed = plan.findings.filter(({ status }) => status === 'fail');
     const isInstall = plan.action === 'install';
-    if (choices.intent === 'change' && changesNothing(plan) && failed.length === 0) {
-      const next = await offerChange(state);
+    if (choices.intent === 'change' && !writesToCluster(plan.steps) && failed.length === 0) {
+      const next = await offerChange(state, plan);
       if (!next) return state;
       state = next;
       continue;
@@ -113,7 +114,9 @@ async function showProblems(
   problems: readonly Problem[],
 ): Promise<WizardState | undefined> {
   const reply = await state.ui.choose({
-    title: 'Cannot continue. Nothing has changed.',
+    title: state.context.writes.any()
+      ? 'Cannot continue.'
+      : 'Cannot continue. Nothing has changed.',
     lines: problems.flatMap(problemLines),
     options: [
       { value: 'edit', label: 'Change a setting' },
@@ -124,10 +127,16 @@ async function showProblems(
   return reply.value === 'retry' ? state : ((await changeSetting(state)) ?? state);
 }
 
-async function offerChange(state: WizardState): Promise<WizardState | undefined> {
+async function offerChange(
+  state: WizardState,
+  { notices }: DraftPlan,
+): Promise<WizardState | undefined> {
   const reply = await state.ui.choose({
     title: 'Already up to date',
-    lines: [{ text: 'The release has these settings already.', sign: 'done' }],
+    lines: [
+      { text: 'The release has these settings already.', sign: 'done' },
+      ...notices.map((text) => ({ text, sign: 'warning' as const })),
+    ],
     options: [
       { value: 'edit', label: 'Change a setting' },
       { value: 'back', label: 'Back' },

@@ -13,6 +13,7 @@ import { Manifest, parseManifest } from '../../src/cluster/manifest.ts';
 import { openReleaseStorage } from '../../src/cluster/releases.ts';
 import { createRunInPod } from '../../src/cluster/run-in-pod.ts';
 import type { ClusterAccess } from '../../src/cluster/types.ts';
+import { createWrites, noteApiWrites, noteHelmWrites } from '../../src/cluster/writes.ts';
 import type { CommandContext } from '../../src/command-context.ts';
 import { compareWithLive } from '../../src/deploy/compare.ts';
 import { dryRunObjects } from '../../src/deploy/dry-run.ts';
@@ -62,14 +63,17 @@ export async function openDependencies(
     impersonateGroups: [],
     requestTimeoutMilliseconds: 15_000,
   };
-  const api = openApi(access, { kubectl: cluster.tools.kubectl, exec, env });
+  const writes = createWrites();
+  const api = noteApiWrites(openApi(access, { kubectl: cluster.tools.kubectl, exec, env }), writes);
   onTestFinished(() => api.close());
   const forHelm = { path: cluster.tools[helm], exec, access, env };
+  const releases = openReleaseStorage(api, forHelm);
   return {
     api,
-    helm: createHelm(forHelm),
+    writes,
+    helm: noteHelmWrites(createHelm(forHelm), releases, writes),
     access,
-    releases: openReleaseStorage(api, forHelm),
+    releases,
     runInPod: createRunInPod({ kubectl: cluster.tools.kubectl, exec, env, access }),
     cleanup: createCleanup(),
     now: Date.now,
@@ -178,7 +182,7 @@ export async function planRollback(
   const context = { flags: readFlagValues(new Map()), signal, workingDirectory } as CommandContext;
   const session = {
     ...{ ...deps, target, helmVersion: version.value, timeoutSeconds: undefined },
-    ...{ withConsent: () => deps, close: async () => {} },
+    ...{ withConsent: () => deps, withoutConsent: deps, close: async () => {} },
   };
   return makeRollbackPlan(context, session, { revision, skips: new Map() });
 }

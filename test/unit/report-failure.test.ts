@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseInvocation } from '../../src/cli/parse.ts';
+import { createWrites } from '../../src/cluster/writes.ts';
 import { DeployError } from '../../src/errors.ts';
 import { exitCodes } from '../../src/exit-codes.ts';
 import { AskCancelled } from '../../src/plain/ask.ts';
@@ -25,6 +26,7 @@ function tell(error: unknown, signalled?: 143, command = 'upgrade') {
         printed += text;
       },
       palette: createPalette({ colors: false, unicode: true }),
+      writes: createWrites(),
     },
     parseInvocation([command, '-o', 'json'], {}),
     signalled,

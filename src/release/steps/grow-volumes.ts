@@ -30,7 +30,7 @@ interface SmallClaim {
 
 /** Requests larger volumes for PVCs that have not requested them yet. */
 export async function growVolumes(change: Change): Promise<StepEnd | undefined> {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   const small = await findSmall(change, ({ spec }) => spec.resources.requests.storage);
   if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
   const [first] = small.value;
@@ -41,7 +41,6 @@ export async function growVolumes(change: Change): Promise<StepEnd | undefined> 
     const body = { spec: { resources: { requests: { storage: wanted } } } };
     const grown = await deps.api.patch(path, body, anyObject);
     if (!grown.ok) return stepFailure(change, grown.failure, `grow PVC ${name} to ${wanted}`);
-    done.changedObjects = true;
   }
   return undefined;
 }

@@ -34,7 +34,7 @@ export function findHandOvers(
  * replicas to 1. So we first remove the field from helm's record, and its field manager.
  */
 export async function handOverReplicas(change: Change): Promise<StepEnd | undefined> {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   const { live, target } = plan;
   if (!live) return undefined;
   const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
@@ -45,7 +45,6 @@ export async function handOverReplicas(change: Change): Promise<StepEnd | undefi
     const freed = await freeReplicas(deps.api, path);
     if (!freed.ok && freed.failure.kind !== 'not-found')
       return stepFailure(change, freed.failure, `hand over the number of pods of ${name}`);
-    done.changedObjects = true;
     if (to === 'helm') continue;
     const leave = editObjects({
       kind,
@@ -112,7 +111,7 @@ export function autoscalersForKeda(
  * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes that last.
  */
 export async function allowKeda(change: Change): Promise<StepEnd | undefined> {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   const former = plan.live?.manifest.objects ?? [];
   for (const name of autoscalersForKeda(former, plan.manifest.objects)) {
     const path = `${paths.autoscalers(plan.target.namespace)}/${name}`;
@@ -124,7 +123,6 @@ export async function allowKeda(change: Change): Promise<StepEnd | undefined> {
         patched.failure,
         `prepare HorizontalPodAutoscaler ${name} for KEDA`,
       );
-    done.changedObjects = true;
   }
   return undefined;
 }

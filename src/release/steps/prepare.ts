@@ -41,10 +41,9 @@ export async function createNamespace(change: Change): Ended {
 
 /** Makes objects that no helm release manages part of this one. */
 export async function takeOverObjects(change: Change): Ended {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   const taken = await takeOver(deps.api, plan.target, plan.manifest.objects);
   if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
-  done.changedObjects = true;
   return undefined;
 }
 
@@ -58,11 +57,10 @@ export async function removeCopiedRecord(change: Change): Ended {
 
 /** Annotates PVCs that helm would otherwise delete. */
 export async function keepClaims(change: Change): Ended {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   const claims = plan.claimsToKeep.join(', ');
   const kept = await keepOnUpgrade(deps.api, plan.target.namespace, plan.claimsToKeep);
   if (!kept.ok) return stepFailure(change, kept.failure, `mark ${claims} to be kept`);
-  done.changedObjects = true;
   return undefined;
 }
 
@@ -72,7 +70,7 @@ export async function keepClaims(change: Change): Ended {
  * the server refuses them together with Recreate. This change alone replaces no pod.
  */
 export async function allowRecreate(change: Change): Ended {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
     const path = `${paths.deployments(plan.target.namespace)}/${name}`;
@@ -83,7 +81,6 @@ export async function allowRecreate(change: Change): Ended {
     if (!patched.ok)
       return stepFailure(change, patched.failure, 'change how the Deployment replaces its pods');
     await giveUpFields(deps.api, path);
-    done.changedObjects = true;
   }
   return undefined;
 }
@@ -117,12 +114,11 @@ export async function recordKeptObjects(
   change: Change,
   kept: readonly string[],
 ): Promise<StepEnd | undefined> {
-  const { deps, plan, done } = change;
+  const { deps, plan } = change;
   if (!plan.live) return undefined;
   const objects = plan.manifest.objects.filter((object) => kept.includes(keyOf(object)));
   const entered = await deps.releases.change(plan.live, { manifest: addObjects(objects) });
   if (!entered.ok)
     return stepFailure(change, entered.failure, 'change helm’s record of the release');
-  done.changedObjects = true;
   return undefined;
 }

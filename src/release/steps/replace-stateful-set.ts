@@ -37,7 +37,6 @@ export async function replaceStatefulSets(change: Change): Promise<StepEnd | und
     if (!kept.ok) return stepFailure(change, kept.failure, `keep the PVCs of StatefulSet ${name}`);
     // Save the original, to create it again if helm fails.
     done.removedSets = [...done.removedSets, found.value];
-    done.changedObjects = true;
     const removed = await removeWithoutPods(change, path, live.metadata.uid);
     if (!removed.ok) return stepFailure(change, removed.failure, `replace StatefulSet ${name}`);
   }
@@ -46,7 +45,7 @@ export async function replaceStatefulSets(change: Change): Promise<StepEnd | und
 
 /** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
 async function keepItsClaims(
-  { deps: { api, sleep }, plan, done }: Change,
+  { deps: { api, sleep }, plan }: Change,
   path: string,
   { metadata, spec }: Workload,
 ): Promise<ApiResult<void>> {
@@ -56,7 +55,6 @@ async function keepItsClaims(
     const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
     const patched = await api.patch(ownFields(path), body, anyObject);
     if (!patched.ok) return patched;
-    done.changedObjects = true;
     await giveUpFields(api, path);
   }
   return untilUnowned(api, plan.target.namespace, metadata.name, sleep);

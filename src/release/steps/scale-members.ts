@@ -69,7 +69,6 @@ export async function* scaleMembers(
     const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
     const changed = await deps.api.patch(ownFields(path), body, anyObject);
     if (!changed.ok) return stepFailure(change, changed.failure, `change StatefulSet ${set.name}`);
-    done.changedObjects = true;
     await giveUpFields(deps.api, path);
   }
   for (const replicas of memberCounts(before, after)) {
@@ -82,7 +81,6 @@ export async function* scaleMembers(
         const scaled = await deps.api.patch(ownFields(path), body, anyObject);
         if (!scaled.ok)
           return stepFailure(change, scaled.failure, `scale StatefulSet ${set.name} to ${count}`);
-        done.changedObjects = true;
         await freeReplicas(deps.api, path);
       }
       const stuck = yield* awaitMembers(change, after < before ? staying : [], count === undefined);

@@ -11,8 +11,6 @@ import type { ApplyPlan, ReleaseDependencies, RollbackPlan } from '../types.ts';
 export interface Done {
   wroteValues: boolean;
   namespaceCreated: boolean;
-  /** Whether a step has changed an existing object. */
-  changedObjects: boolean;
   /** Names of the Secrets that this change has created. */
   secrets: readonly string[];
   /** The original StatefulSets that were deleted without their pods. */

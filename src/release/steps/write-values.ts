@@ -18,7 +18,7 @@ export async function* writeValues({
   if (problems)
     return yield* conclude('failed', exitCodes.failure, {
       message: 'The values file could not be written.',
-      state: 'Nothing was changed in the cluster.',
+      state: deps.writes.describe('Nothing was changed in the cluster.'),
       problems: problems.map((problem) => ({
         ...problem,
         next: `Name another place with --values-out, or run it without the file, as in CI:\n${withoutFile(plan.target)}`,

@@ -61,7 +61,7 @@ export async function* uninstallWithHelm(
       state,
       next,
     });
-  return yield* concludeFailed(true, {
+  return yield* concludeFailed(deps.writes.any(), {
     message: `helm could not remove the release: ${failure.message}`,
     state: `${state} No PVC was deleted.`,
     problems: [{ message: failure.message, why: failure.detail, next: failure.next }],

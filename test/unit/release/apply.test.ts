@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Manifest } from '../../../src/cluster/manifest.ts';
+import { createWrites } from '../../../src/cluster/writes.ts';
 import { applyRelease } from '../../../src/release/apply.ts';
 import type { ReleaseEvent } from '../../../src/release/events.ts';
 import type { Step, SteppedPlan } from '../../../src/release/steps/step.ts';
@@ -12,9 +13,15 @@ const deps = {
 
 const problem = { message: 'The disk is on fire.' };
 const done = async () => undefined;
-const step = (name: string, run: Step['run'] = done): Step => ({ step: name, why: '', run });
+const step = (name: string, run: Step['run'] = done): Step => ({
+  step: name,
+  why: '',
+  writes: true,
+  run,
+});
 const helm = step('helm', async (change) => {
   change.done.startedHelm = true;
+  change.deps.writes.note('release xerv');
   return undefined;
 });
 
@@ -30,7 +37,7 @@ async function apply(steps: readonly Step[], signal = new AbortController().sign
     steps,
   } as unknown as SteppedPlan;
   const events: ReleaseEvent[] = [];
-  const run = applyRelease(deps, plan, signal);
+  const run = applyRelease({ ...deps, writes: createWrites() }, plan, signal);
   for (;;) {
     const next = await run.next();
     if (next.done) {

@@ -70,7 +70,7 @@ const releaseWith = (labels: string) =>
 const flux = releaseWith(
   '{helm.toolkit.fluxcd.io/name: xerv, helm.toolkit.fluxcd.io/namespace: flows}',
 );
-const helm: Step = { step: 'helm', why: '', run: async () => undefined };
+const helm: Step = { step: 'helm', writes: true, why: '', run: async () => undefined };
 const guided: Step = { ...helm, isGuided: true };
 
 test('no change of several steps starts where Flux keeps the release', async () => {

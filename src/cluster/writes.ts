@@ -1,0 +1,97 @@
+import { getNode } from '../values/tree.ts';
+import type { Api, ApiResult, Helm, HelmResult, ReleaseStorage } from './types.ts';
+
+/** What this process has written to the cluster. Exit codes and "Nothing was changed" follow from it. */
+export interface Writes {
+  /**
+   * Notes a write before it is sent, because its answer may get lost.
+   * @returns takes the note back, for a write that certainly did not happen
+   */
+  readonly note: (what: string) => () => void;
+  readonly any: () => boolean;
+  /** One sentence on what was written. */
+  readonly describe: (ifNothing?: string) => string;
+}
+
+export function createWrites(): Writes {
+  const notes = new Set<{ readonly what: string }>();
+  return {
+    note: (what) => {
+      const note = { what };
+      notes.add(note);
+      return () => void notes.delete(note);
+    },
+    any: () => notes.size > 0,
+    describe: (ifNothing = 'Nothing was changed.') => {
+      const written = new Set([...notes].map(({ what }) => what));
+      return written.size === 0 ? ifNothing : `Changed so far: ${[...written].join(', ')}.`;
+    },
+  };
+}
+
+/** For steps that run without consent: one that writes after all is a bug, and must not get through. */
+export const forbiddenWrites: Writes = {
+  ...createWrites(),
+  note: (what) => {
+    throw new Error(`A step tried to change ${what} without consent.`);
+  },
+};
+
+/** The same API, which notes each write that the server does not refuse. */
+export function noteApiWrites(api: Api, writes: Writes): Api {
+  const noting = async <T>(what: string, send: () => Promise<ApiResult<T>>) => {
+    const takeBack = writes.note(what);
+    const result = await send();
+    if (!result.ok && (result.failure.status ?? 500) < 500) takeBack();
+    return result;
+  };
+  return {
+    ...api,
+    post: (path, body, ...rest) =>
+      noting(objectAt(path, body), () => api.post(path, body, ...rest)),
+    patch: (path, ...rest) => noting(objectAt(path), () => api.patch(path, ...rest)),
+    delete: (path, ...rest) => noting(objectAt(path), () => api.delete(path, ...rest)),
+  };
+}
+
+/** As kubectl names it, such as `secrets/xerv-redis`. */
+function objectAt(path: string, body?: unknown): string {
+  const [resource, name = getNode(body, ['metadata', 'name'])] = path
+    .replace(/\?.*/, '')
+    .replace(/^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/[^/]+\/)?/, '')
+    .split('/');
+  return String(name).startsWith('sh.helm.release.') ? 'helm’s record' : `${resource}/${name}`;
+}
+
+/** The same helm, which notes each run unless it fails before its first write. */
+export function noteHelmWrites(
+  helm: Helm,
+  releases: Pick<ReleaseStorage, 'history'>,
+  writes: Writes,
+): Helm {
+  const noting =
+    <Options extends { readonly release: string; readonly namespace: string }>(
+      run: (options: Options) => Promise<HelmResult<string>>,
+    ) =>
+    async (options: Options) => {
+      const { release: name, namespace } = options;
+      const takeBack = writes.note(`release ${name}`);
+      const startedAt = Date.now();
+      const result = await run(options);
+      if (result.ok) return result;
+      // helm first writes its record, with the time of this machine.
+      const read = await releases.history({ namespace, name });
+      if (read.ok && !(Date.parse(read.value?.newest.updated ?? '') >= startedAt)) takeBack();
+      return result;
+    };
+  return {
+    ...helm,
+    upgradeInstall: noting(helm.upgradeInstall),
+    rollback: noting(helm.rollback),
+    uninstall: (options) => {
+      // It goes on after errors, and may leave no record to ask.
+      writes.note(`release ${options.release}`);
+      return helm.uninstall(options);
+    },
+  };
+}

@@ -1,21 +1,15 @@
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import {
-  askToChange,
-  type Consent,
-  consentGiven,
-  misnamedConsent,
-  unconfirmed,
-} from '../deploy/consent.ts';
+import { askToChange, type Consent, misnamedConsent, unconfirmed } from '../deploy/consent.ts';
 import { refuseProblems } from '../deploy/refuse.ts';
 import { repairRelease } from '../deploy/repair.ts';
 import { createReporter, reportAll, showReview } from '../deploy/report.ts';
 import { uninstallLines } from '../deploy/review.ts';
 import { openSession } from '../deploy/session.ts';
 import { readTargetFlags } from '../deploy/target-flags.ts';
+import { uninstallEffects } from '../deploy/typed-name.ts';
 import { findValuesFile } from '../deploy/values-path.ts';
-import { DeployError, type Problem } from '../errors.ts';
+import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { describeTarget } from '../plain/event-lines.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { conclude, notice } from '../release/outcome.ts';
 import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
@@ -91,15 +85,14 @@ function show(context: CommandContext, reporter: Reporter, plan: UninstallPlan):
 }
 
 /**
- * Asks for consent, and whether to delete the data. Keeping it is the default; deleting needs the name of
- * the release.
+ * Asks for consent, and whether to delete the data. Keeping it is the default; deleting needs a typed name.
  * @returns undefined without consent
  */
 async function askForConsent(
   context: CommandContext,
   plan: UninstallPlan,
 ): Promise<{ readonly consent: Consent; readonly deleteData: boolean } | undefined> {
-  const { flags, ask, terminal } = context;
+  const { flags, terminal } = context;
   const { target } = plan;
   const mayDelete = ownClaims(plan).length > 0;
   const wantsDelete =
@@ -109,17 +102,9 @@ async function askForConsent(
         !flags.isOn('keep-data') &&
         !flags.isOn('yes') &&
         (await askAboutData(context, plan)) === 'delete'));
-  if (!wantsDelete) {
-    const given = await askToChange(context, 'uninstall', target);
-    return given && { consent: given, deleteData: false };
-  }
-  if (flags.text('confirm') === target.release) return { consent: consentGiven, deleteData: true };
-  if (!terminal.interactive) throw new DeployError(exitCodes.usage, flagProblems(context));
-  const typed = await ask.typed(
-    `This erases the data of ${describeTarget(target)}. Type the release's name (${target.release}):`,
-    target.release,
-  );
-  return typed ? { consent: consentGiven, deleteData: true } : undefined;
+  const preview = uninstallEffects(wantsDelete);
+  const consent = await askToChange(context, 'uninstall', target, { preview });
+  return consent && { consent, deleteData: wantsDelete };
 }
 
 function askAboutData({ ask }: CommandContext, plan: UninstallPlan) {

@@ -19,7 +19,15 @@ export interface TypedName {
 }
 
 /** The parts of a plan that decide how the user confirms it. */
-export type PlannedEffects = Pick<Preview, 'data' | 'objects'>;
+export interface PlannedEffects {
+  readonly data: readonly Pick<Preview['data'][number], 'fate'>[];
+  readonly objects: Preview['objects'];
+}
+
+/** An uninstall, as far as its consent depends on it. */
+export function uninstallEffects(deletesData: boolean): PlannedEffects {
+  return { data: [{ fate: deletesData ? 'deleted' : 'kept' }], objects: [] };
+}
 
 /**
  * The word that the user must type; undefined if "y" is enough. It is the context's name if the

@@ -1,6 +1,6 @@
 import { consentGiven } from '../deploy/consent.ts';
 import { uninstallLines } from '../deploy/review.ts';
-import { typedNameFor } from '../deploy/typed-name.ts';
+import { typedNameFor, uninstallEffects } from '../deploy/typed-name.ts';
 import { findValuesFile } from '../deploy/values-path.ts';
 import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
 import { missingDeletePermission } from '../release/uninstall/protect.ts';
@@ -29,9 +29,7 @@ export async function uninstall(state: WizardState): Promise<Ending | Failure | 
       lines: [...problems.flatMap(problemLines), ...uninstallLines(plan, deletes)],
       verb: 'uninstall',
       refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
-      typed: deletes
-        ? { word: target.release, why: 'This deletes all data of the release.' }
-        : typedNameFor([], target),
+      typed: typedNameFor([], target, uninstallEffects(deletes)),
     });
     if (reply.kind === 'chosen') {
       const options = {

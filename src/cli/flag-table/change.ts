@@ -39,7 +39,7 @@ export const changeFlags: readonly Flag[] = [
     name: 'delete-data',
     kind: 'boolean',
     group: 'uninstall',
-    help: 'delete the volumes; asks for the release name, or needs --confirm',
+    help: 'delete the volumes; asks for a typed name, or needs --confirm',
   },
   {
     name: 'output',

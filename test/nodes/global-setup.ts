@@ -2,7 +2,7 @@ import type { TestProject } from 'vitest/node';
 import { cacheDirectory } from '../../scripts/cache.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { ensureControlPlane } from '../cluster/control-plane/programs.mjs';
-import { ensureNodePrograms, findObstacle } from './support/programs.ts';
+import { ensureNodePrograms, findMissingPrograms, findObstacle } from './support/programs.ts';
 import { startRealCluster } from './support/real-cluster.ts';
 
 /** One for each raft member. */
@@ -11,6 +11,7 @@ const nodes = 3;
 /**
  * Starts one cluster for all tests of the folder. Where it cannot run they are skipped, with the
  * reason.
+ * @throws in CI, if the set-up fails on a machine that can have real nodes
  */
 export default async function setUp(project: TestProject): Promise<(() => Promise<void>) | void> {
   const log = (line: string) => console.log(line);
@@ -21,19 +22,22 @@ export default async function setUp(project: TestProject): Promise<(() => Promis
   const obstacle = await findObstacle();
   if (obstacle) return skip(obstacle);
   try {
+    const missing = await findMissingPrograms();
+    if (missing) throw new Error(missing);
     const [controlPlane, nodePrograms, tools] = await Promise.all([
       ensureControlPlane({ cacheDirectory: cacheDirectory(), log }),
       ensureNodePrograms(log),
       ensureTools({ log }),
     ]);
-    if (controlPlane.kind === 'unusable') return skip(controlPlane.reason);
+    if (controlPlane.kind === 'unusable') throw new Error(controlPlane.reason);
     const { programs } = controlPlane;
     const { cluster, stop } = await startRealCluster({ programs, nodePrograms, tools, nodes });
     project.provide('cluster', cluster);
     return stop;
   } catch (error) {
-    // Containers in which tests run often allow neither namespaces nor cgroups.
-    console.error(error);
-    return skip('real nodes do not start on this machine, see above');
+    if (process.env.CI) throw error;
+    const [reason = '', ...logs] = (error as Error).message.split('\n');
+    for (const line of logs) log(line);
+    return skip(reason);
   }
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheDirectory } from '../../../scripts/cache.mjs';
@@ -16,10 +17,21 @@ const packages = [
   { spec: 'coredns=1.8.4', files: programFiles(['coredns']) },
 ];
 
-/** Why no real nodes can run on this machine; undefined if they can. */
+/** Why no set-up could give this machine real nodes; undefined if it can have them. */
 export async function findObstacle(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'real nodes need Linux';
   if (process.getuid?.() !== 0) return 'real nodes need root';
+  if (!existsSync('/etc/debian_version')) return 'real nodes need Debian or Ubuntu';
+  const { stderr } = await run('unshare', ['--net', '--mount', '--pid', '--fork', 'true'], {
+    capture: true,
+    env: { ...process.env, LC_ALL: 'C' },
+  });
+  const isForbidden = /not permitted|permission denied/i.test(stderr);
+  return isForbidden ? 'real nodes need the right to create Linux namespaces' : undefined;
+}
+
+/** The programs that must be installed first; undefined if all are there. */
+export async function findMissingPrograms(): Promise<string | undefined> {
   const list = await readFile(join(import.meta.dirname, '../debian-packages.txt'), 'utf8');
   const names = list.trim().split('\n');
   const { code, stdout } = await run('dpkg-query', ['--show', ...names], { capture: true });

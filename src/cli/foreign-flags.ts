@@ -121,7 +121,8 @@ export function translateForeign(given: readonly string[]): Translation {
       if (ours) changes.push(`${token.rawName} is called --${ours} here.`);
       if (needless) changes.push(`${token.rawName} is not needed: ${needless}`);
       if (instead) problems.push({ message: `There is no flag ${token.rawName}.`, next: instead });
-      return flag.ours && token.value !== undefined ? [`--${flag.ours}=${token.value}`] : [];
+      if (!ours) return [];
+      return [token.value === undefined ? `--${ours}` : `--${ours}=${token.value}`];
     }
     const name = names.find(({ index }) => token.kind === 'positional' && index === token.index);
     if (name) {

@@ -22,13 +22,20 @@ export function readTokens(args: readonly string[], others: Readonly<Record<stri
       multiple: true,
       ...(short && { short }),
     };
-  return parseArgs({
-    args: [...args],
-    options,
-    strict: false,
-    allowPositionals: true,
-    tokens: true,
-  }).tokens;
+  // Node's parser takes any argument as a value, even the next flag. So it gets one flag at a time.
+  const last = args.includes('--') ? args.indexOf('--') : args.length;
+  const starts = args.flatMap((argument, index) =>
+    index === 0 || (index <= last && /^-[-a-z]/i.test(argument)) ? [index] : [],
+  );
+  return starts.flatMap((start, position) =>
+    parseArgs({
+      args: args.slice(start, starts[position + 1]),
+      options,
+      strict: false,
+      allowPositionals: true,
+      tokens: true,
+    }).tokens.map((token) => ({ ...token, index: start + token.index })),
+  );
 }
 
 /**

@@ -227,3 +227,32 @@ it('refuses a path that Git Bash has rewritten', () => {
   expect(others).toEqual([]);
   expect(parseInvocation(args, {}).problems).toEqual([]);
 });
+
+describe('a flag without its value', () => {
+  it.each(['--dry-run', '-y', '-ojson', '--context=eu', '--no-alerts', '--dryrun', '--wait', '--'])(
+    'does not swallow %s',
+    (next) => {
+      expect(messages(`upgrade --values-out ${next}`)).toContain(
+        '--values-out needs a value: --values-out FILE',
+      );
+    },
+  );
+
+  it('leaves the next flag its meaning', () => {
+    const { flags, problems } = parse('-yn -o json upgrade');
+    expect(problems).toMatchObject([{ message: '--namespace needs a value: --namespace NAME' }]);
+    expect(flags.text('output')).toBe('json');
+  });
+
+  it('is not dropped from a command for helm', () => {
+    expect(messages('upgrade --kube-context --yes')).toContain(
+      '--context needs a value: --context NAME',
+    );
+  });
+
+  it('differs from a value that begins with a dash', () => {
+    const { flags, problems } = parse('upgrade --values-out=--odd -f - -f -1.yaml');
+    expect(problems).toEqual([]);
+    expect([flags.text('values-out'), ...flags.list('values')]).toEqual(['--odd', '-', '-1.yaml']);
+  });
+});

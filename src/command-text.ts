@@ -135,6 +135,9 @@ export function typedCommand(
       .filter((flag) => flag.name === given)
       .flatMap((flag) => values.flatMap((value) => flagArguments(flag, value))),
   );
+  // `ownCommand` leaves the default name out, but a typed one overrides the header of a values file.
+  const namesRelease = flags.has('values') && (flags.has('release') || typed?.flags.has('release'));
+  if (namesRelease && target.release === 'xerv') args.push('--release', target.release);
   return ownCommand(target, name, ...(isSame ? typed.operands : []), ...args);
 }
 

@@ -10,6 +10,7 @@ import { type Request, readRequest } from '../deploy/request.ts';
 import { openSession } from '../deploy/session.ts';
 import { skipFindings } from '../deploy/skips.ts';
 import { sayWarnings } from '../deploy/values-input.ts';
+import { warnOfOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Target } from '../release/target.ts';
@@ -36,6 +37,7 @@ export async function check(context: CommandContext): Promise<ExitCode> {
   }
   const session = await openSession(context, problems);
   try {
+    warnOfOtherRelease(context, request.files, session.target);
     // Without values, judge the live ones.
     const startsFromLive = request.layers.length === 0 || flags.isOn('reuse-values');
     const draft = await makeKeepingDraft(context, session, {

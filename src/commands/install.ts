@@ -5,6 +5,7 @@ import { makePlan, type PlanInput } from '../deploy/plan.ts';
 import { readRequest } from '../deploy/request.ts';
 import { openSession } from '../deploy/session.ts';
 import { settlePlan } from '../deploy/settle.ts';
+import { refuseOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
@@ -31,6 +32,7 @@ async function changeRelease(
   const request = await readRequest(context, problems);
   const session = await openSession(context, problems);
   try {
+    await refuseOtherRelease(context, request.files, session);
     const input = { ...request, ...how, writesValuesFile: true, findsNoEffect: false };
     const plan = await settlePlan(context, (manualChanges) =>
       makePlan(context, session, { ...input, manualChanges }),

@@ -5,6 +5,7 @@ import { openOfflineHelm, renderValues } from '../deploy/render.ts';
 import { readRequest } from '../deploy/request.ts';
 import { readTargetFlags } from '../deploy/target-flags.ts';
 import { sayWarnings } from '../deploy/values-input.ts';
+import { warnOfOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { secretCommand } from '../secret-command.ts';
@@ -22,7 +23,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const { flags, signal } = context;
   const { namespace, release, problems: targetProblems } = readTargetFlags(flags);
   const problems: Problem[] = [...context.invocation.problems, ...targetProblems];
-  const { chart, input, layers } = await readRequest(context, problems);
+  const { chart, input, files, layers } = await readRequest(context, problems);
   refuseProblems(exitCodes.usage, problems);
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
@@ -36,6 +37,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
   });
   sayWarnings(context, input);
+  warnOfOtherRelease(context, files, { namespace, release });
   for (const pending of secrets.pending) {
     const target = commandTarget(context.invocation);
     const { text, how } = secretCommand(target, pending);

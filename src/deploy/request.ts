@@ -9,6 +9,7 @@ import { readManualChoice } from './manual-changes.ts';
 import { readSets } from './sets.ts';
 import { readSkips, type Skips } from './skips.ts';
 import { readValuesInput, type ValuesInput } from './values-input.ts';
+import type { OwnedFile } from './values-owner.ts';
 
 /** What the user asked for, from flags and files. Needs no cluster. */
 export interface Request {
@@ -16,6 +17,7 @@ export interface Request {
   readonly skips: Skips;
   readonly manualChanges: ManualChoice | undefined;
   readonly input: ValuesInput;
+  readonly files: readonly OwnedFile[];
   /** The layers of `input`, and those of --set on top. */
   readonly layers: Layers;
 }
@@ -27,10 +29,10 @@ export interface Request {
 export async function readRequest(context: CommandContext, problems: Problem[]): Promise<Request> {
   const chart = chartOf(context, problems);
   const skips = readSkips(context, problems);
-  const input = await readValuesInput(context, problems);
+  const { files, ...input } = await readValuesInput(context, problems);
   // An upgrade applies --set again on top of the live values.
   const layers = await readSets(context, input.layers, problems);
   if (chart.bundled && problems.length === 0) problems.push(...validateLayers(layers));
   const manualChanges = readManualChoice(context.flags);
-  return { chart, skips, manualChanges, input, layers };
+  return { chart, skips, manualChanges, input, files, layers };
 }

@@ -6,6 +6,7 @@ import { questions } from '../questions/catalogue.ts';
 import { flagOf } from '../questions/question.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { ValuesDocument } from '../values/document.ts';
+import { parseHeader } from '../values/header.ts';
 import { type Layer, type Layers, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import type { PresetFile } from '../values/presets.ts';
@@ -13,6 +14,7 @@ import type { Values } from '../values/schema/index.ts';
 import { parseValuesFile, type Shell } from '../values/values-file.ts';
 import { readPreset, readPresets, unknownPreset } from './preset-files.ts';
 import { collect } from './refuse.ts';
+import type { OwnedFile } from './values-owner.ts';
 
 /** The values of an invocation, without `--set` and its variants. */
 export interface ValuesInput {
@@ -31,7 +33,7 @@ export interface ValuesInput {
 export async function readValuesInput(
   context: CommandContext,
   problems: Problem[],
-): Promise<ValuesInput> {
+): Promise<ValuesInput & { readonly files: readonly OwnedFile[] }> {
   const [presets, files] = await Promise.all([
     readNamedPresets(context, problems),
     readFiles(context, problems),
@@ -50,6 +52,7 @@ export async function readValuesInput(
   return {
     presets,
     layers,
+    files,
     topmostFile: files.at(-1),
     warnings: files.flatMap(({ warnings }) => warnings),
   };
@@ -86,7 +89,13 @@ async function readFiles(context: CommandContext, problems: Problem[]) {
       if (text === undefined) return undefined;
       const name = path === '-' ? 'standard input' : path;
       const parsed = parseValuesFile(text, name, bundled, shellFor(context, path));
-      if (parsed.ok) return { path, document: parsed.document, warnings: parsed.warnings };
+      if (parsed.ok)
+        return {
+          path,
+          owner: parseHeader(text),
+          document: parsed.document,
+          warnings: parsed.warnings,
+        };
       problems.push(...parsed.problems);
       return undefined;
     }),

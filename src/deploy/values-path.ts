@@ -12,7 +12,7 @@ import { type FileTarget, parseHeader } from '../values/header.ts';
 export const defaultName = 'xerv-values.yaml';
 
 /** The release that looks for its file. Without a connection, the wizard does not know its cluster. */
-type Seeker = ReleaseName & {
+export type Seeker = ReleaseName & {
   readonly [Key in 'context' | 'server' | 'identity' | 'uid']?: Target[Key] | undefined;
 };
 
@@ -88,7 +88,8 @@ export function describeOther(
     : `${holds} release: ${release} in namespace ${namespace} on ${cluster}.`;
 }
 
-function isOnCluster(
+/** Whether a file's header names the target's cluster, whatever its context is called today. */
+export function isOnCluster(
   context: CommandContext,
   owner: FileTarget,
   { identity, uid, context: name, server }: Seeker,

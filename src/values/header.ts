@@ -23,7 +23,7 @@ export function formatHeader(target: FileTarget, command: string): string {
 
 /** Reads the header; undefined if the file has none and so belongs to no release. */
 export function parseHeader(text: string): FileTarget | undefined {
-  const lines = text.split('\n');
+  const lines = text.split(/\r?\n/);
   const start = lines.findIndex((line) => line.startsWith('#') && line.includes(marker));
   if (start === -1) return undefined;
   const found = new Map(

@@ -7,6 +7,7 @@ import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { Tree } from '../values/tree.ts';
 import { parseValuesFile } from '../values/values-file.ts';
+import { chooseRelease } from './choose-release.ts';
 import { forgetAnswers, type WizardState, withChoices } from './state.ts';
 
 const custom = '(custom)';
@@ -50,7 +51,8 @@ async function chooseStart(state: WizardState): Promise<WizardState | undefined>
       return { ...withChoices(state, { presets: chosen, files: [] }), isCustom };
     }
     const read = await askFile(state);
-    if (read) return read;
+    const meant = read && (await chooseRelease(read, 'back'));
+    if (meant) return meant;
   }
 }
 

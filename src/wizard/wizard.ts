@@ -13,6 +13,7 @@ import { printPath } from '../values/path.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
 import { leaves } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
+import { chooseRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
 import { completeEnding } from './follow.ts';
 import { install } from './install.ts';
@@ -35,7 +36,10 @@ export async function wizard(context: CommandContext): Promise<ExitCode> {
   try {
     const connected = await connect(state);
     if (connected) state = connected;
-    ending = connected ? await guide(connected) : left;
+    // A resumed session has chosen the release for its own files.
+    const meant = connected && state.given.start ? await chooseRelease(state, 'quit') : connected;
+    if (meant) state = meant;
+    ending = meant ? await guide(meant) : left;
   } catch (error) {
     if (!context.signal.aborted || state.ended.length === 0) throw error;
     ending = left;

@@ -7,13 +7,21 @@ import type { Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { describeChoices, type SectionSummary } from '../questions/describe.ts';
 import { claimsToProtect } from '../release/claims.ts';
+import { describeFailure } from '../release/describe-state.ts';
 import { expectedSeconds } from '../release/expected-seconds.ts';
 import { describeOtherInstalls } from '../release/find-other-releases.ts';
 import type { Preview } from '../release/preview.ts';
+import { runHelm } from '../release/steps/run-helm.ts';
 import type { SteppedPlan } from '../release/steps/step.ts';
 import type { ApplyPlan } from '../release/types.ts';
 import { notesBetween, versionOf } from '../release/upgrade-notes.ts';
-import { lastWorkingRevision, ranBefore } from '../release/working-revisions.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  ranBefore,
+  readRevisions,
+  stateOf,
+} from '../release/working-revisions.ts';
 import { type Difference, diffTrees } from '../values/diff.ts';
 import { coalesce, mergeTrees } from '../values/merge.ts';
 import type { Values } from '../values/schema/index.ts';
@@ -105,7 +113,7 @@ export async function makePlan(
   const findings = skipFindings(judgement.findings, input.skips);
   const plan = toApplyPlan(draft, judgement, findings, written?.file);
   const changes = diffTrees(before ?? {}, values);
-  const [compared, noEffect] = await Promise.all([
+  const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
       draft.api,
       {
@@ -117,13 +125,15 @@ export async function makePlan(
       context.signal,
     ),
     input.findsNoEffect ? findNoEffect(context, draft, plan.manifest.objects) : [],
+    live && draft.state.history && readRevisions(session, draft.state.history, context.signal),
   ]);
   context.signal.throwIfAborted();
   refuseProblems(
     exitCodes.unfit,
     await ownedProblems(draft.api, target, live, compared.steps, context.signal),
   );
-  const fallback = fallbackRevision(draft, compared.allPodsReady);
+  const fallback = revisions && lastWorkingRevision(revisions);
+  const makesRevision = compared.steps.some(({ run }) => run === runHelm);
   return {
     session,
     draft,
@@ -134,9 +144,10 @@ export async function makePlan(
     preview: {
       ...compared.preview,
       upgradeNotes: notesOf(draft, plan.manifest),
-      ...(fallback !== undefined && {
-        wayBack: ownCommand(target, 'rollback', String(fallback)),
-      }),
+      ...(fallback !== undefined &&
+        (makesRevision || fallback !== live?.revision) && {
+          wayBack: ownCommand(target, 'rollback', String(fallback)),
+        }),
     },
     liveObjects: compared.live,
     choices: choicesOf(draft),
@@ -147,7 +158,7 @@ export async function makePlan(
     notices: [
       ...others,
       ...describeOlderChart(draft),
-      ...describeBase(draft, input.startsFromLive),
+      ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
       ...draft.overrides.notices,
       ...input.input.warnings.map(({ message }) => message),
       ...describeTaken(draft.taken),
@@ -212,11 +223,6 @@ function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: 
   return notesBetween(versionOf(live), { chartVersion, values, objects });
 }
 
-/** The revision to go back to if the change fails. */
-function fallbackRevision({ live, state }: Draft, allPodsReady: boolean): number | undefined {
-  return live && state.history && lastWorkingRevision(state.history, allPodsReady);
-}
-
 /** For another chart a notice is enough, since the user chose it. For ours, XV-904 needs consent. */
 function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
   if (chart.bundled || !live || !isNewerChart(live.chartVersion, chartVersion)) return [];
@@ -225,13 +231,25 @@ function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
   ];
 }
 
-/** The values of a failed revision may be the reason why it failed. */
-function describeBase({ live, state, session }: Draft, startsFromLive: boolean): string[] {
-  if (!startsFromLive || live?.status !== 'failed') return [];
-  const ran = state.history && ranBefore(state.history);
+/** Warns of a live revision that has not run: its values may be the reason. */
+function describeBase(
+  revisions: Revisions,
+  target: Session['target'],
+  startsFromLive: boolean,
+  makesRevision: boolean,
+): string[] {
+  const { newest: live, isUnfinished } = revisions;
+  if (stateOf(revisions, live.revision) !== 'failed') {
+    if (!isUnfinished || !makesRevision) return [];
+    const keeps = startsFromLive ? ' and starts from its values' : '';
+    return [
+      `The rollout of revision ${live.revision} is not finished. This change replaces it${keeps}.`,
+    ];
+  }
+  if (!startsFromLive) return [describeFailure(revisions)];
+  const ran = ranBefore(revisions);
   const start = `Revision ${live.revision} failed. This starts from its values`;
   if (ran === undefined) return [`${start}.`];
-  const { target } = session;
   const back = ownCommand(target, 'rollback', String(ran));
   return [
     `${start}, not those of revision ${ran}, which ran before. To start from that one, roll back: ${back}`,

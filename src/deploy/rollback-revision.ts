@@ -6,7 +6,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { copiedFrom } from '../release/copied-record.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader } from '../release/types.ts';
-import { ranBefore } from '../release/working-revisions.ts';
+import { ranBefore, stateOf } from '../release/working-revisions.ts';
 
 /**
  * Reads the revision to roll back to.
@@ -68,10 +68,11 @@ function noneRan(target: Target, history: ReleaseHistory): Problem {
   return { message, why: describeEarlier(history), next: `Choose one: ${command}` };
 }
 
-function describeEarlier({ revisions, ranRevisions }: ReleaseHistory): string {
-  const earlier = revisions
-    .slice(1)
-    .map(({ revision }) => `${revision}${ranRevisions.includes(revision) ? ' (ran)' : ''}`);
+function describeEarlier(history: ReleaseHistory): string {
+  const earlier = history.revisions.slice(1).map(({ revision }) => {
+    const state = stateOf(history, revision);
+    return state === 'unknown' ? `${revision}` : `${revision} (${state})`;
+  });
   return earlier.length === 0
     ? 'helm keeps no earlier revision.'
     : `helm keeps these earlier revisions: ${earlier.join(', ')}.`;

@@ -4,7 +4,7 @@ import { chartVersionCheck } from '../checks/concerns/versions.ts';
 import type { Check, Finding } from '../checks/types.ts';
 import type { ManualChoice } from '../cluster/deployment.ts';
 import type { ManifestObject } from '../cluster/manifest.ts';
-import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
+import type { StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -16,6 +16,12 @@ import { isInstalled, isPending, nothingInstalled } from '../release/release-sta
 import { withReplicas } from '../release/steps/hand-over-replicas.ts';
 import type { RollbackPlan } from '../release/types.ts';
 import { type ReleaseVersion, serverVersion, versionOf } from '../release/upgrade-notes.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  readRevisions,
+  stateOf,
+} from '../release/working-revisions.ts';
 import { typedValues } from '../values/chart-values.ts';
 import { diffTrees } from '../values/diff.ts';
 import { coalesce } from '../values/merge.ts';
@@ -23,6 +29,7 @@ import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft } from './draft.ts';
+import { describeFormerPassword } from './former-password.ts';
 import { judge } from './judge.ts';
 import { keepInRevision } from './kept-revision.ts';
 import { type LiveState, readLiveState } from './live-state.ts';
@@ -66,9 +73,9 @@ export async function makeRollbackPlan(
   const { target } = session;
   const { api, state, served } = await readSettled(session, signal, onWait);
   refuseProblems(exitCodes.unfit, state.problems);
-  const { history } = state;
-  if (!isInstalled(history))
+  if (!isInstalled(state.history))
     throw new DeployError(exitCodes.unfit, nothingInstalled(target, 'upgrade', []));
+  const history = await readRevisions(session, state.history, signal);
   const live = history.newest;
   const stored = await readRollbackRevision(session, target, history, revision, signal);
   const read = { session, api, state, served, live, manualChanges };
@@ -103,6 +110,7 @@ export async function makeRollbackPlan(
     createNamespace: false,
     secrets: [],
     live,
+    ranBefore: lastWorkingRevision(history),
     manifest: goal.manifest,
     lacksReplicas: whole.manifest !== stored.manifest && !kept,
     claimsToKeep: claimsToProtect(live, objects),
@@ -123,7 +131,9 @@ export async function makeRollbackPlan(
   );
   signal.throwIfAborted();
   refuseProblems(exitCodes.unfit, await ownedProblems(api, target, live, compared.steps, signal));
-  const ranLive = compared.allPodsReady || history.ranRevisions.includes(live.revision);
+  const ranLive =
+    stateOf(history, live.revision) === 'ran' ||
+    (history.isUnfinished === false && history.serving === undefined);
   const usesData = compared.preview.data.some(({ fate }) => fate === 'used');
   return {
     session,
@@ -138,7 +148,11 @@ export async function makeRollbackPlan(
       ...(ranLive && usesData ? judgeServer(versionOf(live), { objects }) : []),
     ],
     changes: diffTrees(former, values),
-    notices: [...describeRevision(goal, history), ...written.notices],
+    notices: [
+      ...describeRevision(goal, history),
+      ...(await describeFormerPassword(api, live, goal, signal)),
+      ...written.notices,
+    ],
   };
 }
 
@@ -211,10 +225,17 @@ function revisionLine({ revision, updated, chartVersion }: StoredRelease) {
   return { label: 'Revision', text: `${revision}, of ${date}, with chart ${chartVersion}` };
 }
 
-function describeRevision(goal: StoredRelease, { newest, ranRevisions }: ReleaseHistory): string[] {
+function describeRevision(goal: StoredRelease, history: Revisions): string[] {
+  const { newest, isUnfinished } = history;
+  const state = stateOf(history, goal.revision);
   const { revision, chartVersion } = goal;
   return [
-    ...(ranRevisions.includes(revision) ? [] : [`Revision ${revision} is not known to have run.`]),
+    ...(state === 'ran'
+      ? []
+      : [`Revision ${revision} ${state === 'failed' ? 'failed' : 'is not known to have run'}.`]),
+    ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
+      ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]
+      : []),
     ...(isNewerChart(newest.chartVersion, chartVersion)
       ? [`This takes the release back from chart ${newest.chartVersion} to ${chartVersion}.`]
       : []),

@@ -12,7 +12,11 @@ export interface Line {
 }
 
 /** Width of the column for labels. */
-export const labelWidth = 13;
+const labelWidth = 13;
+
+/** A label that fills the column pushes its text to the right. */
+export const widthOf = (label: string): number =>
+  label.length < labelWidth ? labelWidth : label.length + 2;
 
 /** Rows that share a label: only the first shows it. */
 export function labelled(label: string, texts: readonly string[]): readonly Line[] {
@@ -41,7 +45,7 @@ function formatLine({ text, label, sign, tone }: Line, palette: Palette): string
   const [first = '', ...others] = text.split('\n');
   if (label !== undefined)
     return [
-      `  ${label.padEnd(labelWidth)}${first}`,
+      `  ${label.padEnd(widthOf(label))}${first}`,
       ...others.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
     ];
   const style = sign === undefined ? (shown: string) => shown : styleOf(sign, palette);

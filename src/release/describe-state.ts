@@ -1,6 +1,6 @@
 import type { Release, ReleaseHistory } from '../cluster/types.ts';
 import { type CommandTarget, ownCommand } from '../command-text.ts';
-import { noWorkingRevision, ranBefore } from './working-revisions.ts';
+import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
 
 /** Whether helm's record is the same as when the plan was made. */
 export function isUntouched(
@@ -65,4 +65,9 @@ function wasStopped({ status, description }: ReleaseHistory['newest']): boolean 
 
 export function rollBackTo(target: CommandTarget, revision: number): string {
   return `Roll back to revision ${revision}, which ran: ${ownCommand(target, 'rollback', String(revision))}`;
+}
+
+/** Such as "Revision 3 failed; revision 2 still serves." */
+export function describeFailure({ newest, serving }: Revisions): string {
+  return `Revision ${newest.revision} failed${serving === undefined ? '' : `; revision ${serving} still serves`}.`;
 }

@@ -1,4 +1,5 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
+import type { RevisionMark } from '../cluster/types.ts';
 import { helmCommand, ownCommand } from '../command-text.ts';
 import { askXerv, hasPipelines } from './ask-xerv.ts';
 import { rollBackTo } from './describe-state.ts';
@@ -18,6 +19,7 @@ import {
   notice,
   type Outcome,
 } from './outcome.ts';
+import { concludeReplaced, findReplacement, guardRevision, ownRevision } from './own-revision.ts';
 import { releaseShape } from './read-snapshot.ts';
 import { countPods, type RolloutState } from './rollout-state.ts';
 import type { Change, StepEnd } from './steps/step.ts';
@@ -30,10 +32,13 @@ import { type WatchResult, watchRollout } from './watch.ts';
  * @param isLast false while helm has yet to run again: a rollback does not stop there
  */
 export async function* watchPods(
-  { deps, plan, signal, done }: Change,
+  change: Change,
   { isLast = true } = {},
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { deps, plan, signal, done } = change;
   const { target } = plan;
+  const guard = guardRevision(change);
+  let replacement: string | undefined;
   const watched = yield* watchRollout(
     deps,
     {
@@ -41,6 +46,10 @@ export async function* watchPods(
       shape: releaseShape(plan.manifest.objects),
       timeoutSeconds: plan.timeoutSeconds,
       secrets: plan.secrets.map(({ pending }) => pending.material.reveal()),
+      isReplaced: async (snapshot) => {
+        replacement = await guard(snapshot);
+        return replacement !== undefined;
+      },
     },
     signal,
   );
@@ -48,15 +57,12 @@ export async function* watchPods(
   // Asked while the volume is tried: without an answer it takes seconds.
   const answers = isEnd ? askXerv(deps.api, target.namespace, watched.pods, signal) : undefined;
   const result = isEnd ? yield* tryReady(deps, target, watched, signal) : watched;
+  if (result.kind !== 'blind') replacement ??= await findReplacement(change);
+  if (replacement) return yield* concludeReplaced(change, replacement);
   const status = `See the state: ${ownCommand(target, 'status')}`;
   switch (result.kind) {
     case 'ready':
-      if (isLast && done.startedHelm)
-        await deps.releases.markRan({
-          namespace: target.namespace,
-          name: target.release,
-          before: done.halfway ?? plan.live?.revision,
-        });
+      if (isLast) await markRevision(change, 'ran');
       done.rollout = result.state;
       if (answers) done.xerv = await answers;
       return undefined;
@@ -74,13 +80,22 @@ export async function* watchPods(
       });
     case 'failing':
     case 'timeout':
+      await markRevision(change, watched.kind === 'ready' ? 'unwritable' : 'failed');
       return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, plan),
         state: `${describeServing(result.state)} Nothing was rolled back.`,
         diagnoses: result.diagnoses,
-        next: [status, ...rollbackSteps(plan)],
+        next: [status, ...rollbackSteps(change)],
       });
   }
+}
+
+/** A command that changes nothing has no consent, so it leaves no mark either. */
+async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
+  const own = ownRevision(change);
+  if (!own || !(change.done.startedHelm || change.deps.writes.any())) return;
+  const { namespace, release: name } = change.plan.target;
+  await change.deps.releases.mark({ namespace, name, revision: own.revision }, mark);
 }
 
 /** XERV becomes ready even if it cannot write its data. */
@@ -99,11 +114,11 @@ async function* tryReady(
 }
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
-export async function* concludeRollout({
-  deps,
-  plan,
-  done,
-}: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+export async function* concludeRollout(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+  // Steps after the watch can take minutes.
+  const replacement = await findReplacement(change);
+  if (replacement) return yield* concludeReplaced(change, replacement);
+  const { deps, plan, done } = change;
   const { target } = plan;
   const objects = plan.manifest.objects;
   const wrong = objectProblems(await readObjectStates(deps.api, target, objects), target);
@@ -152,7 +167,10 @@ function failureMessage(
   return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
 }
 
-function rollbackSteps({ action, target, live, ranBefore }: ChangePlan): string[] {
+function rollbackSteps(change: Change): string[] {
+  const { action, target, live, ranBefore } = change.plan;
+  // Without a new revision, the one that ran may be the one that fails now.
+  if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
   if (action === 'rollback') return [];
   if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
   return [

@@ -91,7 +91,11 @@ function pendingWork(workload: WorkloadSnapshot, now: number): string[] {
   else if (unavailable > 0)
     missing.push(`${unavailable} of ${wanted} pods of ${name} to stay ready a while`);
   const surplus = (status?.replicas ?? 0) - wanted;
-  if (surplus > 0) missing.push(`${surplus} surplus pods of ${name} to stop`);
+  // The controller counts an old ready pod as ready, and its unready successor as surplus.
+  const successors =
+    unready <= 0 && surplus > 0 && nameUnready({ ...workload, pods: currentPods(workload) });
+  if (successors) missing.push(`${successors} to be ready`);
+  else if (surplus > 0) missing.push(`${surplus} surplus pods of ${name} to stop`);
   const stopping = workload.pods.filter((pod) => isStillStopping(pod, now)).length;
   if (missing.length === 0 && stopping > 0) missing.push(`${stopping} old pods to stop`);
   return missing;

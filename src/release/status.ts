@@ -22,11 +22,13 @@ import { addDetails, looksWrong, readSnapshot, releaseShape } from './read-snaps
 import { isInstalled, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { countPods, type RolloutState, rolloutState } from './rollout-state.ts';
 import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+import { judgeRevision, type RevisionStatus } from './status-revision.ts';
 import { readWithoutRecord } from './status-without-record.ts';
 import type { Target } from './target.ts';
 import { readTargetState, type TargetState } from './target-state.ts';
 import type { ReleaseReader } from './types.ts';
 import { unfinishedProblems } from './unfinished-change.ts';
+import { readRevisions } from './working-revisions.ts';
 
 /** Number of ready and updated pods of a workload. */
 export interface WorkloadStatus {
@@ -45,6 +47,8 @@ export interface ReleaseStatus {
   /** One sentence. */
   readonly summary: string;
   readonly release: ReleaseSummary | undefined;
+  /** How the newest revision fared; absent if its pods cannot be read. */
+  readonly rollout?: RevisionStatus;
   readonly backend: string | undefined;
   readonly workloads: readonly WorkloadStatus[];
   readonly pods: readonly PodState[];
@@ -121,20 +125,26 @@ export async function readStatus(
         : []),
       ...ownerNotice(owner, target),
       ...describeNewerChart(newest),
-      ...recoveryNotices(state.history, target, deps.now()),
     ],
   };
   if (!read.ok) {
     const doing = `read the pods of release ${target.release}`;
     const problem = describeApiFailure(read.failure, { doing, access: deps.access });
-    return { ...known, summary: describeState(state.history, target), problems: [problem] };
+    const notices = [...known.notices, ...recoveryNotices(state.history, target, deps.now())];
+    return {
+      ...known,
+      notices,
+      summary: describeState(state.history, target),
+      problems: [problem],
+    };
   }
   const now = deps.now();
-  const [snapshot, xerv, outside] = await Promise.all([
+  const [snapshot, xerv, revisions, outside] = await Promise.all([
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
     askXerv(deps.api, target.namespace, podsOf(read.value), signal),
+    readRevisions(deps, state.history, signal, read.value),
     readOutsideUrl(deps.api, target, objects, signal),
   ]);
   const rollout = rolloutState(snapshot, now);
@@ -147,12 +157,14 @@ export async function readStatus(
     (name) => snapshot.workloads.find((one) => one.name === name)?.live,
   );
   const judged = judgeHealth(newest, snapshot, suspicions, now);
-  const seen = ends || wrong.length > 0 ? 'failing' : judged.health;
+  const verdict = judgeRevision(revisions, judged.health, target);
+  const seen = ends || verdict.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
   return {
     ...known,
     health,
-    summary: `${describeState(state.history, target)} ${describeRollout(rollout, judged)}.`,
+    summary: `${verdict.summary} ${describeRollout(rollout, judged)}.`,
+    rollout: verdict.rollout,
     workloads: snapshot.workloads.map(toWorkloadStatus),
     pods: rollout.pods,
     xerv,
@@ -161,6 +173,8 @@ export async function readStatus(
     problems: [...wrong, ...unfinished],
     notices: [
       ...known.notices,
+      ...recoveryNotices(revisions, target, now),
+      ...verdict.notices,
       ...sizeNotices(target, objects, rollout.claims),
       ...warnOfOpenApi(objects),
     ],

@@ -34,6 +34,8 @@ export interface WatchOptions {
   readonly secrets?: readonly string[];
   /** Whether there is nothing left to wait for, though the rollout is not complete. */
   readonly isEnough?: (state: RolloutState) => boolean;
+  /** Whether the pods are no longer those to watch. The watch then stops without showing them. */
+  readonly isReplaced?: (snapshot: Snapshot) => Promise<boolean>;
 }
 
 export type WatchDependencies = Pick<ReleaseDependencies, 'now' | 'sleep' | 'graces'> & {
@@ -54,7 +56,7 @@ export type WatchResult =
       readonly state: RolloutState;
       readonly diagnoses: readonly Diagnosis[];
     }
-  /** The user stopped watching. */
+  /** The user stopped watching, or another change took over. */
   | { readonly kind: 'stopped'; readonly state: RolloutState | undefined }
   /** The server is no longer reachable. */
   | { readonly kind: 'blind'; readonly message: string };
@@ -95,6 +97,7 @@ export async function* watchRollout(
       );
     }
     if (read.ok) {
+      if (await options.isReplaced?.(read.value)) return { kind: 'stopped', state };
       answeredAt = time;
       if (isAwayTold) yield notice('The cluster answers again.');
       isAwayTold = false;

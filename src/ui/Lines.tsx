@@ -1,5 +1,5 @@
 import { Box } from 'ink';
-import { findDetails, type Line, labelWidth, type Sign } from '../plain/line.ts';
+import { findDetails, type Line, type Sign, widthOf } from '../plain/line.ts';
 import { Text } from './Text.tsx';
 
 /** Each sign with its colour; both say the same. */
@@ -35,7 +35,7 @@ function Row({
   return (
     <Box paddingLeft={indent}>
       {label !== undefined && (
-        <Box width={labelWidth} flexShrink={0}>
+        <Box width={widthOf(label)} flexShrink={0}>
           <Text dimColor>{label}</Text>
         </Box>
       )}

@@ -1,8 +1,8 @@
 import { inParallel } from '../cluster/in-parallel.ts';
-import type { ReleaseHistory, ReleaseRevision, StoredRelease } from '../cluster/types.ts';
+import type { StoredRelease } from '../cluster/types.ts';
 import { otherValues } from '../deploy/other-values.ts';
 import { changedChoices } from '../questions/describe.ts';
-import { ranBefore } from '../release/working-revisions.ts';
+import { ranBefore, readRevisions, stateOf } from '../release/working-revisions.ts';
 import { typedValues } from '../values/chart-values.ts';
 import { coalesce } from '../values/merge.ts';
 import type { Tree } from '../values/tree.ts';
@@ -12,6 +12,7 @@ import type { WizardState } from './state.ts';
 const parallelReads = 5;
 
 const unknown = '? unknown';
+const stateTexts = { ran: '✓ ran', failed: '✗ failed', unknown };
 
 /** Asks for the revision to roll back to. @returns undefined if the user goes back */
 export async function chooseRevision(state: WizardState): Promise<number | undefined> {
@@ -27,14 +28,17 @@ export async function chooseRevision(state: WizardState): Promise<number | undef
     return undefined;
   }
   const { namespace, name } = history.newest;
-  const records = await ui.busy('Reading the earlier revisions', () =>
-    inParallel(earlier, parallelReads, async ({ revision }) => {
-      const read = await session.releases.revision({ namespace, name, revision }, context.signal);
-      return read.ok ? read.value : undefined;
-    }),
+  const [revisions, records] = await ui.busy('Reading the earlier revisions', () =>
+    Promise.all([
+      readRevisions(session, history, context.signal),
+      inParallel(earlier, parallelReads, async ({ revision }) => {
+        const read = await session.releases.revision({ namespace, name, revision }, context.signal);
+        return read.ok ? read.value : undefined;
+      }),
+    ]),
   );
-  const ran = ranBefore(history);
-  const states = earlier.map((one) => stateOf(one, history));
+  const ran = ranBefore(revisions);
+  const states = earlier.map(({ revision }) => stateTexts[stateOf(revisions, revision)]);
   const reply = await ui.choose({
     title: 'Roll back to which revision?',
     lines: states.includes(unknown) ? [{ text: '?: nobody saw its pods become ready.' }] : [],
@@ -55,12 +59,6 @@ export async function chooseRevision(state: WizardState): Promise<number | undef
     selected: ran === undefined ? undefined : String(ran),
   });
   return reply.kind === 'chosen' ? Number(reply.value) : undefined;
-}
-
-/** helm calls a revision deployed or superseded even if its pods never became ready. */
-function stateOf({ revision, status }: ReleaseRevision, { ranRevisions }: ReleaseHistory): string {
-  if (ranRevisions.includes(revision)) return '✓ ran';
-  return status === 'failed' ? '✗ failed' : unknown;
 }
 
 /** `23 Dec, 14:07`; of another year without the time. */

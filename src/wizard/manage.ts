@@ -21,6 +21,7 @@ export async function manage(start: WizardState): Promise<Ending> {
     const status = await ui.busy('Looking at the release', () =>
       readStatus(session, session.target, context.signal),
     );
+    const back = status.rollout?.state === 'failed' ? status.rollout.ranBefore : undefined;
     const reply = await ui.choose({
       title: `${session.target.release === 'xerv' ? 'XERV' : session.target.release} is installed here`,
       backLabel: 'quit',
@@ -32,7 +33,11 @@ export async function manage(start: WizardState): Promise<Ending> {
           label: 'Upgrade',
           hint: 'to the newest chart and server, or to finish a change',
         },
-        { value: 'rollback', label: 'Roll back', hint: 'to an earlier revision' },
+        {
+          value: 'rollback',
+          label: 'Roll back',
+          hint: back === undefined ? 'to an earlier revision' : `to revision ${back}, which ran`,
+        },
         { value: 'uninstall', label: 'Uninstall', hint: 'You decide about the data.' },
       ],
     });

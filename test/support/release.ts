@@ -152,7 +152,7 @@ export async function makePlan(
     manifest: new Manifest(rendered.value),
     claimsToKeep: claimsToProtect(live, objects),
     timeoutSeconds: options.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
-    ranBefore: state.history && lastWorkingRevision(state.history, false),
+    ranBefore: state.history && lastWorkingRevision(state.history),
     valuesFile: options.valuesFile,
   };
   if (!version.ok) throw new Error(version.failure.detail);

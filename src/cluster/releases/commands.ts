@@ -119,6 +119,8 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
         newest: stored.value,
         deployedRevision: revisions.find(({ status }) => status === 'deployed')?.revision,
         ranRevisions: [],
+        failedRevisions: [],
+        unwritableRevisions: [],
         revisions: revisions.map(({ revision, status }) => ({ revision, status })),
       },
     };
@@ -137,8 +139,8 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
     chart: async () => notInCluster,
     change: async () => notInCluster,
     forget: async () => notInCluster,
-    markRan: async () => {},
-    rememberRan: async () => async () => {},
+    mark: async () => {},
+    rememberMarks: async () => async () => {},
     async list({ namespace, chartName }, signal) {
       const scope = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;
       const listed = await run(['list', scope, ...everyStatus, '--max=0', '--output=json'], signal);

@@ -9,6 +9,7 @@ import type {
   ObjectMetadata,
   ReleaseHistory,
   ReleaseStorage,
+  RevisionMark,
   RevisionName,
   StoredRelease,
 } from '../types.ts';
@@ -22,10 +23,11 @@ const parallelReads = 8;
 const objectPrefix = 'sh.helm.release.v1.';
 
 /**
- * Marks a revision whose pods became ready, on helm's object of that revision. helm 3.13+ copies
+ * Says how the rollout of a revision ended, on helm's object of that revision. helm 3.13+ copies
  * labels to later revisions, so the value names the revision that is meant.
  */
-const ranLabel = 'create-xerv-deploy/ran-revision';
+const labelOf = (mark: RevisionMark) => `create-xerv-deploy/${mark}-revision`;
+const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable'];
 
 /** A stored revision, read from the labels of its object. Source: helm, pkg/storage/driver. */
 interface StoredRevision {
@@ -34,8 +36,7 @@ interface StoredRevision {
   readonly name: string;
   readonly revision: number;
   readonly status: string;
-  /** Value of {@link ranLabel}; NaN without the label. */
-  readonly ran: number;
+  readonly labels: ObjectMetadata['labels'];
 }
 
 type RevisionObject = Pick<StoredRevision, 'object' | 'namespace' | 'name' | 'revision'>;
@@ -95,9 +96,9 @@ export function createObjectStorage(api: Api, kind: 'secrets' | 'configmaps'): R
       : unreadable(revision);
   };
 
-  const mark = (object: RevisionObject) => {
-    const body = { metadata: { labels: { [ranLabel]: String(object.revision) } } };
-    return api.patch(pathOf(object), body, labelled);
+  const mark: ReleaseStorage['mark'] = async (revision, how) => {
+    const body = { metadata: { labels: { [labelOf(how)]: String(revision.revision) } } };
+    await api.patch(pathOf(toObject(revision)), body, labelled);
   };
 
   return {
@@ -160,25 +161,20 @@ export function createObjectStorage(api: Api, kind: 'secrets' | 'configmaps'): R
       }
       return { ok: true, value: undefined };
     },
-    async markRan({ namespace, name, before }) {
-      const listed = await listRevisions(namespace, name, undefined);
-      const revisions = listed.ok ? listed.value : [];
-      const [newest, ...attempts] = revisions.filter(({ revision }) => revision > (before ?? 0));
-      // Only our own failed attempts may lie between `before` and the newest revision.
-      const isOurs = before === undefined || attempts.every(({ status }) => status === 'failed');
-      if (newest?.status !== 'deployed' || !isOurs) return;
-      await mark(newest);
-    },
-    async rememberRan({ namespace, name }) {
-      const listed = await listRevisions(namespace, name, undefined);
-      const ran = listed.ok ? ranAmong(listed.value) : [];
+    mark,
+    async rememberMarks({ namespace, name }) {
+      const before = await listRevisions(namespace, name, undefined);
       return async () => {
-        if (ran.length === 0) return;
+        if (!before.ok || before.value.length === 0) return;
         const after = await listRevisions(namespace, name, undefined);
         if (!after.ok) return;
-        const still = ranAmong(after.value);
-        const lost = ran.filter((revision) => !still.includes(revision));
-        await Promise.all(after.value.filter(({ revision }) => lost.includes(revision)).map(mark));
+        for (const how of marks) {
+          const [had, has] = [marked(before.value, how), marked(after.value, how)];
+          const lost = after.value.filter(
+            ({ revision }) => had.includes(revision) && !has.includes(revision),
+          );
+          await Promise.all(lost.map((one) => mark(one, how)));
+        }
       };
     },
     async list({ namespace, chartName }, signal) {
@@ -214,21 +210,23 @@ function toRevision(metadata: ObjectMetadata, namespace: string | undefined): St
   const where = metadata.namespace ?? namespace;
   if (!metadata.name.startsWith(objectPrefix) || !name || !where || !Number.isInteger(revision))
     return [];
-  const ran = Number(metadata.labels?.[ranLabel] ?? Number.NaN);
-  return [{ object: metadata.name, namespace: where, name, revision, status, ran }];
+  return [
+    { object: metadata.name, namespace: where, name, revision, status, labels: metadata.labels },
+  ];
 }
 
-/** The revisions that are marked as ones that ran. */
-const ranAmong = (revisions: readonly StoredRevision[]): number[] =>
+const marked = (revisions: readonly StoredRevision[], mark: RevisionMark): number[] =>
   revisions.flatMap(({ revision }) =>
-    revisions.some(({ ran }) => ran === revision) ? [revision] : [],
+    revisions.some(({ labels }) => labels?.[labelOf(mark)] === String(revision)) ? [revision] : [],
   );
 
 function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]): ReleaseHistory {
   return {
     newest,
     deployedRevision: revisions.find(({ status }) => status === 'deployed')?.revision,
-    ranRevisions: ranAmong(revisions),
+    ranRevisions: marked(revisions, 'ran'),
+    failedRevisions: marked(revisions, 'failed'),
+    unwritableRevisions: marked(revisions, 'unwritable'),
     revisions: revisions.map(({ revision, status }) => ({ revision, status })),
   };
 }

@@ -54,11 +54,18 @@ export interface ReleaseHistory {
   readonly newest: StoredRelease;
   /** The newest revision with the status `deployed`. Its pods may never have been ready. */
   readonly deployedRevision: number | undefined;
-  /** Revisions whose pods became ready, newest first: see `markRan`. */
+  /** Revisions whose pods became ready, newest first: see `mark`. */
   readonly ranRevisions: readonly number[];
+  /** Revisions whose rollout failed or timed out. */
+  readonly failedRevisions: readonly number[];
+  /** Revisions whose pods became ready, but could not write their data. */
+  readonly unwritableRevisions: readonly number[];
   /** Newest first. */
   readonly revisions: readonly ReleaseRevision[];
 }
+
+/** How the rollout of a revision ended. */
+export type RevisionMark = 'ran' | 'failed' | 'unwritable';
 
 /** A change to helm's record of a revision. */
 export interface RecordChange {
@@ -99,22 +106,16 @@ export interface ReleaseStorage {
   /** Deletes helm's records of a release, and none of its objects. */
   forget(release: Pick<Release, 'namespace' | 'name'>): Promise<ApiResult<void>>;
   /**
-   * Marks the newest revision as one whose pods became ready. helm's status does not say so: it is
-   * `deployed` as soon as the objects are applied. Does nothing if someone else changed the release
-   * meanwhile, or if helm stores releases outside the cluster.
-   * @param before the previous revision; undefined for a first install
+   * Notes how the rollout of a revision ended. helm's status does not say so: it is `deployed` as soon
+   * as the objects are applied. Does nothing if helm stores releases outside the cluster.
    */
-  markRan(release: {
-    readonly namespace: string;
-    readonly name: string;
-    readonly before: number | undefined;
-  }): Promise<void>;
+  mark(revision: RevisionName, mark: RevisionMark): Promise<void>;
   /**
-   * Remembers the marks of `markRan` while helm runs: helm 3.12 removes them from the revision that
+   * Remembers the marks while helm runs: helm 3.12 removes them from the revision that
    * it supersedes.
    * @returns sets again those that are gone
    */
-  rememberRan(release: Pick<Release, 'namespace' | 'name'>): Promise<() => Promise<void>>;
+  rememberMarks(release: Pick<Release, 'namespace' | 'name'>): Promise<() => Promise<void>>;
   /**
    * Lists the newest revision of every release, by name. Includes uninstalled releases whose
    * history helm kept.

@@ -1,4 +1,5 @@
 import { helmJson } from '../../values/yaml.ts';
+import type { RevisionChange } from '../own-revision.ts';
 import type { ApplyPlan } from '../types.ts';
 import type { Change, StepEnd } from './step.ts';
 
@@ -15,7 +16,8 @@ export async function applyWithHelm({
   deps: { helm, releases },
   plan,
   signal,
-}: Pick<Change, 'deps' | 'plan' | 'signal'>): Promise<StepEnd | undefined> {
+  done,
+}: RevisionChange): Promise<StepEnd | undefined> {
   const { release, namespace } = plan.target;
   const common = { release, namespace, forceConflicts: plan.forceConflicts, signal };
   const upgrade = ({ chart, values, description }: HelmInput) =>
@@ -28,12 +30,30 @@ export async function applyWithHelm({
       values: helmJson(values),
       ...(description === undefined ? {} : { description }),
     });
-  const markAgain = await releases.rememberRan({ namespace, name: release });
+  const name = { namespace, name: release };
+  const readHistory = () =>
+    releases.history(name).then((read) => (read.ok ? read.value : undefined));
+  const before = await readHistory();
+  // Only its pods may show that this revision ran, and helm is about to replace them.
+  if (plan.ranBefore !== undefined && !before?.ranRevisions.includes(plan.ranBefore))
+    await releases.mark({ ...name, revision: plan.ranBefore }, 'ran');
+  const markAgain = await releases.rememberMarks(name);
   const result = await (plan.action !== 'rollback'
     ? upgrade(plan)
     : plan.changed
       ? upgrade(plan.changed)
       : helm.rollback({ ...common, revision: plan.revision }));
   await markAgain();
-  return result.ok ? undefined : { helm: result.failure };
+  if (!result.ok) return { helm: result.failure };
+  const after = await readHistory();
+  const last = (before?.newest ?? plan.live)?.revision ?? 0;
+  // `helm rollback` prints no number. Failed revisions on the way are our own attempts.
+  const next = after?.revisions.findLast(
+    ({ revision, status }) => revision > last && status !== 'failed',
+  );
+  const revision = Number(
+    /^REVISION: (\d+)$/m.exec(result.value)?.[1] ?? next?.revision ?? last + 1,
+  );
+  done.made = after?.newest.revision === revision ? after.newest : { revision };
+  return undefined;
 }

@@ -164,7 +164,7 @@ test('revisions stay marked as ones that ran, though helm 3.12 removes the label
   }));
   const storage = createObjectStorage(createApi(transport, 1_000), 'secrets');
 
-  const markAgain = await storage.rememberRan({ namespace: 'team', name: 'xerv' });
+  const markAgain = await storage.rememberMarks({ namespace: 'team', name: 'xerv' });
   items = [revision(1, {}), revision(2, {})];
   await markAgain();
   items = [revision(1, ran), revision(2, {})];

@@ -1,56 +1,51 @@
-import { describe, expect, test } from 'vitest';
-import type { ManifestObject } from '../../../src/cluster/manifest.ts';
+import { expect, test } from 'vitest';
+import { podTemplate } from '../../../src/cluster/objects/pods.ts';
 import type { ReleaseHistory } from '../../../src/cluster/types.ts';
-import { allPodsReady } from '../../../src/deploy/compare/read-live.ts';
-import { lastWorkingRevision, ranBefore } from '../../../src/release/working-revisions.ts';
+import { followsTemplate } from '../../../src/release/pod-template.ts';
+import { lastWorkingRevision, ranBefore, stateOf } from '../../../src/release/working-revisions.ts';
 
 /** @param statuses by revision, the first one first */
-function history(statuses: readonly string[], ran: readonly number[]): ReleaseHistory {
+function history(
+  statuses: readonly string[],
+  ranRevisions: readonly number[],
+  failedRevisions: readonly number[] = [],
+): ReleaseHistory {
   const revisions = statuses.map((status, index) => ({ revision: index + 1, status })).reverse();
-  return { newest: revisions[0], ranRevisions: ran, revisions } as unknown as ReleaseHistory;
+  const marks = { ranRevisions, failedRevisions, unwritableRevisions: [] };
+  return { newest: revisions[0], revisions, ...marks } as unknown as ReleaseHistory;
 }
 
-describe('where a change leads back to', () => {
-  test.each([
-    ['the live one, which was seen to run before', ['superseded', 'deployed'], [2, 1], false, 2],
-    ['the live one, which runs now', ['superseded', 'deployed'], [], true, 2],
-    ['one before the live one, which never ran', ['superseded', 'deployed'], [1], false, 1],
-    ['none: superseded says nothing', ['superseded', 'deployed'], [], false, undefined],
-    // Its pods are those of an earlier revision.
-    ['one before one that helm failed at', ['superseded', 'failed'], [1], true, 1],
-    ['none where helm failed at the first', ['failed'], [], true, undefined],
-  ])('%s', (_, statuses, ran, isRunning, revision) => {
-    expect(lastWorkingRevision(history(statuses, ran), isRunning)).toBe(revision);
-  });
-
-  test('is never the newest one itself, once that has failed', () => {
-    expect(ranBefore(history(['superseded', 'superseded', 'failed'], [3, 1]))).toBe(1);
-  });
+test.each([
+  ['the live revision if it ran', ['superseded', 'deployed'], [2, 1], 2],
+  ['an earlier revision if the live one never ran', ['superseded', 'deployed'], [1], 1],
+  ['nowhere if helm only says superseded', ['superseded', 'deployed'], [], undefined],
+  ['an earlier revision if helm failed', ['superseded', 'failed'], [1], 1],
+  ['nowhere if the first install failed', ['failed'], [], undefined],
+])('the way back leads to %s', (_, statuses, ran, revision) => {
+  expect(lastWorkingRevision(history(statuses, ran))).toBe(revision);
 });
 
-describe('a release runs', () => {
-  const release = [
-    { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'xerv' }, spec: {} },
-  ] as unknown as ManifestObject[];
-  const live = (status: object, replicas = 3) =>
-    new Map([
-      [
-        'StatefulSet/xerv',
-        {
-          state: 'present' as const,
-          object: { metadata: { name: 'xerv', generation: 2 }, spec: { replicas }, status },
-        },
-      ],
-    ]);
-  const ready = { observedGeneration: 2, readyReplicas: 3, updatedReplicas: 3 };
-  test.each([
-    ['where all are ready', live(ready), true],
-    ['not where one is not', live({ ...ready, readyReplicas: 2 }), false],
-    ['not where old pods serve', live({ ...ready, updatedReplicas: 1 }), false],
-    ['not where nothing is known of the newest', live({ ...ready, observedGeneration: 1 }), false],
-    ['not where it rests', live(ready, 0), false],
-    ['not where it is not there', new Map(), false],
-  ])('%s', (_, objects, wanted) => {
-    expect(allPodsReady(release, objects)).toBe(wanted);
-  });
+test('a rollback never goes to the newest revision', () => {
+  expect(ranBefore(history(['superseded', 'superseded', 'failed'], [3, 1]))).toBe(1);
+});
+
+test('a revision failed if helm or the watch says so, unless it ran later', () => {
+  const all = history(['superseded', 'superseded', 'failed', 'deployed'], [1], [2, 1]);
+  expect([1, 2, 3, 4].map((one) => stateOf(all, one))).toEqual([
+    'ran',
+    'failed',
+    'failed',
+    'unknown',
+  ]);
+});
+
+test.each([
+  [{ image: 'a', resources: { limits: { cpu: '500m' } }, imagePullPolicy: 'Always' }, true],
+  [{ image: 'b', resources: { limits: { cpu: '500m' } } }, false],
+  [{ image: 'a', resources: { limits: { cpu: '1' } } }, false],
+  [{ image: 'a' }, false],
+])('a pod with %j follows its template: %s', (container, follows) => {
+  const of = (one: object) => podTemplate.parse({ spec: { containers: [{ name: 'x', ...one }] } });
+  const template = of({ image: 'a', tty: false, resources: { limits: { cpu: 0.5 } } });
+  expect(followsTemplate(of(container), template)).toBe(follows);
 });

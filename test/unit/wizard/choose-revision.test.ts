@@ -20,10 +20,12 @@ test('the list of revisions says when each was made, whether it ran, and what it
     cluster: {
       history: {
         newest: { namespace: 'xerv', name: 'xerv', revision: 6 },
-        ranRevisions: [4, 2, 1],
+        ranRevisions: [6, 4, 2, 1],
+        failedRevisions: [3],
+        unwritableRevisions: [],
         revisions: [6, 5, 4, 3, 2, 1].map((revision) => ({
           revision,
-          status: revision === 3 ? 'failed' : 'superseded',
+          status: 'superseded',
         })),
       },
       session: {

@@ -1,0 +1,101 @@
+import { expect, test } from 'vitest';
+import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
+import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
+import { bundledChart, plainHelm } from '../support/plain-helm.ts';
+
+const image = (tag: string) => `registry.example/xerv:${tag}`;
+
+describeCluster('revisions', (cluster) => {
+  async function installed(flags = ['--preset', 'evaluation'], env = {}): Promise<Workplace> {
+    const place = await openWorkplace(cluster, await makeNamespace(cluster));
+    expect(await place.run(['install', ...flags, '--yes'], { env })).toMatchObject({ code: 0 });
+    return place;
+  }
+  const helmUpgrade = ({ namespace }: Workplace, tag: string) =>
+    plainHelm(cluster, { namespace }, [
+      'upgrade',
+      'xerv',
+      bundledChart,
+      '--reuse-values',
+      `--set=image.tag=${tag}`,
+    ]);
+  const podWith = ({ kubectl }: Workplace, tag: string) =>
+    eventually(
+      async () => (await kubectl('get', 'pods', '-o', 'json')).stdout.includes(tag) || undefined,
+    );
+  const records = async ({ kubectl }: Workplace) =>
+    (await kubectl('get', 'secrets', '-o', 'jsonpath={.items[*].metadata.labels}')).stdout;
+
+  test('a revision that ran unwatched is the way back after a failure', async () => {
+    const place = await installed();
+    const { run } = place;
+    await helmUpgrade(place, '0.1.1');
+    const before = await records(place);
+    expect((await run(['upgrade'])).stdout).toContain('Already up to date');
+    expect(await records(place)).toBe(before);
+
+    const failed = await run([
+      'upgrade',
+      '--image',
+      image('0.1.2-never-ready'),
+      '--timeout',
+      '2s',
+      '--yes',
+    ]);
+    expect(failed.stdout).toMatch(/Way back +create-xerv-deploy rollback 2 /);
+    expect(failed.stdout).toMatch(/XERV 0\.1\.2-never-ready +This/);
+    expect(await records(place)).toContain('ran-revision":"2"');
+    const status = await run(['status']);
+    expect(status.code).toBe(1);
+    expect(status.stdout).toContain('Revision 3 failed; revision 2 still serves.');
+    expect(status.stdout).toContain('create-xerv-deploy rollback 2 ');
+    expect(status.stdout).not.toContain('surplus');
+    expect((await run(['rollback', '--yes'])).stdout).toContain('Revision 2 is restored');
+    expect((await run(['rollback', '9'])).stderr).toContain('3 (failed), 2 (ran), 1 (ran)');
+  });
+
+  test('the Raft pods that still serve show which revision of plain helm ran', async () => {
+    const place = await installed(['--backend', 'raft', '--replicas', '3']);
+    await helmUpgrade(place, '0.1.1');
+    await place.kubectl('rollout', 'status', 'statefulset/xerv');
+    await helmUpgrade(place, '0.1.2-never-ready');
+    await podWith(place, 'never-ready');
+    expect((await place.run(['rollback', '--dry-run'])).stdout).toMatch(/Revision +2, of/);
+  });
+
+  test('a watch ends with 4 when someone replaces, edits or removes its revision', async () => {
+    const place = await installed();
+    const { run, kubectl, namespace } = place;
+    async function interfere(tag: string, said: string, other: () => Promise<unknown>) {
+      const watching = run(['upgrade', '--image', image(tag), '--yes']);
+      await podWith(place, tag);
+      await other();
+      expect(await watching).toMatchObject({ code: 4, stdout: expect.stringContaining(said) });
+    }
+    await interfere('0.1.2-never-ready', 'replaced revision 2', async () => {
+      const { code, stdout } = await run(['upgrade', '--image', image('0.1.3'), '--yes']);
+      expect(code, stdout).toBe(0);
+      expect(stdout).toContain('The rollout of revision 2 is not finished');
+      expect(stdout).toMatch(/Way back +create-xerv-deploy rollback 1 /);
+    });
+    const setImage = (tag: string) =>
+      kubectl('set', 'image', 'deployment/xerv', `xerv=${image(tag)}`);
+    await interfere('0.1.4-never-ready', 'changed the pod template', () => setImage('0.1.3'));
+    expect(await records(place)).not.toMatch(/-revision":"[24]"/);
+    await setImage('0.1.4-never-ready');
+    await interfere('0.1.5-never-ready', 'uninstalled release xerv', () =>
+      plainHelm(cluster, { namespace }, ['uninstall', 'xerv']),
+    );
+  });
+
+  test('a rollback says that it returns to the previous password', async () => {
+    const env = (word: string) => ({
+      XERV_DEPLOY_REDIS_URL: `redis://:${word}@redis.example:6379`,
+    });
+    const { run } = await installed(['--backend', 'redis'], env('first-word'));
+    await run(['upgrade', '--yes'], { env: env('second-word') });
+    const { stdout } = await run(['rollback', '--dry-run']);
+    expect(stdout).toContain('This returns to the previous Redis password');
+    expect(stdout).not.toContain('-word');
+  });
+});

@@ -27,6 +27,20 @@ describe.each([
     expect(after).not.toEqual(before);
   });
 
+  test.concurrent('the hash on the pods is stable, and differs between namespaces', async () => {
+    const [first, again, other] = await Promise.all(
+      ['one', 'one', 'two'].map(async (namespace) => {
+        const { podTemplate } = await render(
+          { dispatch: { backend, [backend]: { url } } },
+          { namespace },
+        );
+        return podTemplate.metadata.annotations?.['checksum/dispatch-url'];
+      }),
+    );
+    expect(again).toBe(first);
+    expect(other).not.toBe(first);
+  });
+
   test.concurrent('existingSecret replaces the URL and the Secret', async () => {
     const server = { url, existingSecret: 'queue', existingSecretKey: 'address' };
     const rendering = await render({ dispatch: { backend, [backend]: server } });

@@ -37,7 +37,9 @@ labels:
   {{- include "xerv.stringMap" (list (include "xerv.selectorLabels" . | fromYaml) .Values.podLabels (include "xerv.mesh.podLabels" . | fromYaml) .Values.commonLabels) | nindent 2 }}
 {{- $checksum := dict -}}
 {{- with include "xerv.dispatchSecretUrl" . }}
-{{- $_ := set $checksum "checksum/dispatch-url" (sha256sum .) }}
+{{- /* Readers of pods could test passwords against a plain hash. derivePassword is scrypt with a salt. */}}
+{{- $salt := printf "%s/%s" $.Release.Namespace $.Release.Name }}
+{{- $_ := set $checksum "checksum/dispatch-url" (derivePassword 1 "maximum" . $salt "dispatch-url" | sha256sum) }}
 {{- end }}
 {{- with include "xerv.stringMap" (list $checksum .Values.podAnnotations (include "xerv.mesh.podAnnotations" . | fromYaml) (include "xerv.observability.podAnnotations" . | fromYaml)) }}
 annotations:

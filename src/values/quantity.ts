@@ -1,6 +1,8 @@
 /** Suffixes of Kubernetes quantities (k8s.io/apimachinery/pkg/api/resource). */
 const factors: Readonly<Record<string, number>> = {
   '': 1,
+  n: 1e-9,
+  u: 1e-6,
   m: 1e-3,
   k: 1e3,
   M: 1e6,
@@ -18,7 +20,9 @@ const factors: Readonly<Record<string, number>> = {
 
 /** Converts a quantity such as `50Gi` to a number; NaN if it is invalid. */
 export function parseQuantity(quantity: string | number): number {
-  const match = /^([+-]?\d*\.?\d+(?:[eE][+-]?\d+)?)([A-Za-z]*)$/.exec(String(quantity).trim());
+  const match = /^([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+$)?)([A-Za-z]*)$/.exec(
+    String(quantity).trim(),
+  );
   const factor = factors[match?.[2] ?? ''];
   return match?.[1] && factor !== undefined ? Number(match[1]) * factor : Number.NaN;
 }

@@ -27,8 +27,8 @@ export type MetricsGroup = 'metrics.k8s.io' | 'custom.metrics.k8s.io' | 'externa
  */
 export async function findMetricsApi(group: MetricsGroup, cluster: Cluster): Promise<MetricsApi> {
   const [services = [], served] = await Promise.all([
-    cluster.ifKnown(apiServices),
-    cluster.ifKnown(apis),
+    cluster.hint(apiServices),
+    cluster.hint(apis),
   ]);
   const found = services.filter(({ name }) => /^v[^.]+\.(.*)$/.exec(name)?.[1] === group);
   const best = found.find(({ available }) => available) ?? found[0];

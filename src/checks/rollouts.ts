@@ -12,7 +12,7 @@ export type Rollouts = ValueOf<typeof rollouts>;
 export const rolloutsOf = async (
   { live }: Pick<Deployment, 'live'>,
   cluster: Cluster,
-): Promise<Rollouts> => (live && (await cluster.ifKnown(rollouts))) ?? {};
+): Promise<Rollouts> => (live && (await cluster.hint(rollouts))) ?? {};
 
 /**
  * Whether the update starts a new pod before it stops an old one. If it is unknown whether pods

@@ -23,6 +23,8 @@ export interface Room {
   readonly volumes: ReadonlyMap<string, VolumeTopology>;
   /** Existing volumes that no node can use. They are not in `volumes`. */
   readonly lost: readonly LostVolume[];
+  /** PVCs whose volume could not be read. In `volumes` they fit any node. */
+  readonly unseen: readonly string[];
   readonly rollouts: Rollouts;
 }
 
@@ -43,7 +45,8 @@ export async function findRoom(input: Deployment, cluster: Cluster): Promise<Roo
     volumes.set(name, { zones, hosts });
   }
   for (const { claim } of lost) volumes.delete(claim);
-  return { nodes: found, volumes, lost, rollouts: changes };
+  const unseen = (existing ?? []).filter(({ zones }) => zones === null).map(({ name }) => name);
+  return { nodes: found, volumes, lost, unseen, rollouts: changes };
 }
 
 /** Only known if every node was read. */

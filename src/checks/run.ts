@@ -43,11 +43,24 @@ export async function runCheck(
   deployment: Deployment,
   cluster: Cluster,
 ): Promise<readonly Verdict[]> {
+  const missed = new Map<string, Verdict>();
+  const ifKnown: Cluster['ifKnown'] = (what) =>
+    cluster.read(what).catch((error) => {
+      missed.set(what.name, unread(error));
+      return undefined;
+    });
   try {
-    return [await check.run(deployment, cluster)].flat();
+    const verdicts = [await check.run(deployment, { ...cluster, ifKnown })].flat();
+    if (missed.size === 0 || !isPassed(verdicts)) return verdicts;
+    return [...missed.keys()].sort().flatMap((name) => missed.get(name) ?? []);
   } catch (error) {
     if (error instanceof Unread) return [unread(error)];
     const words = error instanceof Error ? error.message : String(error);
     return [unknown(`The check itself broke: ${words}.`)];
   }
+}
+
+function isPassed(verdicts: readonly Verdict[]): boolean {
+  const counted = verdicts.filter(({ status }) => status !== 'skip');
+  return counted.length > 0 && counted.every(({ status }) => status === 'pass');
 }

@@ -1,5 +1,7 @@
-import { Unread } from '../cluster/reads.ts';
-import type { Status, Verdict } from './types.ts';
+import { toUnread, Unread } from '../cluster/reads.ts';
+import type { ApiResult } from '../cluster/types.ts';
+import type { Problem } from '../errors.ts';
+import type { Remedy, Status, Verdict } from './types.ts';
 
 type Details = Omit<Verdict, 'status' | 'message'>;
 
@@ -20,4 +22,30 @@ export const unknown = verdict('unknown');
 export function unread(error: unknown): Verdict {
   if (!(error instanceof Unread)) throw error;
   return unknown(error.message, error.detail ? { evidence: [error.detail] } : {});
+}
+
+/** An unknown for the first of these requests that failed, so that the check can report the others. */
+export function unanswered(words: string, results: readonly ApiResult<unknown>[]): Verdict[] {
+  const failed = results.find((result) => !result.ok);
+  return failed ? [unread(toUnread(failed.failure, words))] : [];
+}
+
+/** Passes if there is nothing else to say. */
+export function orPass(verdicts: readonly Verdict[], message: string): readonly Verdict[] {
+  return verdicts.length > 0 ? verdicts : [pass(message)];
+}
+
+/** A problem as the result of a check. */
+export function report(
+  status: Status,
+  { message, why, next }: Problem,
+  fixes: readonly Remedy[] = [],
+): Verdict {
+  const remedies = [...(next ? [{ text: next }] : []), ...fixes];
+  return {
+    status,
+    message,
+    ...(why && { evidence: [why] }),
+    ...(remedies.length > 0 && { remedies }),
+  };
 }

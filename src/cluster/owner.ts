@@ -3,19 +3,19 @@ import { identityLabels, type ManifestObject, workloadsOf } from './manifest.ts'
 import { type Owner, ownerOf, sourceOf } from './object-owner.ts';
 import { type Metadata, workload } from './objects.ts';
 import { labelQuery, paths } from './paths.ts';
-import type { ReadApi } from './types.ts';
+import type { ApiResult, ReadApi } from './types.ts';
 
 /**
  * Finds out whether Flux, Argo CD or another tool manages a release: from helm's record, and from
  * live workloads with the release's labels, which may exist without a record.
  * @param manifest the objects in helm's record
  */
-export async function findOwner(
+export async function readOwner(
   api: ReadApi,
   target: CommandTarget,
   manifest: readonly ManifestObject[] = [],
   signal?: AbortSignal,
-): Promise<Owner | undefined> {
+): Promise<ApiResult<Owner | undefined>> {
   const { namespace, release } = target;
   const recorded = workloadsOf(manifest);
   const query = labelQuery(identityLabels(release, undefined));
@@ -29,7 +29,17 @@ export async function findOwner(
     ...live.flatMap((read) => (read.ok ? read.value : [])),
   ];
   const [owner] = objects.flatMap(({ metadata }) => ownerOf(metadata) ?? []);
-  return owner?.pause ? { ...owner, pause: addClusterFlags(target, owner.pause) } : owner;
+  if (!owner) return live.find((read) => !read.ok) ?? { ok: true, value: undefined };
+  const { pause } = owner;
+  return { ok: true, value: pause ? { ...owner, pause: addClusterFlags(target, pause) } : owner };
+}
+
+/** Like {@link readOwner}, for callers that only mention an owner if they see one. */
+export async function findOwner(
+  ...about: Parameters<typeof readOwner>
+): Promise<Owner | undefined> {
+  const found = await readOwner(...about);
+  return found.ok ? found.value : undefined;
 }
 
 /** Explains how the owner affects a change made here. */

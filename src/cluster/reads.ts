@@ -59,8 +59,16 @@ export interface Cluster {
    * @throws Unread, which makes a check unknown
    */
   read<T>(what: Read<T>, words?: string): Promise<T>;
-  /** Undefined where it cannot be read, for a check that can do without. */
+  /** Undefined where it cannot be read. The check can then still warn or fail, but not pass. */
   ifKnown<T>(what: Read<T>): Promise<T | undefined>;
+  /** Like `ifKnown`, for what no pass relies on, such as the choice of a fix. */
+  hint<T>(what: Read<T>): Promise<T | undefined>;
+  /**
+   * Asks the API server about the objects of one change, which no facts file holds.
+   * @param words for "Could not look at …"
+   * @throws Unread without a cluster, or if `find` unwraps a failed request
+   */
+  ask<T>(words: string, find: (api: ReadApi) => Promise<T>): Promise<T>;
   /** Never fails: the value, or why there is none. */
   fact<T>(what: Read<T>): Promise<Fact<T>>;
 }
@@ -115,17 +123,25 @@ export function openCluster(
   const cluster = readOnce(async ({ name, find }) => {
     const context = { api, subject, cluster };
     const answer = supplied[name] ?? (find && (() => find(context)));
-    if (!answer) return notAsked;
-    try {
-      return known(await answer());
-    } catch (error) {
-      if (error instanceof Unread)
-        return { state: 'unknown', reason: error.reason, detail: error.detail };
-      // Not the error's own message: it could quote a Secret.
-      return { state: 'unknown', reason: 'failed', detail: 'the answer has an unexpected format' };
-    }
-  });
+    return answer ? toFact(answer) : notAsked;
+  }, api);
   return cluster;
+}
+
+async function toFact<T>(find: () => Promise<T>): Promise<Fact<T>> {
+  try {
+    return known(await find());
+  } catch (error) {
+    if (error instanceof Unread)
+      return { state: 'unknown', reason: error.reason, detail: error.detail };
+    // Not the error's own message: it could quote a Secret.
+    return { state: 'unknown', reason: 'failed', detail: 'the answer has an unexpected format' };
+  }
+}
+
+function unwrapFact<T>(fact: Fact<T>, words: string): T {
+  if (fact.state === 'known') return fact.value;
+  throw new Unread(fact.reason, fact.detail, words);
 }
 
 /** Ends all requests with the signal, so that no read has to pass it on. */
@@ -159,34 +175,37 @@ export function savedCluster(facts: Readonly<Record<string, Fact<unknown> | unde
 
 const notAsked: Fact<never> = { state: 'unknown', reason: 'no-cluster', detail: '' };
 
-function readOnce(find: (what: Read<unknown>) => Promise<Fact<unknown>>): Cluster {
+function readOnce(find: (what: Read<unknown>) => Promise<Fact<unknown>>, api?: ReadApi): Cluster {
   const facts = new Map<string, Promise<Fact<unknown>>>();
   const fact = <T>(what: Read<T>): Promise<Fact<T>> => {
     const found = facts.get(what.name) ?? find(what as Read<unknown>);
     facts.set(what.name, found);
     return found as Promise<Fact<T>>;
   };
+  const ifKnown = async <T>(what: Read<T>): Promise<T | undefined> => {
+    const found = await fact(what);
+    return found.state === 'known' ? found.value : undefined;
+  };
   return {
     fact,
-    async read(what, words = what.words) {
-      const found = await fact(what);
-      if (found.state === 'known') return found.value;
-      throw new Unread(found.reason, found.detail, words);
-    },
-    async ifKnown(what) {
-      const found = await fact(what);
-      return found.state === 'known' ? found.value : undefined;
-    },
+    read: async (what, words = what.words) => unwrapFact(await fact(what), words),
+    ifKnown,
+    hint: ifKnown,
+    ask: async (words, ask) => unwrapFact(api ? await toFact(() => ask(api)) : notAsked, words),
   };
 }
 
 /**
- * Returns the value of a successful request. Only for use within a {@link Read}.
+ * Returns the value of a successful request. Only for use within a {@link Read} or `ask`.
  * @throws Unread for a failed request
  */
 export function unwrap<T>(result: ApiResult<T>): T {
   if (result.ok) return result.value;
-  throw new Unread(reasonOf(result.failure), result.failure.message);
+  throw toUnread(result.failure);
+}
+
+export function toUnread(failure: ApiFailure, words?: string): Unread {
+  return new Unread(reasonOf(failure), failure.message, words);
 }
 
 /** Like {@link unwrap}, but returns undefined for an object or API that does not exist. */

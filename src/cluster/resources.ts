@@ -1,5 +1,5 @@
 import { apiGroups, apiResources } from './objects.ts';
-import type { ReadApi } from './types.ts';
+import type { ApiResult, ReadApi } from './types.ts';
 
 /** The API resource of a kind. */
 export interface Resource {
@@ -69,6 +69,16 @@ export async function findResources(
   kinds: readonly KindReference[],
   signal?: AbortSignal,
 ): Promise<Map<string, Resource>> {
+  return (await discoverResources(api, kinds, signal)).found;
+}
+
+/** Like {@link findResources}, with the requests that failed. */
+export async function discoverResources(
+  api: ReadApi,
+  kinds: readonly KindReference[],
+  signal?: AbortSignal,
+): Promise<{ readonly found: Map<string, Resource>; readonly failed: ApiResult<never>[] }> {
+  const failed: ApiResult<never>[] = [];
   const found = new Map<string, Resource>();
   const unknownVersions = new Set<string>();
   for (const kind of kinds) {
@@ -76,17 +86,18 @@ export async function findResources(
     if (known) found.set(kindKey(kind), known);
     else unknownVersions.add(kind.apiVersion);
   }
-  if (unknownVersions.size === 0) return found;
+  if (unknownVersions.size === 0) return { found, failed };
   const isServed = await servedVersions(api, signal);
   await Promise.all(
     [...unknownVersions].filter(isServed).map(async (apiVersion) => {
       const answer = await api.get(versionPath(apiVersion), apiResources, signal);
+      if (!answer.ok && answer.failure.kind !== 'not-found') failed.push(answer);
       if (!answer.ok) return;
       for (const { name, kind, namespaced } of answer.value.resources)
         if (!name.includes('/')) found.set(`${apiVersion}/${kind}`, { plural: name, namespaced });
     }),
   );
-  return found;
+  return { found, failed };
 }
 
 export function kindKey({ apiVersion, kind }: KindReference): string {

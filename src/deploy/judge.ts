@@ -122,7 +122,7 @@ function releaseReaders(
   const { target } = session;
   return {
     release: async () => releaseOf(state),
-    'XV-901': () =>
+    releaseRecord: () =>
       recordProblems({ ...session, api }, { target, action, state, chartName, objects }, signal),
   };
 }

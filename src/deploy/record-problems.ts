@@ -1,5 +1,6 @@
-import type { FoundProblem } from '../checks/problem-check.ts';
 import type { ManifestObject } from '../cluster/manifest.ts';
+import type { releaseRecord } from '../cluster/reads/change.ts';
+import type { ValueOf } from '../cluster/reads.ts';
 import { abandonedProblems } from '../release/copied-record.ts';
 import type { Action } from '../release/events.ts';
 import { findOtherReleases } from '../release/find-other-releases.ts';
@@ -28,20 +29,22 @@ export async function recordProblems(
   deps: Pick<ReleaseReader, 'api' | 'releases' | 'now' | 'contextNamespace'>,
   { target, action, state, chartName, objects }: RecordInput,
   signal: AbortSignal,
-): Promise<readonly FoundProblem[]> {
+): Promise<ValueOf<typeof releaseRecord>> {
   const { history, problems } = state;
-  if (problems.length > 0) return problems;
-  if (state.copy) return abandonedProblems(target, state.copy, objects);
+  if (problems.length > 0) return { failures: problems };
+  if (state.copy) return { failures: abandonedProblems(target, state.copy, objects) };
   const found = releaseStateProblems({ target, action, chartName, history, now: deps.now() });
   const damage = await findDamage(deps.api, history, action, signal);
   const unserved = damage ? unservedProblems(damage, target, action) : [];
   const { status, chartName: liveChart } = history?.newest ?? {};
   if (action === 'rollback' && status && isPending(status) && liveChart === chartName)
-    return [...found.map((problem) => ({ ...problem, isWarning: true as const })), ...unserved];
+    return { warnings: found, failures: unserved };
   found.push(...unserved);
-  if (action !== 'upgrade' || isInstalled(history)) return found;
-  return [
-    ...found,
-    nothingInstalled(target, action, await findOtherReleases(deps, target, signal)),
-  ];
+  if (action !== 'upgrade' || isInstalled(history)) return { failures: found };
+  return {
+    failures: [
+      ...found,
+      nothingInstalled(target, action, await findOtherReleases(deps, target, signal)),
+    ],
+  };
 }

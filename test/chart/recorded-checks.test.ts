@@ -5,10 +5,12 @@ import { catalogue } from '../../src/checks/catalogue.ts';
 import { applyChanges } from '../../src/checks/fixes.ts';
 import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding, Status } from '../../src/checks/types.ts';
+import { orPass } from '../../src/checks/verdicts.ts';
 import { parseManifest } from '../../src/cluster/manifest.ts';
 import { savedCluster } from '../../src/cluster/reads.ts';
 import type { Tree } from '../../src/values/tree.ts';
-import { checkInput, problemsByCheck } from '../support/check-input.ts';
+import { checkInput } from '../support/check-input.ts';
+import { liveChecks } from '../support/live-checks.ts';
 import type { FactName } from '../support/reads.ts';
 import { readRecording, renderFor } from '../support/recordings.ts';
 import { situations } from './support/recorded-situations.ts';
@@ -20,17 +22,14 @@ const ofValues: readonly FactName[] = ['dryRun'];
 /** Checks of the dry run, which a fix makes unknown here. */
 const ofDryRun: ReadonlySet<CheckId> = new Set(['XV-102', 'XV-103', 'XV-104']);
 
-/** Runs all checks for values on a recorded cluster, rendered by the real helm. */
-async function judge(
-  { on, live, target = {}, ...rest }: Situation,
-  changed?: Tree,
-): Promise<readonly Finding[]> {
+/** What the checks get for values on a recorded cluster, rendered by the real helm. */
+async function prepare({ on, live, target = {}, ...rest }: Situation, changed?: Tree) {
   const recording = await readRecording(on);
   const values = changed ?? rest.values ?? recording.values;
   const liveValues = live ?? (rest.values ? undefined : recording.live);
   const facts =
     values === recording.values
-      ? { ...recording.facts, ...problemsByCheck(recording.problems) }
+      ? recording.facts
       : Object.fromEntries(
           Object.entries(recording.facts).filter(([name]) => !ofValues.includes(name as FactName)),
         );
@@ -41,7 +40,39 @@ async function judge(
     target: { namespace: recording.namespace, ...target },
     ...(liveValues ? { live: liveValues } : {}),
   });
-  return runChecks(catalogue, input, savedCluster(facts));
+  return { input, facts, problems: values === recording.values ? recording.problems : undefined };
+}
+
+/** Runs all checks. Those that need the API server say what they said when it was recorded. */
+async function judge({
+  input,
+  facts,
+  problems,
+}: Awaited<ReturnType<typeof prepare>>): Promise<readonly Finding[]> {
+  const checks = catalogue.map((check) => {
+    if (!problems || !liveChecks.includes(check.id)) return check;
+    const own = problems.filter((problem) => problem.check === check.id);
+    return { ...check, run: () => orPass(own, check.title) };
+  });
+  return runChecks(checks, input, savedCluster(facts));
+}
+
+/** Hides each fact in turn, and names the checks that then pass although they had objected. */
+async function falsePasses(
+  { input, facts }: Awaited<ReturnType<typeof prepare>>,
+  findings: readonly Finding[],
+): Promise<readonly string[]> {
+  const objecting = catalogue.filter(({ id }) =>
+    statusesOf(findings, id).some((status) => status === 'warn' || status === 'fail'),
+  );
+  const forbidden = { state: 'unknown', reason: 'forbidden', detail: '' } as const;
+  const found = Object.keys(facts).map(async (name) => {
+    const blind = await runChecks(objecting, input, savedCluster({ ...facts, [name]: forbidden }));
+    return objecting
+      .filter(({ id }) => statusesOf(blind, id).every((one) => one === 'pass' || one === 'skip'))
+      .map(({ id }) => `${id} without ${name}`);
+  });
+  return (await Promise.all(found)).flat();
 }
 
 const statusesOf = (findings: readonly Finding[], id: string): readonly Status[] =>
@@ -51,12 +82,14 @@ const named = situations.map((one) => [`${one.what} (${one.on})`, one] as const)
 
 describe('on clusters as they were recorded', () => {
   test.concurrent.each(named)('%s', async (_, situation) => {
-    const findings = await judge(situation);
+    const prepared = await prepare(situation);
+    const findings = await judge(prepared);
     const said = Object.fromEntries(
       Object.keys(situation.says).map((id) => [id, statusesOf(findings, id)]),
     );
     expect(said).toEqual(situation.says);
     expect(findings.filter(({ message }) => message.includes('itself broke'))).toEqual([]);
+    expect(await falsePasses(prepared, findings)).toEqual([]);
     // Every failure has evidence and a fix.
     for (const { check, status, evidence = [], remedies = [] } of findings)
       if (status === 'fail')
@@ -66,7 +99,7 @@ describe('on clusters as they were recorded', () => {
 
 describe('each change of values that is offered fixes what it is offered for', () => {
   test.concurrent.each(named)('%s', async (_, situation) => {
-    const findings = await judge(situation);
+    const findings = await judge(await prepare(situation));
     const recording = await readRecording(situation.on);
     const values = situation.values ?? recording.values;
     const told = findings.filter(
@@ -77,7 +110,7 @@ describe('each change of values that is offered fixes what it is offered for', (
       const before = count(findings, finding);
       for (const { text, changes } of finding.remedies ?? []) {
         if (!changes) continue;
-        const after = await judge(situation, applyChanges(values, changes));
+        const after = await judge(await prepare(situation, applyChanges(values, changes)));
         expect([finding.check, text, count(after, finding)]).toEqual([
           finding.check,
           text,

@@ -1,27 +1,28 @@
 import * as z from 'zod/mini';
 import { catalogue } from '../../src/checks/catalogue.ts';
 import { applyChanges } from '../../src/checks/fixes.ts';
-import type { FoundProblem } from '../../src/checks/problem-check.ts';
 import { runCheck as run } from '../../src/checks/run.ts';
 import type { CheckId, Verdict } from '../../src/checks/types.ts';
+import { createApi } from '../../src/cluster/api.ts';
 import type { Deployment } from '../../src/cluster/deployment.ts';
-import { type Cluster, known, savedCluster } from '../../src/cluster/reads.ts';
+import { type Cluster, known, openCluster, savedCluster } from '../../src/cluster/reads.ts';
+import { subjectOf } from '../../src/cluster/subject.ts';
 import { typedValues } from '../../src/values/chart-values.ts';
 import { coalesce } from '../../src/values/merge.ts';
 import { valuesSchema } from '../../src/values/schema/index.ts';
 import type { Tree } from '../../src/values/tree.ts';
+import { fakeTransport } from '../unit/cluster/fake-transport.ts';
 import type { FactName, FactValue } from './reads.ts';
 
-export type KnownFacts = { readonly [Name in FactName]?: FactValue<Name> } & {
-  /** What problem checks found. */
-  readonly problems?: readonly (FoundProblem & { readonly check: string })[];
-};
+export type KnownFacts = { readonly [Name in FactName]?: FactValue<Name> };
 
 export interface CheckSituation {
   /** What the user set. */
   readonly values?: Tree;
   /** What is known of the cluster; the rest was not asked for. */
   readonly facts?: KnownFacts;
+  /** What the API server answers, by a part of the path: an object or a status. All else is not found. */
+  readonly answers?: Readonly<Record<string, object | number>>;
   /** Parts that could not be seen. */
   readonly unknown?: readonly FactName[];
   readonly objects?: Deployment['objects'];
@@ -56,21 +57,26 @@ export function checkInput({
 }
 
 /** A cluster of which a test says what is known. */
-export function clusterOf({ facts: given = {}, unknown = [] }: CheckSituation): Cluster {
+export function clusterOf(situation: CheckSituation): Cluster {
+  const { facts = {}, unknown = [], answers } = situation;
   const forbidden = { state: 'unknown', reason: 'forbidden', detail: 'no' } as const;
-  const { problems, ...facts } = given;
-  return savedCluster({
-    ...(problems && problemsByCheck(problems)),
+  const saved = savedCluster({
     ...Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, known(value)])),
     ...Object.fromEntries(unknown.map((name) => [name, forbidden])),
   });
-}
-
-/** Each check of the catalogue reads its own problems. */
-export function problemsByCheck(problems: NonNullable<KnownFacts['problems']>) {
-  const of = (id: string) =>
-    problems.flatMap(({ check, ...problem }) => (check === id ? [problem] : []));
-  return Object.fromEntries(catalogue.map(({ id }) => [id, known(of(id))]));
+  if (!answers) return saved;
+  const transport = fakeTransport(({ path }) => {
+    const answer = Object.entries(answers).find(([part]) => path.includes(part))?.[1] ?? 404;
+    return typeof answer === 'number'
+      ? { status: answer, json: { kind: 'Status', message: path } }
+      : { json: answer };
+  });
+  const { ask } = openCluster({
+    api: createApi(transport, 1_000),
+    subject: subjectOf(checkInput(situation)),
+    signal: new AbortController().signal,
+  });
+  return { ...saved, ask };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import type { Finding } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/manifest.ts';
 import { known, openCluster } from '../../src/cluster/reads.ts';
 import { subjectOf } from '../../src/cluster/subject.ts';
@@ -10,7 +11,7 @@ import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from './check-input.ts';
 import type { ClusterUser, SharedCluster } from './cluster.ts';
 import { gatheredParts } from './facts.ts';
-import { type CheckProblem, findProblems } from './find-problems.ts';
+import { runLiveChecks } from './live-checks.ts';
 import { type ClusterFacts, type FactName, readFacts } from './reads.ts';
 import { openDependencies, targetOf } from './release.ts';
 import { type Rendering, render } from './render.ts';
@@ -23,8 +24,8 @@ export interface Recording {
   /** The live release's own values; absent for an install. */
   readonly live?: Tree;
   readonly facts: ClusterFacts;
-  /** What the checks of rights, ownership and records found. */
-  readonly problems: readonly CheckProblem[];
+  /** The results of the checks that need the API server, unless they passed. */
+  readonly problems: readonly Finding[];
 }
 
 export interface RecordOptions {
@@ -73,14 +74,8 @@ export async function record(
   const rendering = await renderFor({ namespace, facts: first }, values, live !== undefined);
   const objects = parseManifest(rendering.text);
   const parts = gatheredParts.filter((name) => !leftOut.has(name));
-  const [facts, problems, tried] = await Promise.all([
+  const [facts, tried] = await Promise.all([
     look(parts, objects),
-    findProblems(
-      deps,
-      state,
-      { ...checkInput({ values, objects }), target },
-      live ? 'upgrade' : 'install',
-    ),
     dryRunObjects(deps.api, {
       ...target,
       objects,
@@ -89,15 +84,18 @@ export async function record(
       serverSide: true,
     }),
   ]);
+  const entries = tried.map(({ entry }) => entry);
+  const input = { ...checkInput({ values, objects, ...(live && { live }) }), target };
+  const found = await runLiveChecks(deps, state, input, live ? 'upgrade' : 'install', entries);
   return {
     namespace,
     values,
     ...(live ? { live } : {}),
     facts: {
       ...facts,
-      dryRun: known(tried.map(({ entry }) => entry)),
+      dryRun: known(entries),
     },
-    problems,
+    problems: found.filter(({ status }) => status !== 'pass'),
   };
 }
 

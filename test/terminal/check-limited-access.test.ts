@@ -38,7 +38,7 @@ describeCluster('check with a bad connection or few permissions', (cluster) => {
     // helm's record is in Secrets, which the role view may not read.
     expect(result.stdout).toMatch(/permission to read helm's record/);
     for (const id of ['XV-901', 'XV-105', 'XV-205']) expect(statuses).toContainEqual([id, 'fail']);
-    expect(statuses).toContainEqual(['XV-301', 'pass']);
+    expect(statuses).toContainEqual(['XV-301', 'unknown']);
   });
 
   test('with read-only access and no values, it says why it cannot judge', async () => {

@@ -5,7 +5,6 @@ import { quotas } from '../../cluster/reads/quotas.ts';
 import { workload } from '../../cluster/reads/workload.ts';
 import { awaitAll, type Cluster } from '../../cluster/reads.ts';
 import { explainRefusal } from '../../cluster/refusal.ts';
-import type { ProblemRead } from '../problem-check.ts';
 import { objectShortages, type Quota } from '../quotas.ts';
 import {
   countOf,
@@ -17,30 +16,31 @@ import {
   podSecurity,
 } from '../refusals.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../rollouts.ts';
+import { runCheck } from '../run.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
-import { immutableChanges } from './immutable-fields.ts';
-import { namespaceProblems } from './namespace.ts';
-import { foreignObjects } from './ownership.ts';
-import { missingPermissions } from './permissions.ts';
-import { takenNumbers } from './service-numbers.ts';
+import { immutableFieldCheck } from './immutable-fields.ts';
+import { namespaceCheck } from './namespace.ts';
+import { foreignObjectCheck } from './ownership.ts';
+import { permissionCheck } from './permissions.ts';
+import { serviceNumbersCheck } from './service-numbers.ts';
 
 /** XV-103 and XV-104 report these refusals. */
 const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
 
 /** Checks that report the same problem with better remedies, by the reason of the refusal. */
-const problemsForReason: Readonly<Record<string, readonly ProblemRead[]>> = {
-  forbidden: [missingPermissions, namespaceProblems],
-  immutable: [immutableChanges],
-  invalid: [immutableChanges],
-  conflict: [foreignObjects],
-  exists: [foreignObjects],
-  taken: [takenNumbers],
-  'namespace-missing': [namespaceProblems],
-  'namespace-terminating': [namespaceProblems],
+const checksForReason: Readonly<Record<string, readonly Check[]>> = {
+  forbidden: [permissionCheck, namespaceCheck],
+  immutable: [immutableFieldCheck],
+  invalid: [immutableFieldCheck],
+  conflict: [foreignObjectCheck],
+  exists: [foreignObjectCheck],
+  taken: [serviceNumbersCheck],
+  'namespace-missing': [namespaceCheck],
+  'namespace-terminating': [namespaceCheck],
 };
 /** Their problems name each object that they concern; the others concern all. */
-const aboutObjects: ReadonlySet<ProblemRead> = new Set([immutableChanges, foreignObjects]);
+const aboutObjects: ReadonlySet<Check> = new Set([immutableFieldCheck, foreignObjectCheck]);
 
 /** The API server's own answers to the rendered objects. */
 export const apiServerChecks: readonly Check[] = [
@@ -85,9 +85,10 @@ async function judge(
   const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {
     if (reportedElsewhere.has(reason)) return true;
     const name = object.replace('/', ' ');
-    const found = (problemsForReason[reason] ?? []).map(async (read) =>
-      ((await cluster.ifKnown(read(input))) ?? []).some(
-        ({ message }) => !aboutObjects.has(read) || message.includes(name),
+    const found = (checksForReason[reason] ?? []).map(async (check) =>
+      (await runCheck(check, input, cluster)).some(
+        ({ status, message }) =>
+          status === 'fail' && (!aboutObjects.has(check) || message.includes(name)),
       ),
     );
     return (await Promise.all(found)).includes(true);
@@ -110,7 +111,7 @@ async function judge(
   const warned = results.flatMap(({ object, warnings }) =>
     warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
   );
-  const live = input.live && (await cluster.ifKnown(workload));
+  const live = input.live && (await cluster.hint(workload));
   const verdicts = [
     ...refused
       .filter(({ reason }) => !isNamespaceReason(reason))
@@ -221,6 +222,13 @@ function judgeQuota(
       remedies: [
         { text: 'Drop what you do not need, or ask the namespace’s owner to raise the quota.' },
       ],
+    });
+  const untried = results.filter(
+    (one) => !isPodResult(one) && (one.outcome === 'unknown' || one.reason === 'forbidden'),
+  );
+  if (quotas.length > 0 && untried.length > 0)
+    return unknown(`The API server did not try ${countOf(untried)} against the quota.`, {
+      evidence: untried.map(({ object, message }) => `${object}: ${message}`),
     });
   return pass('No object exceeds the quota.');
 }

@@ -154,7 +154,7 @@ export const autoscalerChecks: readonly Check[] = [
     run: async (input, cluster) => {
       const [found, operator] = await Promise.all([
         cluster.fact(services),
-        cluster.ifKnown(prometheusOperator),
+        cluster.hint(prometheusOperator),
       ]);
       return prometheusAddresses(input).map(({ address, keys }) =>
         judgeService(input, found, {

@@ -86,7 +86,13 @@ function judge(
   if (unplaced) return describeUnplaced(input, workloads, room, unplaced);
   const now = judgeUpdate(input, workloads, room);
   const later = now.status === 'pass' && judgeMostReplicas(input, workloads, room);
-  return later ? [now, later] : now;
+  const placed =
+    now.status === 'pass' && room.unseen.length > 0
+      ? unknown('The nodes have room, but which of them can use the volumes could not be read.', {
+          evidence: room.unseen.map((name) => `PVC ${name}`),
+        })
+      : now;
+  return later ? [placed, later] : placed;
 }
 
 const judgeEmptyCluster = ({ source }: Nodes): Verdict =>

@@ -146,7 +146,7 @@ const monitorKind = 'monitoring.coreos.com/v1/ServiceMonitor';
 /** Turns on scraping in the way that this cluster supports. */
 async function collectRemedy({ values, target }: Deployment, cluster: Cluster): Promise<Remedy> {
   const on = values.metrics.enabled ? [] : [{ path: ['metrics', 'enabled'], value: true }];
-  const kinds = await cluster.ifKnown(apis);
+  const kinds = await cluster.hint(apis);
   if (kinds && !kinds.includes(monitorKind))
     return {
       text: `Annotate the pods for a Prometheus that discovers them by annotation. ${renameSeries}`,

@@ -31,7 +31,7 @@ export const gatewayChecks: readonly Check[] = [
       'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels',
     applies: ({ values }) => values.httpRoute.enabled,
     run: async ({ values, target }, cluster) => {
-      const [found, own] = await awaitAll([cluster.read(gateways), cluster.ifKnown(namespace)]);
+      const [found, own] = await awaitAll([cluster.read(gateways), cluster.hint(namespace)]);
       if (!found.served)
         return fail('The cluster has no Gateway API.', {
           evidence: ['CRDs of gateway.networking.k8s.io: none'],

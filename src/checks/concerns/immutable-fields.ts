@@ -19,38 +19,44 @@ import type { Problem } from '../../errors.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { storageClassPath } from '../claims.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
-import type { Remedy } from '../types.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { orPass, report, unanswered } from '../verdicts.ts';
 
 /**
  * Finds changes of immutable fields. The API server would refuse them in the middle of the upgrade,
  * after helm has recorded a new revision.
  */
-async function findProblems(
-  { target, objects, isRollback }: Deployment,
-  api: ReadApi,
-): Promise<Problem[]> {
+async function findProblems(input: Deployment, api: ReadApi, cluster: Cluster): Promise<Verdict[]> {
+  const { target, objects, isRollback } = input;
   const { namespace } = target;
   const [workloads, claims] = await Promise.all([
     Promise.all(
       workloadsOf(objects).map(async ({ kind, name, object }) => {
         const path = `${collectionOf(kind, namespace)}/${name}`;
         const live = await optional(api.get(path, workload));
-        return live.ok && live.value ? workloadDifferences(kind, live.value, object) : [];
+        const differences =
+          live.ok && live.value ? workloadDifferences(kind, live.value, object) : [];
+        return { live, differences };
       }),
     ),
     Promise.all(
       claimsOf(objects).map(async (wanted) => {
         const path = `${paths.claims(namespace)}/${wanted.metadata.name}`;
         const live = await optional(api.get(path, persistentVolumeClaim));
-        return live.ok && live.value ? claimDifferences(live.value, wanted) : [];
+        const differences = live.ok && live.value ? claimDifferences(live.value, wanted) : [];
+        return { live, differences };
       }),
     ),
   ]);
-  return [...workloads, ...claims]
-    .flat()
+  const compared = [...workloads, ...claims];
+  const failures = compared
+    .flatMap(({ differences }) => differences)
     .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
-    .map((difference) => toProblem(difference, target));
+    .map(async (difference) =>
+      report('fail', toProblem(difference, target), await fix(difference, input, cluster)),
+    );
+  const answers = compared.map(({ live }) => live);
+  return [...(await Promise.all(failures)), ...unanswered('the live workload and PVCs', answers)];
 }
 
 function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
@@ -63,7 +69,6 @@ function toProblem(difference: ImmutableDifference, target: CommandTarget): Prob
     message: `${object}: ${field} cannot be changed from ${live} to ${wanted}.`,
     why: 'This field of an existing object is immutable.',
     next: remedy(difference, target),
-    where: field,
   };
 }
 
@@ -82,38 +87,43 @@ function remedy(difference: ImmutableDifference, target: CommandTarget): string 
 
 /** Sets an immutable field back to its live value. */
 async function fix(
-  { where = '' }: FoundProblem,
+  { field }: ImmutableDifference,
   { live, values }: Deployment,
   cluster: Cluster,
 ): Promise<readonly Remedy[]> {
   if (!live) return [];
-  const [set, found] = await awaitAll([cluster.ifKnown(liveWorkload), cluster.ifKnown(claims)]);
+  const [set, found] = await awaitAll([cluster.hint(liveWorkload), cluster.hint(claims)]);
   const back = (path: Path, value: unknown): Remedy[] => [
     {
       text: `Leave it at ${value === undefined ? 'the default' : value}.`,
       changes: [{ path, value }],
     },
   ];
-  if (where === 'spec.podManagementPolicy' && set)
+  if (field === 'spec.podManagementPolicy' && set)
     return back(['podManagementPolicy'], set.podManagementPolicy);
   const section = values.dispatch.backend === 'raft' ? 'storage' : 'persistence';
   const claim = section === 'storage' ? set?.claimTemplates.at(0) : found?.at(0);
   if (!claim) return [];
-  if (where.endsWith('requests.storage')) return back([section, 'size'], claim.size);
-  if (where.endsWith('storageClassName'))
+  if (field.endsWith('requests.storage')) return back([section, 'size'], claim.size);
+  if (field.endsWith('storageClassName'))
     return back(storageClassPath(values) ?? [section], claim.storageClass || undefined);
-  if (where.endsWith('accessModes')) return back([section, 'accessMode'], claim.accessModes[0]);
+  if (field.endsWith('accessModes')) return back([section, 'accessMode'], claim.accessModes[0]);
   return [];
 }
 
-export const immutableChanges = readProblems('XV-903', findProblems);
-
-export const immutableFieldCheck = problemCheck({
+export const immutableFieldCheck: Check = {
   id: 'XV-903',
   category: 'release',
   title: 'No immutable field would change',
   why: 'Selectors, claim templates and some other fields of an existing object are immutable; the upgrade would fail halfway.',
   reads: 'the live workload and PVCs, compared with what is rendered',
-  problems: immutableChanges,
-  fix,
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the live workload and PVCs', (api) =>
+      findProblems(input, api, cluster),
+    );
+    return orPass(found, 'No immutable field would change.');
+  },
+};

@@ -51,10 +51,7 @@ export const ingressChecks: readonly Check[] = [
     reads: 'ingress.className; the IngressClasses and which of them is the default',
     applies: isExposedBy('Ingress'),
     run: async ({ values }, cluster) => {
-      const [classes, api] = await awaitAll([
-        cluster.read(ingressClasses),
-        cluster.ifKnown(server),
-      ]);
+      const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
       const legacy = values.ingress.annotations['kubernetes.io/ingress.class'];
       const wanted = values.ingress.className || (legacy === undefined ? '' : String(legacy));
       if (isServedByGke(api?.distribution ?? '', values)) return pass('GKE serves it.');

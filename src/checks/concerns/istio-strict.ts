@@ -199,13 +199,13 @@ async function isIstioController({ kind, object }: Exposure, cluster: Cluster): 
     parentRefs?: { name: string; namespace?: string }[];
   };
   if (kind === 'Ingress') {
-    const classes = await cluster.ifKnown(ingressClasses);
+    const classes = await cluster.hint(ingressClasses);
     const own = classes?.find(({ name, isDefault }) =>
       spec.ingressClassName ? name === spec.ingressClassName : isDefault,
     );
     return own?.controller.startsWith('istio.io/') ?? false;
   }
-  const seen = await cluster.ifKnown(gateways);
+  const seen = await cluster.hint(gateways);
   return (spec.parentRefs ?? []).every((parent) => {
     const namespace = parent.namespace ?? object.metadata.namespace;
     const gateway = seen?.gateways.find(

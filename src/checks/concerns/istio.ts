@@ -53,7 +53,7 @@ export const istioChecks: readonly Check[] = [
       const [found, { labels }, seen] = await awaitAll([
         cluster.read(istio),
         cluster.read(namespace),
-        cluster.ifKnown(webhooks),
+        cluster.hint(webhooks),
       ]);
       return isInstalled(found)
         ? judgeInjection(input, found, labels, seen !== undefined)

@@ -153,7 +153,7 @@ async function judgeAdapter(
   const [api, served, operator] = await Promise.all([
     findMetricsApi(group, cluster),
     cluster.ifKnown(servedMetrics),
-    cluster.ifKnown(keda),
+    cluster.hint(keda),
   ]);
   const remedies = withoutAdapter(input, operator?.served === true);
   const answering = judgeApi(group, api, {

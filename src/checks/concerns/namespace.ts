@@ -3,15 +3,17 @@ import { findNamespaceHolders } from '../../cluster/ending-namespace.ts';
 import { namespace as namespaceObject } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
 import { checkPermissions } from '../../cluster/permissions.ts';
+import { unwrapOptional } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { Problem } from '../../errors.ts';
-import { problemCheck, readProblems } from '../problem-check.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, report, unanswered } from '../verdicts.ts';
 
 /** Reports a namespace that is being deleted, or that is missing and the user may not create. */
 async function findProblems(
   { target, namespaceState, contextNamespace }: Deployment,
   api: ReadApi,
-): Promise<Problem[]> {
+): Promise<Verdict[]> {
   const { namespace } = target;
   if (namespaceState === 'terminating') {
     const [held, holders] = await Promise.all([
@@ -28,19 +30,25 @@ async function findProblems(
             : 'Remove what holds it, or choose another one.',
       },
       ...holders,
-    ];
+    ].map((problem) => report('fail', problem));
   }
-  if (namespaceState !== 'absent') return [];
+  if (namespaceState === 'present') return [];
+  // Asks again for the reason why the state is unknown.
+  if (
+    namespaceState !== 'absent' &&
+    unwrapOptional(await api.get(paths.namespace(namespace), namespaceObject))
+  )
+    return [];
   const permission = { verb: 'create', group: '', resource: 'namespaces' };
-  const [granted] = await checkPermissions(api, [permission]);
-  if (!granted?.ok || granted.value) return [];
+  const answers = await checkPermissions(api, [permission]);
+  if (!answers.some((answer) => answer.ok && !answer.value))
+    return unanswered('your permission to create the namespace', answers);
   return [
-    {
+    report('fail', {
       message: `Namespace ${namespace} does not exist, and you may not create it.`,
       next: 'Ask a cluster admin to create it, or choose an existing one.',
       ...useContextNamespace({ contextNamespace }),
-      where: '--namespace',
-    },
+    }),
   ];
 }
 
@@ -63,13 +71,17 @@ export function useContextNamespace({
     : {};
 }
 
-export const namespaceProblems = readProblems('XV-101', findProblems);
-
-export const namespaceCheck = problemCheck({
+export const namespaceCheck: Check = {
   id: 'XV-101',
   category: 'cluster',
   title: 'The namespace exists or can be created',
   why: 'A namespace that is being deleted accepts nothing new, and a missing one can be installed into only by users who may create it.',
   reads: 'the namespace and its phase; whether you may create namespaces',
-  problems: namespaceProblems,
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the namespace', (api) => findProblems(input, api));
+    return orPass(found, 'The namespace exists or can be created.');
+  },
+};

@@ -41,8 +41,7 @@ export const otherScalerChecks: readonly Check[] = [
       const live = await cluster.read(workload, 'the live workload');
       if (!live || live.replicas <= 1) return pass('There is no more than one replica.');
       // Another tool applies the release without our steps around helm.
-      const owners = await cluster.ifKnown(otherOwner(input));
-      if (!owners?.length)
+      if (!(await otherOwner(input, cluster)))
         return pass(`The ${live.replicas} replicas stay until the autoscaler acts.`);
       const { least } = replicaRange(values);
       return warn(`${live.replicas} replicas may drop to one until the autoscaler acts.`, {

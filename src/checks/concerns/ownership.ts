@@ -3,12 +3,14 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { identityLabels, keyOf, type ManifestObject } from '../../cluster/manifest.ts';
 import { type Owner, ownerOf, sourceOf } from '../../cluster/object-owner.ts';
 import { anyObject, type Metadata } from '../../cluster/objects.ts';
-import { describeOwner, findOwner, mayTakeOver } from '../../cluster/owner.ts';
-import { findResources, kindKey, resourcePath } from '../../cluster/resources.ts';
+import { describeOwner, mayTakeOver, readOwner } from '../../cluster/owner.ts';
+import { type Cluster, unwrap } from '../../cluster/reads.ts';
+import { discoverResources, kindKey, resourcePath } from '../../cluster/resources.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { addClusterFlags, type CommandTarget, kubectlCommand } from '../../command-text.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
-import type { Check } from '../types.ts';
+import type { Problem } from '../../errors.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, pass, report, unanswered } from '../verdicts.ts';
 
 /** An object that helm would create, but that exists and does not belong to this release. */
 interface ForeignObject {
@@ -23,24 +25,31 @@ interface ForeignObject {
 async function findForeignObjects(
   { target, objects, record }: Deployment,
   api: ReadApi,
-): Promise<ForeignObject[]> {
+): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: Verdict[] }> {
   const live = record?.status === 'uninstalled' ? undefined : record;
   const known = new Set((live?.manifest.objects ?? []).map(keyOf));
   const created = objects.filter((object) => !known.has(keyOf(object)));
-  const resources = await findResources(api, created);
+  const { found: resources, failed } = await discoverResources(api, created);
   const found = await Promise.all(
-    created.map(async (object): Promise<ForeignObject[]> => {
+    created.map(async (object) => {
       const resource = resources.get(kindKey(object));
       if (!resource) return [];
       const namespace = object.metadata.namespace ?? target.namespace;
       const path = resourcePath(object.apiVersion, resource, namespace, object.metadata.name);
-      const existing = await optional(api.get(path, anyObject));
-      if (!existing.ok || !existing.value || isOwn(existing.value.metadata, target)) return [];
-      return [{ object, existing: existing.value.metadata }];
+      return [{ object, answer: await optional(api.get(path, anyObject)) }];
     }),
   );
-  return found.flat();
+  const answers = found.flat();
+  return {
+    foreign: answers.flatMap(({ object, answer }) => {
+      const existing = answer.ok && answer.value?.metadata;
+      return existing && !isOwn(existing, target) ? [{ object, existing }] : [];
+    }),
+    unseen: unanswered(sameNames, [...failed, ...answers.map(({ answer }) => answer)]),
+  };
 }
+
+const sameNames = 'existing objects of the same names';
 
 /** helm's rule (pkg/action/validate.go). */
 function isOwn({ labels, annotations }: Metadata, { release, namespace }: CommandTarget): boolean {
@@ -55,10 +64,7 @@ function isOwn({ labels, annotations }: Metadata, { release, namespace }: Comman
  * Reports objects that belong to someone else. A tool that keeps objects would undo whatever is done to
  * them here, so it gets one problem for all of them, and no command that changes them.
  */
-function ownershipProblems(
-  foreign: readonly ForeignObject[],
-  target: CommandTarget,
-): FoundProblem[] {
+function ownershipProblems(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
   const refused = foreign.filter(({ existing }) => !mayTakeOver(existing, target));
   const owners = new Map(
     refused.flatMap(({ existing }) => {
@@ -85,7 +91,7 @@ function describeKept(
   { name, release }: Owner,
   objects: readonly ForeignObject[],
   target: CommandTarget,
-): FoundProblem {
+): Problem {
   const list = objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
   const labels = Object.entries(identityLabels(target.release, undefined));
   const isXerv = objects.some(({ existing }) =>
@@ -113,7 +119,7 @@ function describeKept(
 function describeForeign(
   { object: { kind, metadata }, existing }: ForeignObject,
   target: CommandTarget,
-): FoundProblem {
+): Problem {
   const namespace = metadata.namespace ?? target.namespace;
   const there = { ...target, namespace };
   const what = kind.toLowerCase();
@@ -139,58 +145,81 @@ function describeOrigin(existing: Metadata, namespace: string): string {
 }
 
 /** Announces that objects applied without helm become part of this release. */
-function takeOverNotices(foreign: readonly ForeignObject[], target: CommandTarget): FoundProblem[] {
+function takeOverNotices(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
   const taken = foreign.filter(({ existing }) => mayTakeOver(existing, target));
   if (taken.length === 0) return [];
   const names = taken.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
   return [
     {
-      isWarning: true,
       message: `XERV runs in namespace ${target.namespace} without a helm release. This install takes over its objects: ${names.join(', ')}.`,
       next: 'If a script or a pipeline still applies them, stop it first.',
     },
   ];
 }
 
-export const foreignObjects = readProblems('XV-902', async (deployment, api) =>
-  ownershipProblems(await findForeignObjects(deployment, api), deployment.target),
-);
+/** The tool that manages the release, such as Flux. */
+export function otherOwner(
+  { target, record }: Deployment,
+  cluster: Cluster,
+): Promise<Owner | undefined> {
+  return cluster.ask('the release’s workloads', async (api) =>
+    unwrap(await readOwner(api, target, record?.manifest.objects)),
+  );
+}
 
-export const otherOwner = readProblems('XV-905', async ({ target, record }, api) => {
-  const owner = await findOwner(api, target, record?.manifest.objects);
-  return owner ? [{ isWarning: true, ...describeOwner(owner, target.release) }] : [];
-});
-
-const takenOver = readProblems('XV-906', async (deployment, api) =>
-  takeOverNotices(await findForeignObjects(deployment, api), deployment.target),
-);
+export const foreignObjectCheck: Check = {
+  id: 'XV-902',
+  category: 'release',
+  title: 'No object of the same name has another owner',
+  why: 'helm does not take over objects it did not create, and stops there.',
+  reads: 'each rendered object that the release does not have yet, with its labels and annotations',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
+      findForeignObjects(input, api),
+    );
+    const found = ownershipProblems(foreign, input.target).map((one) => report('fail', one));
+    return orPass([...found, ...unseen], 'No object of the same name has another owner.');
+  },
+};
 
 export const ownershipChecks: readonly Check[] = [
-  problemCheck({
-    id: 'XV-902',
-    category: 'release',
-    title: 'No object of the same name has another owner',
-    why: 'helm does not take over objects it did not create, and stops there.',
-    reads:
-      'each rendered object that the release does not have yet, with its labels and annotations',
-    problems: foreignObjects,
-  }),
-  problemCheck({
+  foreignObjectCheck,
+  {
     id: 'XV-905',
     category: 'release',
     title: 'No other tool manages the release',
     why: 'Flux, Argo CD and similar tools keep a release as their own source describes it. They undo changes made here, or fail afterwards.',
     reads:
       "the labels, annotations and field managers of the release's workloads; helm's release record",
-    problems: otherOwner,
-  }),
-  problemCheck({
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => {
+      const owner = await otherOwner(input, cluster);
+      return owner
+        ? report('warn', describeOwner(owner, input.target.release))
+        : pass('No other tool manages the release.');
+    },
+  },
+  {
     id: 'XV-906',
     category: 'release',
     title: 'No objects of XERV were applied without helm',
     why: 'An install takes over objects that were applied with kubectl, such as the output of render. From then on helm changes and deletes them.',
     reads: 'the labels, annotations and owners of existing objects with the name of a rendered one',
     needsTypedName: 'always',
-    problems: takenOver,
-  }),
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => {
+      const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
+        findForeignObjects(input, api),
+      );
+      const found = takeOverNotices(foreign, input.target).map((one) => report('warn', one));
+      return orPass([...found, ...unseen], 'No objects of XERV were applied without helm.');
+    },
+  },
 ];

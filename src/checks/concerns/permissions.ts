@@ -1,13 +1,15 @@
+import type { Deployment } from '../../cluster/deployment.ts';
 import { isKeptOnUninstall, keyOf, type ManifestObject } from '../../cluster/manifest.ts';
 import {
   checkPermissions,
   describePermission,
   type Permission,
 } from '../../cluster/permissions.ts';
-import { findResources, groupOf, kindKey } from '../../cluster/resources.ts';
+import { discoverResources, groupOf, kindKey } from '../../cluster/resources.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { Problem } from '../../errors.ts';
-import { problemCheck, readProblems } from '../problem-check.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, report, skip, unanswered } from '../verdicts.ts';
 
 /** Objects with which helm does the same, and the permissions that it needs for it. */
 interface Work {
@@ -42,18 +44,17 @@ interface PermissionInput {
 
 /**
  * Lists the missing permissions in one problem. Asks first whether the user may do everything in
- * the namespace. If the cluster does not answer, a permission counts as granted: helm will report
- * it.
+ * the namespace.
  */
 async function permissionProblems(
   api: ReadApi,
   { namespace, action, work }: PermissionInput,
   signal?: AbortSignal,
-): Promise<Problem[]> {
+): Promise<{ readonly problems: Problem[]; readonly unseen: Verdict[] }> {
   const all = { verb: '*', group: '*', resource: '*', namespace };
   const [everything] = await checkPermissions(api, [all], signal);
-  if (everything?.ok && everything.value) return [];
-  const resources = await findResources(
+  if (everything?.ok && everything.value) return { problems: [], unseen: [] };
+  const { found: resources, failed } = await discoverResources(
     api,
     work.flatMap(({ objects }) => objects),
     signal,
@@ -75,14 +76,14 @@ async function permissionProblems(
     const answer = granted[index];
     return answer?.ok && !answer.value;
   });
-  if (missing.length === 0) return [];
-  return [
-    {
-      message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
-      why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
-      next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.',
-    },
-  ];
+  const unseen = unanswered('your permissions', [...failed, ...granted]);
+  if (missing.length === 0) return { problems: [], unseen };
+  const problem = {
+    message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
+    why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
+    next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.',
+  };
+  return { problems: [problem], unseen };
 }
 
 /** Like {@link permissionProblems}, for the deletion of a release. */
@@ -96,38 +97,46 @@ export const uninstallPermissionProblems = (
     api,
     { namespace, action: 'uninstall', work: [{ objects, verbs: deleting }] },
     signal,
-  );
+  ).then(({ problems }) => problems);
 
 function uniquePermissions(permissions: readonly Permission[]): Permission[] {
   return [...new Map(permissions.map((item) => [describePermission(item), item])).values()];
 }
 
-export const missingPermissions = readProblems(
-  'XV-105',
-  async ({ target: { namespace }, objects, record, serverSide = false }, api) => {
-    if (objects.length === 0) return [];
-    const live = record?.status === 'uninstalled' ? undefined : record;
-    const former = live?.manifest.objects ?? [];
-    const [before, wanted] = [former, objects].map((some) => new Set(some.map(keyOf)));
-    const work = [
-      { objects: objects.filter((one) => !before?.has(keyOf(one))), verbs: creating(serverSide) },
-      { objects: objects.filter((one) => before?.has(keyOf(one))), verbs: changing },
-      // helm 3 reports success even if it may not delete them.
-      {
-        objects: former.filter((one) => !wanted?.has(keyOf(one)) && !isKeptOnUninstall(one)),
-        verbs: deleting,
-      },
-    ];
-    return permissionProblems(api, { namespace, action: live ? 'upgrade' : 'install', work });
-  },
-);
+async function judgePermissions(
+  { target: { namespace }, objects, record, serverSide = false }: Deployment,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  if (objects.length === 0) return [skip('There are no rendered objects to check.')];
+  const live = record?.status === 'uninstalled' ? undefined : record;
+  const former = live?.manifest.objects ?? [];
+  const [before, wanted] = [former, objects].map((some) => new Set(some.map(keyOf)));
+  const work = [
+    { objects: objects.filter((one) => !before?.has(keyOf(one))), verbs: creating(serverSide) },
+    { objects: objects.filter((one) => before?.has(keyOf(one))), verbs: changing },
+    // helm 3 reports success even if it may not delete them.
+    {
+      objects: former.filter((one) => !wanted?.has(keyOf(one)) && !isKeptOnUninstall(one)),
+      verbs: deleting,
+    },
+  ];
+  const action = live ? 'upgrade' : 'install';
+  const { problems, unseen } = await permissionProblems(api, { namespace, action, work });
+  return [...problems.map((problem) => report('fail', problem)), ...unseen];
+}
 
-export const permissionCheck = problemCheck({
+export const permissionCheck: Check = {
   id: 'XV-105',
   category: 'cluster',
   title: 'You have the permissions that the change needs',
   why: 'helm would stop at the first object you may not create, with half of the release created.',
   reads:
     'whether you may do what this helm does with each object: get, create, patch or delete; and read Secrets, pods and PVCs',
-  problems: missingPermissions,
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('your permissions', (api) => judgePermissions(input, api));
+    return orPass(found, 'You have the permissions that the change needs.');
+  },
+};

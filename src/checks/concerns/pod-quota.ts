@@ -114,7 +114,7 @@ async function runningPods(
   cluster: Cluster,
 ) {
   const [main, found] = live
-    ? await Promise.all([cluster.ifKnown(workload), cluster.ifKnown(nodes)])
+    ? await Promise.all([cluster.hint(workload), cluster.hint(nodes)])
     : [];
   if (!main) return { pods: [], requests: {} };
   const pods = workloads.map((one) => ({

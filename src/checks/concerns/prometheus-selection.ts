@@ -82,10 +82,10 @@ async function readHome(
   // The API server sets this label on every namespace.
   const always = { 'kubernetes.io/metadata.name': name };
   if (name === target.namespace) {
-    const own = await cluster.ifKnown(namespace);
+    const own = await cluster.hint(namespace);
     return { name, labels: own && { ...always, ...own.labels } };
   }
-  const all = await cluster.ifKnown(namespaces);
+  const all = await cluster.hint(namespaces);
   return { name, labels: all && { ...always, ...all[name] } };
 }
 

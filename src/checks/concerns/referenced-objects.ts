@@ -6,11 +6,13 @@ import { paths } from '../../cluster/paths.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
 import { environmentVariable } from '../../environment-variable.ts';
+import type { Problem } from '../../errors.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { serverOf, servers } from '../../values/servers.ts';
 import { getNode } from '../../values/tree.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
+import type { Check, Verdict } from '../types.ts';
 import { adviseUrlSecret } from '../url-secret.ts';
+import { orPass, report } from '../verdicts.ts';
 
 /** Keeps only the keys, not the data. */
 const dataHolder = z.object({ data: mapOf(z.unknown()), binaryData: mapOf(z.unknown()) });
@@ -30,7 +32,7 @@ export async function referenceProblems(
     plannedSecrets = [],
   }: Pick<Deployment, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
   api: ReadApi,
-): Promise<FoundProblem[]> {
+): Promise<Verdict[]> {
   const { namespace } = target;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
@@ -42,26 +44,28 @@ export async function referenceProblems(
     ({ kind, name }) => !own.has(`${kind} ${name}`),
   );
   const problems = await Promise.all(
-    needed.map(async (one): Promise<FoundProblem[]> => {
-      if (namespaceState === 'absent') return [withoutNamespace(one, target)];
+    needed.map(async (one): Promise<Verdict[]> => {
+      if (namespaceState === 'absent') return [report('fail', withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
       const found = await api.get(path, dataHolder);
       if (!found.ok)
         return [
           found.failure.kind === 'not-found'
-            ? missing(one, namespace)
-            : unseen(one, namespace, found.failure),
+            ? report('fail', missing(one, namespace))
+            : report('unknown', unseen(one, namespace, found.failure)),
         ];
       const there = Object.keys({ ...found.value.data, ...found.value.binaryData });
       const lacking = [...one.keys].filter((key) => !there.includes(key));
       const isOfServer = one.kind === 'Secret' && one.name === serverSecret;
       return Promise.all(
-        lacking.map(async (key) => ({
-          ...missingKey(one, namespace, key, there),
-          ...(server && isOfServer
-            ? await adviseUrlSecret(api, target, server, { name: one.name, key })
-            : {}),
-        })),
+        lacking.map(async (key) =>
+          report('fail', {
+            ...missingKey(one, namespace, key, there),
+            ...(server && isOfServer
+              ? await adviseUrlSecret(api, target, server, { name: one.name, key })
+              : {}),
+          }),
+        ),
       );
     }),
   );
@@ -69,7 +73,7 @@ export async function referenceProblems(
 }
 
 /** Without the namespace, the object cannot exist. */
-function withoutNamespace({ kind, name }: NeededObject, target: CommandTarget): FoundProblem {
+function withoutNamespace({ kind, name }: NeededObject, target: CommandTarget): Problem {
   const { namespace } = target;
   const create = kubectlCommand({ ...target, namespace: '' }, 'create', 'namespace', namespace);
   return {
@@ -81,20 +85,15 @@ function withoutNamespace({ kind, name }: NeededObject, target: CommandTarget): 
   };
 }
 
-function unseen(
-  { kind, name }: NeededObject,
-  namespace: string,
-  { message }: ApiFailure,
-): FoundProblem {
+function unseen({ kind, name }: NeededObject, namespace: string, { message }: ApiFailure): Problem {
   return {
-    isUnknown: true,
     message: `Could not see whether ${kind} ${name} exists in namespace ${namespace}.`,
     why: message,
     next: `Have someone with read access check: the pods cannot start without it.`,
   };
 }
 
-function missing({ kind, name }: NeededObject, namespace: string): FoundProblem {
+function missing({ kind, name }: NeededObject, namespace: string): Problem {
   return {
     message: `${kind} ${name} does not exist in namespace ${namespace}, but the values name it.`,
     why: 'The pods cannot start without it.',
@@ -115,7 +114,7 @@ function missingKey(
   namespace: string,
   key: string,
   keys: readonly string[],
-): FoundProblem {
+): Problem {
   return {
     message: `${kind} ${name} in namespace ${namespace} has no key ${key}.`,
     why: keys.length > 0 ? `It has ${keys.join(', ')}.` : 'It is empty.',
@@ -179,11 +178,19 @@ export function neededObjects(workloads: readonly ManifestWorkload[]): readonly 
   return [...found.values()];
 }
 
-export const referenceCheck = problemCheck({
+export const referenceCheck: Check = {
   id: 'XV-202',
   category: 'backend',
   title: 'The Secrets and ConfigMaps that the pods need exist',
   why: 'A container whose Secret, ConfigMap or key is missing does not start.',
   reads: 'names and keys of the Secrets and ConfigMaps that the rendered pods refer to',
-  problems: readProblems('XV-202', referenceProblems),
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the Secrets and ConfigMaps', (api) =>
+      referenceProblems(input, api),
+    );
+    return orPass(found, 'The Secrets and ConfigMaps that the pods need exist.');
+  },
+};

@@ -1,9 +1,8 @@
-import { problemCheck, readProblems } from '../problem-check.ts';
+import { releaseRecord } from '../../cluster/reads/change.ts';
+import type { Check } from '../types.ts';
+import { orPass, report } from '../verdicts.ts';
 
-/** src/release finds them, as it also repairs records. */
-const releaseProblems = readProblems('XV-901');
-
-export const releaseRecordCheck = problemCheck({
+export const releaseRecordCheck: Check = {
   id: 'XV-901',
   category: 'release',
   title: 'helm can change the release',
@@ -11,5 +10,15 @@ export const releaseRecordCheck = problemCheck({
   reads: "helm's release record",
   // A rollback only warns if another helm process seems unfinished.
   needsTypedName: 'always',
-  problems: releaseProblems,
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (_, cluster) => {
+    const { failures, warnings = [] } = await cluster.read(releaseRecord);
+    const found = [
+      ...warnings.map((problem) => report('warn', problem)),
+      ...failures.map((problem) => report('fail', problem)),
+    ];
+    return orPass(found, 'helm can change the release.');
+  },
+};

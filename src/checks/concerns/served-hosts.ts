@@ -6,7 +6,7 @@ import { servedVersion } from '../../cluster/reads/served.ts';
 import { defineRead, type ReadContext, unwrapOptional } from '../../cluster/reads.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import type { Check } from '../types.ts';
-import { pass, skip, warn } from '../verdicts.ts';
+import { pass, unknown, warn } from '../verdicts.ts';
 
 /** Whether the host names lead to XERV alone. */
 export const servedHostsCheck: Check = {
@@ -23,9 +23,9 @@ export const servedHostsCheck: Check = {
       .filter(({ kind }) => kind === 'Service')
       .map(({ metadata }) => `${target.namespace}/${metadata.name}`);
     const { sites, isComplete } = await cluster.read(servedHosts);
-    const classes = ((await cluster.ifKnown(ingressClasses)) ?? []).filter(
-      ({ controller }) => !ownAddress.test(controller),
-    );
+    // Only rules without a host are told apart by their class.
+    const all = wanted.some(({ host }) => host === '') ? await cluster.ifKnown(ingressClasses) : [];
+    const classes = (all ?? []).filter(({ controller }) => !ownAddress.test(controller));
     const classOf = ({ className }: Site) =>
       classes.find(({ name, isDefault }) => (className ? name === className : isDefault))?.name;
     const others = sites.filter(
@@ -41,7 +41,7 @@ export const servedHostsCheck: Check = {
     if (others.length === 0)
       return isComplete
         ? pass('None does.')
-        : skip(`You may only see what namespace ${target.namespace} serves.`);
+        : unknown(`You may only see what namespace ${target.namespace} serves.`);
     const hosts = [
       ...new Set(
         others.map(({ host, path }) => `${host || 'every host'}${path === '/' ? '' : path}`),

@@ -1,16 +1,19 @@
+import { optional } from '../../cluster/api-result.ts';
 import type { Deployment } from '../../cluster/deployment.ts';
 import type { ManifestObject } from '../../cluster/manifest.ts';
 import { anyObject, secret } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
+import { unwrapOptional } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { isPasswordMisread, urlProblem } from '../../values/server-url.ts';
 import { type ServerName, serverOf, servers, urlKey } from '../../values/servers.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
+import type { Check, Verdict } from '../types.ts';
 import { unspokenScheme } from '../unspoken-scheme.ts';
 import { adviseUrlSecret } from '../url-secret.ts';
+import { fail, orPass, report, unanswered, unknown, warn } from '../verdicts.ts';
 
 type Input = Pick<Deployment, 'target' | 'effective' | 'objects' | 'plannedSecrets'>;
 
@@ -19,8 +22,6 @@ interface ServerUrl {
   readonly text: string;
   /** Where it stands, for messages. */
   readonly name: string;
-  /** The value to change. */
-  readonly where: string;
   readonly isSecret: boolean;
   /** The user's Secret that holds it. */
   readonly source?: { readonly name: string; readonly key: string };
@@ -38,55 +39,53 @@ const spokenInstead: Readonly<Record<ServerName, string>> = {
  * Checks the address of Redis or NATS in the values or in their Secret, as XERV will read it. Never quotes
  * a URL from a Secret.
  */
-export async function serverAddressProblems(input: Input, api: ReadApi): Promise<FoundProblem[]> {
+export async function serverAddressProblems(input: Input, api: ReadApi): Promise<Verdict[]> {
   const { target, effective, objects } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   const url = server && (await findUrl(api, server, input));
   if (!url) return [];
-  const { text, name, where, isSecret, source } = url;
+  const { text, name, isSecret, source } = url;
   const problem = urlProblem(server, text);
   if (problem) {
     const message = `${name} ${problem}.`;
     // Some clients trim white space.
     if (urlProblem(server, text.trim()) === undefined)
-      return [{ message, next: withoutLineBreak, where, isWarning: true }];
+      return [report('warn', { message, next: withoutLineBreak })];
     const next = `For example: ${servers[server].example}`;
     const advice = source && (await adviseUrlSecret(api, target, server, source));
-    return [{ message, next, where, ...advice }];
+    return [report('fail', { message, next, ...advice })];
   }
-  const misread: FoundProblem = {
+  const misread = report('warn', {
     message: `${name} has a password that XERV cannot use.`,
     why: 'Its NATS client sends the password as it stands in the URL, where characters such as / and = are encoded.',
     next: 'Give NATS a password of letters and digits. To make one: openssl rand -hex 24',
-    where,
-    isWarning: true,
-  };
+  });
   const unspoken = unspokenScheme(text, {
     tag: String(getNode(effective, ['image', 'tag']) ?? ''),
   });
   const own = namesOf('Service', objects);
-  const missing = await missingServices(api, text, { namespace: target.namespace, own });
+  const { missing, unseen } = await findServices(api, text, { namespace: target.namespace, own });
   return [
     ...(isPasswordMisread(server, text) ? [misread] : []),
     ...(unspoken === undefined
       ? []
       : [
-          {
+          report('warn', {
             message: `${name} begins with a scheme that XERV does not speak.`,
             why: unspoken,
             next: spokenInstead[server],
-            where,
-            isWarning: true as const,
-          },
+          }),
         ]),
-    ...(isSecret ? missing.slice(0, 1) : missing).map((service) => ({
-      message: isSecret
-        ? `${name} names a Service that does not exist.`
-        : `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`,
-      ...unreachable(server),
-      where,
-      ...(isSecret && { isWarning: true as const }),
-    })),
+    ...(isSecret ? missing.slice(0, 1) : missing).map((service) =>
+      isSecret
+        ? warn(`${name} names a Service that does not exist.`, unreachable(server))
+        : fail(
+            `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`,
+            unreachable(server),
+          ),
+    ),
+    // The server's answer would quote a part of the URL.
+    ...unseen.map((verdict) => (isSecret ? unknown(verdict.message) : verdict)),
   ];
 }
 
@@ -99,36 +98,40 @@ async function findUrl(
   const { url, existingSecret } = connectionPaths(server);
   const read = (path: Path) => String(getNode(effective, path) ?? '');
   const secretName = read(existingSecret);
-  const [inValues, inSecret] = [url.join('.'), existingSecret.join('.')];
+  const inValues = url.join('.');
   if (secretName === '') {
     const text = read(url);
-    return text === '' ? undefined : { text, name: inValues, where: inValues, isSecret: false };
+    return text === '' ? undefined : { text, name: inValues, isSecret: false };
   }
   if (namesOf('Secret', objects).includes(secretName)) return undefined;
   const planned = plannedSecrets.find(({ name }) => name === secretName);
   if (planned) {
     const text = planned.pending.material.reveal();
-    return { text, name: inValues, where: inValues, isSecret: true };
+    return { text, name: inValues, isSecret: true };
   }
   const found = await api.get(`${paths.secrets(target.namespace)}/${secretName}`, secret);
   const key = read(['dispatch', server, 'existingSecretKey']) || urlKey;
-  const data = found.ok ? found.value.data[key] : undefined;
+  const data = unwrapOptional(found)?.data[key];
   if (data === undefined) return undefined;
   const text = Buffer.from(data, 'base64').toString();
   const name = `Secret ${secretName}: the value under ${key}`;
   const source = { name: secretName, key };
-  return { text, name, where: inSecret, isSecret: true, source };
+  return { text, name, isSecret: true, source };
 }
 
 const namesOf = (wanted: string, objects: readonly ManifestObject[]) =>
   objects.filter(({ kind }) => kind === wanted).map(({ metadata }) => metadata.name);
 
-function unreachable(server: ServerName): Pick<FoundProblem, 'why' | 'next' | 'flags'> {
+function unreachable(server: ServerName): Pick<Verdict, 'evidence' | 'remedies'> {
   const { product, example } = servers[server];
   return {
-    why: `No pod could reach ${product}.`,
-    next: `Give the address of your ${product}, or a Secret that holds it.`,
-    flags: `--${server}-url ${example}, or --${server}-secret NAME`,
+    evidence: [`No pod could reach ${product}.`],
+    remedies: [
+      {
+        text: `Give the address of your ${product}, or a Secret that holds it.`,
+        flags: `--${server}-url ${example}, or --${server}-secret NAME`,
+      },
+    ],
   };
 }
 
@@ -136,7 +139,7 @@ function unreachable(server: ServerName): Pick<FoundProblem, 'why' | 'next' | 'f
  * Finds Services in an address that do not exist, such as the examples in the presets. A two-part name
  * may also be a host outside the cluster, unless its second part is a namespace.
  */
-async function missingServices(
+async function findServices(
   api: ReadApi,
   address: string,
   { namespace, own }: { readonly namespace: string; readonly own: readonly string[] },
@@ -151,22 +154,39 @@ async function missingServices(
   );
   const answers = await Promise.all(
     named.map(async ({ service, mayBeOutside }) => {
-      const space = paths.namespace(service.namespace);
-      if (mayBeOutside && !(await api.get(space, anyObject)).ok) return [];
       const path = `${paths.services(service.namespace)}/${service.name}`;
-      const found = await api.get(path, anyObject);
-      return !found.ok && found.failure.kind === 'not-found' ? [service] : [];
+      const found = await optional(api.get(path, anyObject));
+      if (found.ok && found.value) return { answer: found, missing: [] };
+      if (mayBeOutside) {
+        const space = await optional(api.get(paths.namespace(service.namespace), anyObject));
+        if (!space.ok || !space.value) return { answer: space, missing: [] };
+      }
+      return { answer: found, missing: found.ok ? [service] : [] };
     }),
   );
-  return answers.flat();
+  return {
+    missing: answers.flatMap(({ missing }) => missing),
+    unseen: unanswered(
+      'the backend’s Service',
+      answers.map(({ answer }) => answer),
+    ),
+  };
 }
 
-export const serverAddressCheck = problemCheck({
+export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
   why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
-  problems: readProblems('XV-201', serverAddressProblems),
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the backend’s address', (api) =>
+      serverAddressProblems(input, api),
+    );
+    return orPass(found, 'The backend’s address can work.');
+  },
+};

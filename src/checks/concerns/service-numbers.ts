@@ -1,10 +1,11 @@
 import * as z from 'zod/mini';
 import type { Deployment } from '../../cluster/deployment.ts';
 import { type Service, service } from '../../cluster/objects.ts';
+import { unwrap } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { parsePath, printPath } from '../../values/path.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, orPass } from '../verdicts.ts';
 
 /** What a Service has for itself in the whole cluster: node ports and an address. */
 function numbersOf({ spec }: Service): readonly (number | string)[] {
@@ -16,7 +17,7 @@ function numbersOf({ spec }: Service): readonly (number | string)[] {
 async function findTaken(
   { objects, target, effective }: Deployment,
   api: ReadApi,
-): Promise<FoundProblem[]> {
+): Promise<Verdict[]> {
   const wanted = objects.flatMap((object) => {
     const parsed = object.kind === 'Service' ? z.safeParse(service, object) : undefined;
     return parsed?.success ? [parsed.data] : [];
@@ -25,18 +26,21 @@ async function findTaken(
   if (numbers.length === 0) return [];
   const all = await api.list('/api/v1/services', service);
   const own = wanted.map(({ metadata }) => metadata.name);
-  const others = (all.ok ? all.value : []).filter(
+  const others = unwrap(all).filter(
     ({ metadata }) => metadata.namespace !== target.namespace || !own.includes(metadata.name),
   );
   return others.flatMap((other) =>
     numbersOf(other)
       .filter((number) => numbers.includes(number))
       .map((number) => {
-        const where = pathsOf(effective).find((path) => getNode(effective, path) === number);
-        return {
-          message: `${typeof number === 'number' ? 'Node port' : 'The address'} ${number} belongs to Service ${other.metadata.namespace}/${other.metadata.name}.`,
-          ...(where && { where: printPath(where) }),
-        };
+        const path = pathsOf(effective).find((one) => getNode(effective, one) === number);
+        const value = typeof number === 'number' ? 0 : '';
+        return fail(
+          `${typeof number === 'number' ? 'Node port' : 'The address'} ${number} belongs to Service ${other.metadata.namespace}/${other.metadata.name}.`,
+          path && {
+            remedies: [{ text: 'Let Kubernetes choose a free one.', changes: [{ path, value }] }],
+          },
+        );
       }),
   );
 }
@@ -51,18 +55,17 @@ function pathsOf(effective: Deployment['effective']): readonly Path[] {
   ];
 }
 
-export const takenNumbers = readProblems('XV-717', findTaken);
-
-export const serviceNumbersCheck = problemCheck({
+export const serviceNumbersCheck: Check = {
   id: 'XV-717',
   category: 'network',
   title: 'No other Service has the same node port or address',
   why: 'A node port and a cluster address belong to one Service of the whole cluster. The API server refuses a second one.',
   reads: 'service.nodePort, service.clusterIP and extraPorts; all Services of the cluster',
-  problems: takenNumbers,
-  fix: async ({ where = '' }) => {
-    const path = parsePath(where);
-    const value = where.endsWith('clusterIP') ? '' : 0;
-    return path ? [{ text: 'Let Kubernetes choose a free one.', changes: [{ path, value }] }] : [];
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the Services of the cluster', (api) => findTaken(input, api));
+    return orPass(found, 'No other Service has the same node port or address.');
   },
-});
+};

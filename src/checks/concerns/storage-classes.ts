@@ -9,15 +9,15 @@ import {
   storageClass,
 } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
-import { isDefaultClass, storageClasses } from '../../cluster/reads/storage-classes.ts';
-import type { Cluster } from '../../cluster/reads.ts';
+import { isDefaultClass } from '../../cluster/reads/storage-classes.ts';
+import { awaitAll, toUnread, unwrap } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
 import { claimNames } from '../../stateful-set-claims.ts';
 import { storageClassPath } from '../claims.ts';
-import { type FoundProblem, problemCheck, readProblems } from '../problem-check.ts';
-import type { Remedy } from '../types.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { orPass, report, unanswered, unread } from '../verdicts.ts';
 
 /** A PVC that the release will need, and its StorageClass. */
 interface WantedClaim {
@@ -32,33 +32,32 @@ interface WantedClaim {
  * class, whatever the values say.
  */
 export async function storageProblems(
-  { target, objects }: Pick<Deployment, 'target' | 'objects'>,
+  { target, objects, values }: Pick<Deployment, 'target' | 'objects' | 'values'>,
   api: ReadApi,
-): Promise<Problem[]> {
+): Promise<Verdict[]> {
   const wanted = wantedClaims(objects);
   if (wanted.length === 0) return [];
-  const [classes, ...live] = await Promise.all([
+  const [listed, ...live] = await Promise.all([
     api.list(paths.storageClasses, storageClass),
     ...wanted.map(({ name }) =>
       optional(api.get(`${paths.claims(target.namespace)}/${name}`, persistentVolumeClaim)),
     ),
   ]);
-  // Without permission to list classes, the rollout will report a missing one.
-  if (!classes.ok) return [];
-  const missing = wanted.filter((_, index) => !live[index]?.ok || !live[index].value);
+  const unseen = unanswered('the PVCs', live);
+  const missing = wanted.filter((_, index) => live[index]?.ok && !live[index].value);
   const old = live.flatMap((found) => (found.ok && isUnbound(found.value) ? [found.value] : []));
-  const used = new Set(missing.flatMap((claim) => classOf(claim, classes.value) ?? []));
-  const [drivers, stuck] = await Promise.all([
-    Promise.all([...used].map((one) => driverProblem(api, one))),
-    Promise.all(old.map((claim) => stuckReason(api, claim, classes.value))),
+  if (missing.length === 0 && old.length === 0) return unseen;
+  const classes = unwrap(listed);
+  const used = new Set(missing.flatMap((claim) => classOf(claim, classes) ?? []));
+  const others = await Promise.all([
+    ...[...used].map((one) => driverProblems(api, one).catch(unread)),
+    stuckProblems(api, old, classes, target).catch(unread),
   ]);
+  const fixes = useAnotherClass(values, classes);
   return [
-    ...classProblems(missing, classes.value),
-    ...drivers.flatMap((problem) => problem ?? []),
-    ...stuckProblems(
-      stuck.flatMap((claim) => claim ?? []),
-      target,
-    ),
+    ...classProblems(missing, classes).map((problem) => report('fail', problem, fixes)),
+    ...others.flat(),
+    ...unseen,
   ];
 }
 
@@ -99,18 +98,21 @@ async function missingDriver(
   const isDriver = /(^|\.)csi\./.test(provisioner) && provisioner !== eksAutoMode;
   const driver = csiReplacements[provisioner] ?? (isDriver ? provisioner : undefined);
   if (driver === undefined) return undefined;
-  const found = await api.get(paths.csiDriver(driver), anyObject);
-  return !found.ok && found.failure.kind === 'not-found' ? driver : undefined;
+  const found = await optional(api.get(paths.csiDriver(driver), anyObject));
+  if (!found.ok) throw toUnread(found.failure, `the CSI driver ${driver}`);
+  return found.value ? undefined : driver;
 }
 
-async function driverProblem(api: ReadApi, used: StorageClass): Promise<Problem | undefined> {
+async function driverProblems(api: ReadApi, used: StorageClass): Promise<Verdict[]> {
   const driver = await missingDriver(api, used);
-  if (driver === undefined) return undefined;
-  return {
-    message: `StorageClass ${used.metadata.name} needs the driver ${driver}, which this cluster does not have.`,
-    why: `Its provisioner is ${used.provisioner}, and there is no CSIDriver ${driver}.`,
-    next: `Install the driver ${driver} (managed clusters offer it as an add-on), or name another class.`,
-  };
+  if (driver === undefined) return [];
+  return [
+    report('fail', {
+      message: `StorageClass ${used.metadata.name} needs the driver ${driver}, which this cluster does not have.`,
+      why: `Its provisioner is ${used.provisioner}, and there is no CSIDriver ${driver}.`,
+      next: `Install the driver ${driver} (managed clusters offer it as an add-on), or name another class.`,
+    }),
+  ];
 }
 
 /** Explains why an old PVC will never get a volume. */
@@ -130,18 +132,22 @@ async function stuckReason(
     : { name, why: `StorageClass ${spec.storageClassName} lacks its driver ${driver}` };
 }
 
-function stuckProblems(
-  stuck: readonly { readonly name: string; readonly why: string }[],
+async function stuckProblems(
+  api: ReadApi,
+  unbound: readonly PersistentVolumeClaim[],
+  classes: readonly StorageClass[],
   target: CommandTarget,
-): Problem[] {
+): Promise<Verdict[]> {
+  const reasons = await awaitAll(unbound.map((claim) => stuckReason(api, claim, classes)));
+  const stuck = reasons.flatMap((reason) => reason ?? []);
   if (stuck.length === 0) return [];
   const names = stuck.map(({ name }) => name);
   return [
-    {
+    report('fail', {
       message: `${names.join(', ')} from an earlier install ${names.length === 1 ? 'waits' : 'wait'} for a volume that will never be created.`,
       why: [...new Set(stuck.map(({ why }) => why))].join('; '),
       next: `Delete what holds no data; the install creates it again: ${kubectlCommand(target, 'delete', 'pvc', ...names)}`,
-    },
+    }),
   ];
 }
 
@@ -179,7 +185,6 @@ function classProblems(
               message: 'No StorageClass is named, and the cluster has no default.',
               why: list,
               next: 'Name one, or mark one as the default.',
-              where: '--storage-class',
             },
           ];
     if (name === '' || names.includes(name)) return [];
@@ -188,42 +193,38 @@ function classProblems(
         message: `The cluster has no StorageClass ${name}.`,
         why: list,
         next: 'Name an existing one, or none to use the default.',
-        where: '--storage-class',
       },
     ];
   });
 }
 
 /** Replaces a missing StorageClass by an existing one. */
-async function fix(
-  { where }: FoundProblem,
-  { values }: Deployment,
-  cluster: Cluster,
-): Promise<readonly Remedy[]> {
+function useAnotherClass(
+  values: Deployment['values'],
+  classes: readonly StorageClass[],
+): readonly Remedy[] {
   const path = storageClassPath(values);
-  // Another class helps only if the requested one is missing, not if its driver or an old PVC is
-  // the problem.
-  if (!path || where !== '--storage-class') return [];
-  const classes = (await cluster.ifKnown(storageClasses)) ?? [];
+  if (!path) return [];
   const change = (text: string, value?: string): Remedy[] => [{ text, changes: [{ path, value }] }];
-  const usual = classes.find((one) => one.isDefault);
-  if (usual) return change(`Use the cluster's default class, ${usual.name}.`);
+  const usual = classes.find(isDefaultClass);
+  if (usual) return change(`Use the cluster's default class, ${usual.metadata.name}.`);
   // Prefer a class whose volumes can grow.
-  const [first] = [...classes].sort(
-    (one, other) => Number(other.allowVolumeExpansion) - Number(one.allowVolumeExpansion),
-  );
-  return first ? change(`Use class ${first.name}.`, first.name) : [];
+  const name = (classes.find((one) => one.allowVolumeExpansion) ?? classes[0])?.metadata.name;
+  return name ? change(`Use class ${name}.`, name) : [];
 }
 
-const lackingVolumes = readProblems('XV-301', storageProblems);
-
-export const storageClassCheck = problemCheck({
+export const storageClassCheck: Check = {
   id: 'XV-301',
   category: 'storage',
   title: 'The volumes can be provisioned',
   why: 'Pods wait for their volumes. Without a StorageClass that provisions them, they stay Pending forever.',
   reads:
     'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers',
-  problems: lackingVolumes,
-  fix,
-});
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the StorageClasses', (api) => storageProblems(input, api));
+    return orPass(found, 'The volumes can be provisioned.');
+  },
+};

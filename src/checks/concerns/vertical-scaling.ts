@@ -46,7 +46,7 @@ export const verticalScalingChecks: readonly Check[] = [
       'vpa.updateMode; the three components’ Deployments, and how many of their pods are ready',
     applies: isOn,
     run: async ({ values }, cluster) => {
-      const [found, api] = await awaitAll([cluster.read(vpa), cluster.ifKnown(server)]);
+      const [found, api] = await awaitAll([cluster.read(vpa), cluster.hint(server)]);
       // XV-415 reports it.
       if (!found.served) return [];
       return judgeComponents(found, values.vpa.updateMode, api?.distribution);

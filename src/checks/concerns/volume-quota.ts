@@ -26,9 +26,12 @@ export const volumeQuotaChecks: readonly Check[] = [
     run: async (input, cluster) => {
       const found = await cluster.read(quotas);
       if (found.length === 0) return pass('The namespace has no quota.');
+      const isByClass = found.some(({ hard }) =>
+        Object.keys(hard).some((key) => key.includes('.storageclass.')),
+      );
       const [existing, classes = []] = await awaitAll([
         cluster.read(claims),
-        cluster.ifKnown(storageClasses),
+        isByClass ? cluster.ifKnown(storageClasses) : Promise.resolve([]),
       ]);
       const names = existing.map(({ name }) => name);
       const added = newClaims(input.objects, names);

@@ -99,9 +99,9 @@ async function judgeTraces(input: Deployment, cluster: Cluster): Promise<Verdict
   const volume = dataVolume(input);
   const limit = getNode(effective, ['resources', 'limits', 'ephemeral-storage']);
   const claim = existingClaimOf(values);
-  const existing = claim === '' ? [] : await cluster.ifKnown(claims);
-  const size = existing?.find(({ name }) => name === claim)?.size;
-  if (claim !== '' && size === undefined) return skip(`Could not read the size of PVC ${claim}.`);
+  const existing = claim === '' ? [] : await cluster.read(claims);
+  const size = existing.find(({ name }) => name === claim)?.size;
+  if (claim !== '' && size === undefined) return skip(`PVC ${claim} was not found.`);
   const room: Storage | undefined = volume
     ? { words: `${volume.path.join('.')}: ${volume.size}`, path: volume.path, of: volume.size }
     : size !== undefined

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import type { Problem } from '../../errors.ts';
 import { defineRead, type ValueOf } from '../reads.ts';
 import { names } from './common-schemas.ts';
 
@@ -58,3 +59,14 @@ export const manualChanges = defineRead({
   ),
 });
 export type ManualChange = ValueOf<typeof manualChanges>[number];
+
+/** What stands in helm's way in its record of the release. */
+export const releaseRecord = defineRead({
+  name: 'releaseRecord',
+  words: 'helm’s record',
+  isSaved: false,
+  schema: z.custom<{
+    readonly failures: readonly Problem[];
+    readonly warnings?: readonly Problem[];
+  }>(),
+});

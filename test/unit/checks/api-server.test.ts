@@ -24,7 +24,7 @@ const forbidden = ['Service/xerv', 'Deployment/xerv'].map((name) => refused(name
 
 test('XV-102 reports reasons that concern the whole namespace once', async () => {
   const dryRun = [...forbidden, refused('Ingress/xerv', 'admission')];
-  const said = await runCheck('XV-102', { facts: { dryRun, problems: [] } });
+  const said = await runCheck('XV-102', { facts: { dryRun } });
   expect(said).toMatchObject([
     { status: 'fail', evidence: ['Ingress/xerv is refused'] },
     {
@@ -39,17 +39,15 @@ test('XV-102 reports reasons that concern the whole namespace once', async () =>
 });
 
 test('XV-102 skips what another check reports', async () => {
-  const problems = [{ check: 'XV-105', message: 'You lack rights.' }];
-  expect(await runCheck('XV-102', { facts: { dryRun: forbidden, problems } })).toMatchObject([
+  const answers = { selfsubjectaccessreviews: { status: { allowed: false } } };
+  expect(await runCheck('XV-102', { facts: { dryRun: forbidden }, answers })).toMatchObject([
     { status: 'skip', message: expect.stringContaining('refuses 2 objects') },
   ]);
 });
 
 test('XV-102 leaves refused pods to other checks', async () => {
   const dryRun = [refused('Pod/xerv-*', 'pod-security')];
-  expect(await runCheck('XV-102', { facts: { dryRun, problems: [] } })).toMatchObject([
-    { status: 'pass' },
-  ]);
+  expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([{ status: 'pass' }]);
 });
 
 test('XV-102 suggests keeping the live number of replicas', async () => {
@@ -63,7 +61,6 @@ test('XV-102 suggests keeping the live number of replicas', async () => {
         live: {},
         values: { dispatch: { backend, redis: { url: 'redis://redis:6379' } }, replicaCount: 1 },
         facts: {
-          problems: [],
           dryRun: [tried],
           workload: {
             kind: 'Deployment',
@@ -218,7 +215,7 @@ test.each([
   ['pods "x" is forbidden: pod rejected: RuntimeClass "nope" not found', 'RuntimeClass nope'],
 ])('XV-102: a class that is missing is called so: %s', async (message, what) => {
   const dryRun = [{ ...refused('Pod/xerv-*', 'admission'), message }];
-  expect(await runCheck('XV-102', { facts: { dryRun, problems: [] } })).toMatchObject([
+  expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([
     {
       status: 'fail',
       message: `Pod/xerv-*: there is no ${what}.`,
@@ -229,7 +226,7 @@ test.each([
 
 test('XV-102: a pod refused with another ServiceAccount is unknown', async () => {
   const dryRun = [{ ...refused('Pod/xerv-*', 'policy'), outcome: 'unknown' as const }];
-  expect(await runCheck('XV-102', { facts: { dryRun, problems: [] } })).toMatchObject([
+  expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([
     { status: 'unknown', message: expect.stringContaining('another ServiceAccount') },
   ]);
 });

@@ -80,9 +80,12 @@ describe('XV-422', () => {
 
 describe('XV-423', () => {
   /** Flux, which applies the release. */
-  const problems = [{ check: 'XV-905', message: 'Flux manages the release.' }];
+  const labels = {
+    'helm.toolkit.fluxcd.io/name': 'xerv',
+    'helm.toolkit.fluxcd.io/namespace': 'flux',
+  };
+  const answers = { '/apps/': { items: [{ metadata: { name: 'xerv', labels }, spec: {} }] } };
   const workload = (replicas: number) => ({
-    problems,
     workload: {
       kind: 'Deployment',
       name: 'xerv',
@@ -100,16 +103,28 @@ describe('XV-423', () => {
     ['from one to the other', { keda: { enabled: true } }, 4, []],
   ] as const)('%s', async (_, live, replicas, expected) => {
     const facts = expected.length > 0 ? workload(replicas) : {};
-    expect(await statusesOf('XV-423', { values: hpa, live, facts })).toEqual(expected);
+    expect(await statusesOf('XV-423', { values: hpa, live, facts, answers })).toEqual(expected);
   });
 
   test('passes where this program applies the release, as it keeps the number', async () => {
-    const facts = { ...workload(4), problems: [] };
-    expect(await statusesOf('XV-423', { values: hpa, live: {}, facts })).toEqual(['pass']);
+    const given = (answer: object | number) =>
+      statusesOf('XV-423', {
+        values: hpa,
+        live: {},
+        facts: workload(4),
+        answers: { '/apps/': answer },
+      });
+    expect(await given({ items: [] })).toEqual(['pass']);
+    expect(await given(403)).toEqual(['unknown']);
   });
 
   test('shows how to restore the replicas', async () => {
-    const [verdict] = await runCheck('XV-423', { values: hpa, live: {}, facts: workload(4) });
+    const [verdict] = await runCheck('XV-423', {
+      values: hpa,
+      live: {},
+      facts: workload(4),
+      answers,
+    });
     expect(verdict?.remedies?.[0]?.command).toBe(
       'kubectl -n xerv scale deployment/xerv --replicas=4',
     );

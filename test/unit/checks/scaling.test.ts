@@ -169,7 +169,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     'XV-404',
     'nobody may see what the proxy requests',
     { ...meshed({}), facts: meshFacts, unknown: ['linkerd'] },
-    ['pass'],
+    ['unknown'],
   ],
   [
     'XV-404',
@@ -260,6 +260,8 @@ describe('fixes', () => {
     ['XV-411', keda({ fallback: { replicas: 11 } })],
   ] as const)('%s', async (id, values) => {
     const fixed = fix((await runCheck(id, { values }))[0], values);
-    expect(await statusesOf(id, { values: fixed })).toEqual(['pass']);
+    const namespace = { exists: true, terminating: false, conditions: [], labels: {} };
+    const facts = { namespace, limitRanges: [] };
+    expect(await statusesOf(id, { values: fixed, facts })).toEqual(['pass']);
   });
 });

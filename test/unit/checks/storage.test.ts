@@ -9,7 +9,8 @@ const raft = (accessMode: string) => ({ dispatch: { backend: 'raft' }, storage: 
 describe('XV-302', () => {
   test.each([
     ['ReadWriteOnce', 'pass'],
-    ['ReadWriteOncePod', 'pass'],
+    // It depends on the version of Kubernetes.
+    ['ReadWriteOncePod', 'unknown'],
     ['ReadWriteMany', 'warn'],
     ['ReadOnlyMany', 'fail'],
   ])('%s: %s', async (mode, status) => {
@@ -160,7 +161,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-306', 'just large enough', { values: kept({ size: '1601Mi' }) }, ['pass']],
   ['XV-306', 'a claim of his own', ownClaim('10Gi'), ['pass']],
   ['XV-306', 'a small one of his own', ownClaim('1Gi'), ['warn']],
-  ['XV-306', 'unseen', { ...ownClaim('1Gi'), facts: {}, unknown: ['claims'] }, ['skip']],
+  ['XV-306', 'unseen', { ...ownClaim('1Gi'), facts: {}, unknown: ['claims'] }, ['unknown']],
   [
     'XV-306',
     'a claim of his own that is not used',

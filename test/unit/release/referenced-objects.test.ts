@@ -49,7 +49,7 @@ describe('a Secret that containers need', () => {
   test('that this program made for a URL is made again from its variable', async () => {
     for (const state of ['present', 'absent'] as const)
       expect(await find(state, 404, [], 'xerv-redis-18d08c2b')).toMatchObject([
-        { next: expect.stringContaining('Set XERV_DEPLOY_REDIS_URL') },
+        { remedies: [{ text: expect.stringContaining('Set XERV_DEPLOY_REDIS_URL') }] },
       ]);
   });
 
@@ -62,9 +62,11 @@ describe('a Secret that containers need', () => {
       expect(problem).toMatchObject({
         message:
           'Secret login does not exist, but the values name it: namespace new does not exist yet.',
-        next: expect.stringContaining(': kubectl --context kind create namespace new'),
+        remedies: [
+          { text: expect.stringContaining(': kubectl --context kind create namespace new') },
+        ],
       });
-      expect(problem?.isUnknown).toBeUndefined();
+      expect(problem?.status).toBe('fail');
     },
   );
 
@@ -77,9 +79,9 @@ describe('a Secret that containers need', () => {
     async (state) => {
       expect(await find(state, 403)).toMatchObject([
         {
-          isUnknown: true,
+          status: 'unknown',
           message: 'Could not see whether Secret login exists in namespace new.',
-          why: 'the words of the server',
+          evidence: ['the words of the server'],
         },
       ]);
     },

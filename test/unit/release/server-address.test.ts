@@ -52,7 +52,7 @@ test.each([
   );
   expect(JSON.stringify(found)).not.toContain('hunter2');
   const isWrong = /empty|no URL|has a/.test(problem ?? '');
-  expect(found.every(({ isWarning }) => isWarning)).toBe(!isWrong);
+  expect(found.every(({ status }) => status === 'warn')).toBe(!isWrong);
 });
 
 test.each([
@@ -80,7 +80,7 @@ test.each([
   '%s: a scheme that XERV’s client does not speak is a warning (%s)',
   async (backend, scheme, why) => {
     const url = `${scheme}://:hunter2@here`;
-    const expected = why ? [{ isWarning: true, why: expect.stringContaining(why) }] : [];
+    const expected = why ? [{ status: 'warn', evidence: [expect.stringContaining(why)] }] : [];
     expect(await judge(backend, { url })).toMatchObject(expected);
     expect(await judge(backend, { existingSecret: 'login' }, url)).toMatchObject(expected);
   },

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { storageProblems } from '../../../src/checks/concerns/storage-classes.ts';
 import { createApi } from '../../../src/cluster/api.ts';
 import { parseManifest } from '../../../src/cluster/manifest.ts';
+import { checkInput } from '../../support/check-input.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
 const target = { context: 'lab', namespace: 'flows', release: 'xerv', flags: undefined };
@@ -34,7 +35,7 @@ function find(classes: object[], drivers: readonly string[], claim?: object) {
       : claim;
     return found ? { json: found } : { status: 404, json: { kind: 'Status', reason: 'NotFound' } };
   });
-  return storageProblems({ target, objects: wanted }, createApi(transport, 1_000));
+  return storageProblems(checkInput({ target, objects: wanted }), createApi(transport, 1_000));
 }
 
 test.each([
@@ -65,7 +66,9 @@ test('a claim from before without a volume keeps its class, and may be deleted',
   ];
   const stuck = {
     message: 'xerv-data from an earlier install waits for a volume that will never be created.',
-    next: expect.stringMatching(/holds no data.*kubectl .*-n flows delete pvc xerv-data$/),
+    remedies: [
+      { text: expect.stringMatching(/holds no data.*kubectl .*-n flows delete pvc xerv-data$/) },
+    ],
   };
   expect(await find(classes, [], pending('gp2'))).toMatchObject([stuck]);
   expect(await find(classes, [], pending('gone'))).toMatchObject([stuck]);

@@ -169,7 +169,8 @@ export const onPlaces: readonly Situation[] = [
   {
     on: 'live-deployment',
     what: 'an autoscaler switched on',
-    says: { 'XV-423': ['pass'] },
+    // Only the API server can say whether another tool applies the release.
+    says: { 'XV-423': ['unknown'] },
   },
   { on: 'openshift', what: 'OpenShift', says: { 'XV-809': ['pass'] } },
   {

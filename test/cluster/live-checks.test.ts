@@ -4,7 +4,7 @@ import { readTargetState } from '../../src/release/target-state.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from '../support/check-input.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { findProblems } from '../support/find-problems.ts';
+import { runLiveChecks } from '../support/live-checks.ts';
 import { apply } from '../support/pods.ts';
 import {
   type DependencyOptions,
@@ -20,7 +20,7 @@ import {
 
 const raft: Tree = { dispatch: { backend: 'raft' }, replicaCount: 3, storage: { size: '1Gi' } };
 
-describeCluster('problem checks', (cluster) => {
+describeCluster('checks that ask the API server', (cluster) => {
   /** All problems that an install or upgrade with these values would meet. */
   const check = async (
     target: Target,
@@ -33,7 +33,8 @@ describeCluster('problem checks', (cluster) => {
     const plan = await makePlan(admin, target, options);
     const { values = {}, action } = options;
     const input = checkInput({ values, objects: plan.manifest.objects });
-    return findProblems(deps, state, { ...input, target }, action);
+    const found = await runLiveChecks(deps, state, { ...input, target }, action);
+    return found.filter(({ status }) => status !== 'pass');
   };
 
   test('ignores the StorageClass of PVCs that exist', async () => {
@@ -59,7 +60,7 @@ describeCluster('problem checks', (cluster) => {
 
     expect(problems).toHaveLength(1);
     expect(problems[0]?.message).toMatch(/is pending-upgrade: a helm .* started \d+ seconds? ago/);
-    expect(problems[0]?.next).toContain(
+    expect(problems[0]?.remedies?.[0]?.text).toContain(
       `create-xerv-deploy rollback 1 --context ${cluster.context} -n ${target.namespace}`,
     );
   });
@@ -73,7 +74,7 @@ describeCluster('problem checks', (cluster) => {
     const problems = await check(here, { action: 'upgrade' });
 
     expect(problems[0]?.message).toContain('Nothing is installed');
-    expect(problems[0]?.next).toContain(
+    expect(problems[0]?.remedies?.[0]?.text).toContain(
       `create-xerv-deploy upgrade --context ${cluster.context} -n ${there.namespace}`,
     );
   });
@@ -106,7 +107,7 @@ describeCluster('problem checks', (cluster) => {
       `Service mine exists in namespace ${namespace} and was not created by helm.`,
     ]);
     const kubectlHere = `kubectl --context ${cluster.context} -n ${namespace}`;
-    expect(mine[0]?.next?.split('\n')).toEqual([
+    expect(mine[0]?.remedies?.[0]?.text?.split('\n')).toEqual([
       'Choose another release name (--release) or fullnameOverride.',
       `Or, if it is not needed: ${kubectlHere} delete service mine`,
       'Or give it to this release:',
@@ -123,7 +124,7 @@ describeCluster('problem checks', (cluster) => {
       {
         check: 'XV-202',
         message: expect.stringContaining('namespace not-there-yet does not exist yet'),
-        next: expect.stringContaining('create namespace not-there-yet'),
+        remedies: [{ text: expect.stringContaining('create namespace not-there-yet') }],
       },
     ]);
   });

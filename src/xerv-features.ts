@@ -1,8 +1,8 @@
-import { bundledServerVersion } from './bundled-chart.ts';
+import { bundledServerVersion, isNewerChart } from './bundled-chart.ts';
 
 interface Feature {
-  /** XERV versions that have it. Any other version counts as lacking it. */
-  readonly versions: readonly string[];
+  /** The first XERV version that has it; absent while there is none. */
+  readonly since?: string;
   /** What users read if their version lacks it. */
   readonly missing: string;
 }
@@ -14,42 +14,34 @@ interface Feature {
 export const xervFeatures = {
   /** xerv-executor/src/scheduler/executor.rs always creates MemoryDispatch. */
   sharedQueue: {
-    versions: [],
     missing: `XERV ${bundledServerVersion} gives each pod its own queue and pipelines, whatever the backend.`,
   },
   /** xerv-cli/src/commands/serve.rs starts without pipelines and reads none from disk. */
   keptPipelines: {
-    versions: [],
     missing: 'Every restart forgets the deployed pipelines. Deploy them again.',
   },
   /** xerv-cli/src/commands/serve.rs gives its ListenerPool no trigger, so nothing starts a pipeline. */
   triggers: {
-    versions: [],
     missing: `XERV ${bundledServerVersion} accepts pipelines, but its server does not run them yet.`,
   },
   /** xerv-cli/src/commands/serve.rs listens on the API port only. */
   metricsPort: {
-    versions: [],
     missing: `XERV ${bundledServerVersion} listens on its API port only.`,
   },
   /** xerv-executor/src/metrics/mod.rs: only tests call init_global_metrics. */
   metrics: {
-    versions: [],
     missing: `XERV ${bundledServerVersion} has no metrics yet: its answer to a scrape is empty.`,
   },
   /** xerv-cli/src/main.rs never reads OTEL_ENABLED. */
   tracing: {
-    versions: [],
     missing: `XERV ${bundledServerVersion} sends no traces, whatever image is built from it.`,
   },
   /** xerv-core/Cargo.toml takes the crate redis without one of its features for TLS. */
   encryptedRedis: {
-    versions: [],
     missing: `The Redis client of XERV ${bundledServerVersion} speaks no TLS: it cannot connect to rediss://.`,
   },
   /** xerv-core/Cargo.toml takes async-nats without `websockets`, which then sends plain TCP. */
   natsWebSockets: {
-    versions: [],
     missing: `The NATS client of XERV ${bundledServerVersion} speaks no WebSocket. It would connect without encryption, also with wss://.`,
   },
 } satisfies Record<string, Feature>;
@@ -62,6 +54,7 @@ export function hasFeature(
   name: keyof typeof xervFeatures,
   { tag }: { readonly tag: string | number } = { tag: '' },
 ): boolean {
-  const { versions }: Feature = xervFeatures[name];
-  return versions.includes(String(tag) || bundledServerVersion);
+  const { since }: Feature = xervFeatures[name];
+  const version = String(tag) || bundledServerVersion;
+  return since !== undefined && /^v?\d+\.\d+\.\d+/.test(version) && !isNewerChart(since, version);
 }

@@ -18,6 +18,7 @@ export const paths = {
   statefulSets: within('apis/apps/v1', 'statefulsets'),
   deployments: within('apis/apps/v1', 'deployments'),
   replicaSets: within('apis/apps/v1', 'replicasets'),
+  controllerRevisions: within('apis/apps/v1', 'controllerrevisions'),
   autoscalers: within('apis/autoscaling/v2', 'horizontalpodautoscalers'),
   nodes: '/api/v1/nodes',
   apiService: (name: string) =>

@@ -90,6 +90,8 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
       options.kubectl,
       'proxy',
       `--unix-socket=${socketPath}`,
+      // The default also rejects XERV's paths, such as that of a pipeline named `execute-orders`.
+      '--reject-paths=^/+api/+v1/+namespaces/+[^/]+/+pods/+[^/]+/+(exec|attach)',
       ...kubectlAccessArguments(options.access),
     ],
     { ...ownProcess, env: options.environment, stdin: 'pipe', buffer: false },

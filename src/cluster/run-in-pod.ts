@@ -12,7 +12,7 @@ interface PodCommand {
 
 /** The exit code of a command in a container, or why it did not run there. */
 export type PodCommandResult =
-  | { readonly ran: true; readonly exitCode: number }
+  | { readonly ran: true; readonly exitCode: number; readonly stdout: string }
   | { readonly ran: false; readonly why: string };
 
 export type RunInPod = (command: PodCommand, signal?: AbortSignal) => Promise<PodCommandResult>;
@@ -27,7 +27,7 @@ interface RunInPodDependencies {
 /** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
 export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
   return async ({ namespace, pod, container, command }, signal) => {
-    const { exitCode, stderr, timedOut, startFailure } = await exec(
+    const { exitCode, stdout, stderr, timedOut, cancelled, startFailure } = await exec(
       kubectl,
       [
         ...['exec', pod, `--namespace=${namespace}`, `--container=${container}`],
@@ -40,13 +40,13 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
         ...(signal && { signal }),
       },
     );
-    if (exitCode === 0) return { ran: true, exitCode };
+    if (exitCode === 0) return { ran: true, exitCode, stdout };
     // kubectl itself fails with exit code 1, too.
     const [, code] = /^command terminated with exit code (\d+)$/m.exec(stderr) ?? [];
-    if (code !== undefined) return { ran: true, exitCode: Number(code) };
+    if (code !== undefined) return { ran: true, exitCode: Number(code), stdout };
     if (/\(Forbidden\)/.test(stderr))
       return { ran: false, why: 'you may not run commands in its pods' };
-    if (timedOut) return { ran: false, why: 'the cluster did not answer in time' };
+    if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };
     return { ran: false, why: startFailure?.message ?? stderr.trim() };
   };
 }

@@ -35,9 +35,10 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
       : undefined;
     if (forbidden) refuseProblems(exitCodes.unfit, [forbidden]);
     if (context.flags.isOn('dry-run'))
-      return await reportAll(context, reporter, nothingChanged('Dry run.'));
+      return await reportAll(context, reporter, nothingChanged(context, 'Dry run.'));
     const agreed = await askForConsent(context, plan);
-    if (!agreed) return await reportAll(context, reporter, nothingChanged('Not confirmed.', true));
+    if (!agreed)
+      return await reportAll(context, reporter, nothingChanged(context, 'Not confirmed.', true));
     const { consent: given, deleteData } = agreed;
     const { timeoutSeconds } = session;
     return await reportAll(
@@ -102,7 +103,7 @@ async function askForConsent(
         !flags.isOn('keep-data') &&
         !flags.isOn('yes') &&
         (await askAboutData(context, plan)) === 'delete'));
-  const preview = uninstallEffects(wantsDelete);
+  const preview = uninstallEffects(plan, wantsDelete);
   const consent = await askToChange(context, 'uninstall', target, { preview });
   return consent && { consent, deleteData: wantsDelete };
 }
@@ -116,10 +117,10 @@ function askAboutData({ ask }: CommandContext, plan: UninstallPlan) {
   ]);
 }
 
-function nothingChanged(why: string, cancelled = false) {
+function nothingChanged({ writes }: CommandContext, why: string, cancelled = false) {
   return conclude(
     cancelled ? 'cancelled' : 'done',
     cancelled ? exitCodes.cancelled : exitCodes.done,
-    { message: `${why} Nothing was removed.`, state: '' },
+    { message: `${why} Nothing was removed.`, state: writes.describe('') },
   );
 }

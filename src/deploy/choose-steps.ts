@@ -1,5 +1,5 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
-import type { Workload } from '../cluster/objects.ts';
+import type { Pod, Workload } from '../cluster/objects.ts';
 import { watchPods } from '../release/follow-rollout.ts';
 import { type ForgottenPipelines, type PlannedObject, tally } from '../release/preview.ts';
 import { removeSupersededSecrets } from '../release/secrets.ts';
@@ -29,6 +29,7 @@ import { savePipelines } from '../release/steps/save-pipelines.ts';
 import { findMemberChange, scaleMembers } from '../release/steps/scale-members.ts';
 import type { Change, Step } from '../release/steps/step.ts';
 import { writeValues } from '../release/steps/write-values.ts';
+import type { StoppingPods } from './compare/stopping-pods.ts';
 import type { ObjectDryRun } from './dry-run.ts';
 
 export interface StepsInput {
@@ -44,11 +45,14 @@ export interface StepsInput {
   readonly ownSecrets: number;
   /** Whether objects or values change. If not, helm has nothing to do. */
   readonly isChange: boolean;
+  readonly stops: StoppingPods;
+  /** What must still hold for the steps that apply objects or stop pods. */
+  readonly precondition: NonNullable<Step['precondition']>;
 }
 
 /** The steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
-  const { plan, objects, small, ownSecrets } = input;
+  const { plan, objects, small, ownSecrets, stops, precondition } = input;
   const { pipelines = [] } = input.forgotten ?? {};
   const { target, createNamespace: isNew, claimsToKeep, live, copy, valuesFile } = plan;
   const wanted = plan.manifest.objects;
@@ -75,6 +79,7 @@ export function chooseSteps(input: StepsInput): Step[] {
     why: 'several at once can cost the majority, and XERV with it',
     meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
     writes: true,
+    stops: podNames(stops.surplus),
     run: scaleMembers,
     isGuided: true as const,
   };
@@ -90,7 +95,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       why: 'before the pods stop, which forget them',
       writes: false,
       run: async ({ deps }) => {
-        const problem = await savePipelines(deps, pipelines);
+        const problem = await savePipelines(deps, target.namespace, pipelines);
         return problem && { problem };
       },
     },
@@ -154,7 +159,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       isGuided: true,
     },
     replaced.length > 0 && {
-      step: `replace StatefulSet ${replaced.join(', ')}; its pods keep running on their volumes`,
+      step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
       why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
       meanwhile: 'a pod that fails meanwhile comes back when helm is done',
       writes: true,
@@ -178,6 +183,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       step: `${helm}, still with ${first} replicas (${tally(objects)})`,
       why: 'new pods join by the new rules only when the running ones have them, too',
       writes: true,
+      stops: podNames(stops.outdated),
       run: (change) => changePodsFirst(change, first),
       isGuided: true,
     },
@@ -192,6 +198,9 @@ export function chooseSteps(input: StepsInput): Step[] {
       step: first === undefined ? `${helm} (${tally(objects)})` : `${helm} with all replicas`,
       why: `makes revision ${(live?.revision ?? 0) + (first === undefined ? 1 : 2)}`,
       writes: true,
+      stops:
+        first === undefined ? podNames([...stops.outdated, ...(members ? [] : stops.surplus)]) : [],
+      precondition,
       run: runHelm,
     },
     isStopped && {
@@ -212,6 +221,8 @@ export function chooseSteps(input: StepsInput): Step[] {
       why: 'the driver grows them in the background',
       meanwhile: 'one pod at a time restarts, where the driver needs that',
       writes: true,
+      stops: podNames(stops.growing),
+      precondition,
       run: awaitVolumes,
       isGuided: true,
     },
@@ -226,6 +237,10 @@ export function chooseSteps(input: StepsInput): Step[] {
   ];
   return steps.filter((step) => step !== false);
 }
+
+const podNames = (pods: readonly Pod[]): string[] => [
+  ...new Set(pods.map(({ metadata }) => metadata.name)),
+];
 
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
 function startsFromZero({ plan, live }: StepsInput): boolean {

@@ -1,20 +1,21 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
-import type { ReadApi } from '../cluster/types.ts';
 import { templateClaims } from '../release/claim-sizes.ts';
 import { readReleaseClaims } from '../release/claims.ts';
-import { findForgotten } from '../release/forgotten-pipelines.ts';
+import { findForgotten, findNewPipeline } from '../release/forgotten-pipelines.ts';
 import type { PlannedObject, Preview } from '../release/preview.ts';
+import type { XervAccess } from '../release/request-xerv.ts';
 import { listOurSecrets } from '../release/secrets.ts';
 import type { Change, Step } from '../release/steps/step.ts';
 import type { ChangePlan } from '../release/types.ts';
 import { unfinishedChange } from '../release/unfinished-change.ts';
 import { isSmaller } from '../values/quantity.ts';
-import type { Tree } from '../values/tree.ts';
 import { chooseSteps } from './choose-steps.ts';
 import { planData } from './compare/data.ts';
 import { estimateDisruption } from './compare/disruption.ts';
 import { keepReplicas, type LiveObject, planObjects } from './compare/objects.ts';
 import { allPodsReady, readLiveObjects, workloadOf } from './compare/read-live.ts';
+import { podsToStop, readWorkloadChanges } from './compare/stopping-pods.ts';
+import { findChangeSinceReview } from './compare/unchanged-since.ts';
 import type { ObjectDryRun } from './dry-run.ts';
 
 export interface CompareInput {
@@ -31,7 +32,7 @@ export interface CompareInput {
  *   ready
  */
 export async function compareWithLive(
-  api: ReadApi,
+  access: XervAccess,
   { plan, serverSide, ...input }: CompareInput,
   signal?: AbortSignal,
 ): Promise<{
@@ -40,6 +41,7 @@ export async function compareWithLive(
   readonly live: ReadonlyMap<string, LiveObject>;
   readonly allPodsReady: boolean;
 }> {
+  const { api } = access;
   const { action, target, claimsToKeep } = plan;
   const wanted = plan.manifest.objects;
   const former: readonly ManifestObject[] = plan.live?.manifest.objects ?? [];
@@ -50,25 +52,22 @@ export async function compareWithLive(
   ]);
   const held = keepReplicas({ wanted, tried: input.tried, former, live });
   const { tried } = held;
-  const objects = planObjects({ ...held, claimsToKeep, serverSide });
+  const compared = { ...held, claimsToKeep, serverSide };
+  const objects = planObjects(compared);
   const sizes = new Map(templateClaims(wanted));
   const small = (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
     const wanted = sizes.get(name);
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });
-  const disruption = estimateDisruption(objects, (object) => {
-    const found = live.get(object);
-    return {
-      before: found?.state === 'present' ? found.object : undefined,
-      after: tried.find(({ entry }) => entry.object === object)?.stored as Tree | undefined,
-    };
-  });
-  const forgotten = await findForgotten(
-    api,
-    // To grow volumes, some drivers need every pod to restart.
-    { target, former, wanted, disruption: small.length > 0 ? 'all' : disruption },
-    signal,
-  );
+  const isChange =
+    input.changesValues || !isSame(plan.live, objects) || isUnfinished(plan.live, live);
+  const workloads = await readWorkloadChanges(api, target.namespace, compared, signal);
+  const disruption = isChange ? estimateDisruption(objects, workloads) : [];
+  const stops = podsToStop(workloads, small, isChange);
+  const mayStop = small.length > 0 || disruption.some(({ restarts }) => restarts > 0);
+  const isBlind = mayStop && workloads.some(({ pods }) => !pods);
+  const pods = isBlind ? undefined : [...new Set(Object.values(stops).flat())];
+  const forgotten = await findForgotten(access, { target, wanted, pods }, signal);
   const steps = chooseSteps({
     plan,
     live: (object) => workloadOf(live.get(object)),
@@ -77,7 +76,11 @@ export async function compareWithLive(
     small,
     forgotten,
     ownSecrets: secrets.ok ? secrets.value.length : 0,
-    isChange: input.changesValues || !isSame(plan.live, objects) || isUnfinished(plan.live, live),
+    isChange,
+    stops,
+    precondition: async (deps) =>
+      (await findChangeSinceReview(deps.api, target.namespace, [...former, ...wanted], live)) ??
+      (await findNewPipeline(deps, target.namespace, pods ?? [], forgotten)),
   });
   return {
     live,
@@ -95,7 +98,13 @@ export async function compareWithLive(
       }),
       disruption,
       ...(forgotten && { forgotten }),
-      steps: steps.map(({ run: _, isGuided: __, ...shown }) => shown),
+      steps: steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
+        step,
+        why,
+        ...(meanwhile && { meanwhile }),
+        writes,
+        stops,
+      })),
     },
   };
 }

@@ -16,7 +16,7 @@ export interface Consent {
   readonly [agreed]: true;
 }
 
-/** Only code that asked the user may use it: `askToChange`, and the wizard after its review. */
+/** Only code that asked the user may use it: `askToChange`, `repairRelease`, and the wizard after its review. */
 export const consentGiven = {} as Consent;
 
 /**

@@ -19,7 +19,7 @@ import { type Classified, classify } from './dry-run/classify.ts';
 import { dryRunGrowth } from './dry-run/growth.ts';
 import { mergePatchOf } from './dry-run/helm-3-merge.ts';
 import { podOfTemplate } from './dry-run/pod.ts';
-import { dryRunReplacement } from './dry-run/replacement.ts';
+import { dryRunReplacement, withFreshTemplate } from './dry-run/replacement.ts';
 
 type DryRunEntry = ValueOf<typeof dryRun>[number];
 
@@ -152,6 +152,9 @@ async function dryRunObject(
   const former = input.former.find(
     (one) => one.kind === object.kind && one.metadata.name === metadata.name,
   );
+  const isThere = tried.result.ok && !isNewObject(tried.result.value);
+  if (input.serverSide && isThere && !former && (await willBeTakenOver(api, asked.path, input)))
+    return answered(await withFreshTemplate(api, request, tried, signal));
   if (!input.serverSide && former === undefined && isRefusedFor(tried, 'forbidden')) {
     // helm 3 creates without a patch, for which a role may lack the permission.
     const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);

@@ -88,13 +88,15 @@ export function liveValueOverrides(
     );
   if (!startsFromLive) return { values, notices };
   const stored = templateClaims(manifest.objects)[0]?.[1];
-  if (size !== undefined && stored !== undefined && isSmaller(stored, size))
+  const { replicas, size: noted } = unfinishedChange(live, revision);
+  // Larger volumes alone ask for nothing: a rollback leaves them. The note goes with its StatefulSet.
+  const isGrowing = noted !== undefined || !live;
+  if (isGrowing && size !== undefined && stored !== undefined && isSmaller(stored, size))
     follow(
       ['storage', 'size'],
       size,
       `The volumes were enlarged to ${size}. The StatefulSet now uses this size, too.`,
     );
-  const { replicas } = unfinishedChange(live, revision);
   if (replicas !== undefined)
     follow(
       ['replicaCount'],

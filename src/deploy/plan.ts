@@ -115,7 +115,7 @@ export async function makePlan(
   const changes = diffTrees(before ?? {}, values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
-      draft.api,
+      { ...session, api: draft.api },
       {
         plan,
         tried: judgement.tried,

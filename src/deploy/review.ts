@@ -118,8 +118,12 @@ function changeLines(plan: Plan, most?: number): readonly Line[] {
     })),
     ...labelled(
       'Steps',
-      steps.map(({ step, meanwhile }, index) =>
-        [`${index + 1}. ${step}`, ...(meanwhile ? [`   ${meanwhile}`] : [])].join('\n'),
+      steps.map(({ step, meanwhile, stops = [] }, index) =>
+        [
+          `${index + 1}. ${step}`,
+          ...(meanwhile ? [`   ${meanwhile}`] : []),
+          ...(stops.length > 0 ? [`   may stop ${cut(stops, mostOnScreen).join(', ')}`] : []),
+        ].join('\n'),
       ),
     ),
   ];

@@ -119,7 +119,7 @@ export async function makeRollbackPlan(
     valuesFile: written.file,
   };
   const compared = await compareWithLive(
-    api,
+    { ...session, api },
     {
       plan,
       tried,

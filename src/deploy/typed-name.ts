@@ -22,11 +22,15 @@ export interface TypedName {
 export interface PlannedEffects {
   readonly data: readonly Pick<Preview['data'][number], 'fate'>[];
   readonly objects: Preview['objects'];
+  readonly forgotten?: Preview['forgotten'] | undefined;
 }
 
 /** An uninstall, as far as its consent depends on it. */
-export function uninstallEffects(deletesData: boolean): PlannedEffects {
-  return { data: [{ fate: deletesData ? 'deleted' : 'kept' }], objects: [] };
+export function uninstallEffects(
+  { forgotten }: Pick<PlannedEffects, 'forgotten'>,
+  deletesData: boolean,
+): PlannedEffects {
+  return { data: [{ fate: deletesData ? 'deleted' : 'kept' }], objects: [], forgotten };
 }
 
 /**
@@ -38,11 +42,16 @@ export function uninstallEffects(deletesData: boolean): PlannedEffects {
 export function typedNameFor(
   findings: readonly Finding[],
   { context, server, namespace, release }: Target,
-  { data, objects }: PlannedEffects = { data: [], objects: [] },
+  { data, objects, forgotten }: PlannedEffects = { data: [], objects: [] },
 ): TypedName | undefined {
   const isProduction = looksLikeProduction([context, server, namespace]);
   const grave = [
     ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),
+    ...new Set(
+      forgotten?.unsaved.map(
+        ({ pipeline }) => `This loses pipeline ${pipeline}, which cannot be saved.`,
+      ),
+    ),
     ...findings.filter((finding) => needsTypedName(finding, objects)).map(({ message }) => message),
   ];
   if (!isProduction && grave.length === 0) return undefined;

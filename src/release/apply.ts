@@ -1,13 +1,16 @@
+import { workloadsOf } from '../cluster/manifest.ts';
 import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
 import { addClusterFlags, ownCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import type { Problem } from '../errors.ts';
+import { askXerv } from './ask-xerv.ts';
 import { describeState, isUntouched, recoveryCommands } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
-import { concludeConflict, findConflict } from './find-conflict.ts';
+import { type Conflict, concludeConflict, findConflict } from './find-conflict.ts';
 import { concludeRollout } from './follow-rollout.ts';
 import { deployAgain } from './forgotten-pipelines.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from './outcome.ts';
+import { readRunningPods } from './running-pods.ts';
 import { deleteSecrets } from './secrets.ts';
 import { restoreStatefulSets } from './steps/replace-stateful-set.ts';
 import { runHelm } from './steps/run-helm.ts';
@@ -24,7 +27,7 @@ export async function* applyRelease(
   plan: SteppedPlan,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const conflict = await findConflict(deps, plan);
+  const conflict = (await findConflict(deps, plan)) ?? (await findOutdatedStep(deps, plan));
   if (conflict)
     return yield* concludeConflict(
       deps,
@@ -48,17 +51,40 @@ export async function* applyRelease(
   for (;;) {
     const next = await events.next();
     if (next.done) return next.value;
-    yield withSavedPipelines(next.value, change);
+    yield await withSavedPipelines(next.value, change);
   }
 }
 
+async function findOutdatedStep(
+  deps: ReleaseDependencies,
+  { steps }: SteppedPlan,
+): Promise<Conflict | undefined> {
+  for (const precondition of new Set(steps.map((one) => one.precondition))) {
+    const problem = await precondition?.(deps);
+    if (problem) return { why: 'it changed after you reviewed it', problem };
+  }
+  return undefined;
+}
+
 /** However a change ends, it says how to get back the pipelines of pods that may have stopped. */
-function withSavedPipelines(event: ReleaseEvent, { deps, plan }: Change): ReleaseEvent {
+async function withSavedPipelines(
+  event: ReleaseEvent,
+  { deps, plan }: Change,
+): Promise<ReleaseEvent> {
   const saved = plan.forgotten?.pipelines ?? [];
   if (event.type !== 'outcome' || saved.length === 0) return event;
   // Raft members leave before helm runs.
   if (event.outcome !== 'done' && !deps.writes.any()) return event;
-  return { ...event, saved, next: [...event.next, ...deployAgain(saved, event.xerv)] };
+  const { namespace } = plan.target;
+  const [main] = workloadsOf(plan.manifest.objects);
+  // After a failed rollout, the old pods still have theirs.
+  const left =
+    event.outcome === 'failed' && main && (await readRunningPods(deps.api, namespace, main));
+  const answers = left ? await askXerv(deps, namespace, left) : event.xerv;
+  const commands = deployAgain(saved, answers);
+  return left && commands.length === 0
+    ? event
+    : { ...event, saved, next: [...event.next, ...commands] };
 }
 
 async function* runSteps(
@@ -80,7 +106,7 @@ async function* runSteps(
     }
     if ('helm' in end) return yield* failInHelm(change, end.helm);
     if (!('problem' in end)) return end;
-    const fail = change.done.startedHelm ? failAfterHelm : failBeforeHelm;
+    const fail = change.done.startedHelm || change.done.rollout ? failAfterHelm : failBeforeHelm;
     return yield* fail(change, end.problem);
   }
   return yield* concludeRollout(change);

@@ -55,7 +55,7 @@ export async function* watchPods(
   );
   const isEnd = watched.kind === 'ready' && isLast;
   // Asked while the volume is tried: without an answer it takes seconds.
-  const answers = isEnd ? askXerv(deps.api, target.namespace, watched.pods, signal) : undefined;
+  const answers = isEnd ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
   const result = isEnd ? yield* tryReady(deps, target, watched, signal) : watched;
   if (result.kind !== 'blind') replacement ??= await findReplacement(change);
   if (replacement) return yield* concludeReplaced(change, replacement);

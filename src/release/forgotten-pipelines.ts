@@ -1,114 +1,191 @@
+import { inParallel } from '../cluster/in-parallel.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
 import type { Pod } from '../cluster/objects.ts';
-import type { ReadApi } from '../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../command-text.ts';
+import type { Problem } from '../errors.ts';
 import { hasFeature } from '../xerv-features.ts';
-import { addressOf, askXerv, type XervAnswer, xervPath } from './ask-xerv.ts';
+import { askXervPatiently, type XervAnswer } from './ask-xerv.ts';
 import type { Disruption, ForgottenPipelines } from './preview.ts';
-import { readSnapshot, releaseShape } from './read-snapshot.ts';
-import type { WorkloadSnapshot } from './snapshot.ts';
+import {
+  addressOf,
+  localUrl,
+  readFromXerv,
+  serverOf,
+  type XervAccess,
+  type XervReply,
+  xervPath,
+} from './request-xerv.ts';
+import { ordinalOfPod } from './running-pods.ts';
 
 interface ForgottenInput {
   readonly target: CommandTarget;
-  /** The objects of the live release. */
-  readonly former: readonly ManifestObject[];
   readonly wanted: readonly ManifestObject[];
-  /** The pods that stop or restart. */
-  readonly disruption: readonly Disruption[] | 'all';
+  /** The pods that may stop; undefined if they cannot be read. */
+  readonly pods: readonly Pod[] | undefined;
 }
 
 /**
- * Asks XERV in the pods that stop or restart for its pipelines: it keeps them in memory.
+ * Asks XERV in the pods that may stop for its pipelines: it keeps them in memory.
  * @returns undefined if nothing is forgotten
  */
 export async function findForgotten(
-  api: ReadApi,
-  { target, former, wanted, disruption }: ForgottenInput,
+  access: XervAccess,
+  { target, wanted, pods }: ForgottenInput,
   signal?: AbortSignal,
 ): Promise<ForgottenPipelines | undefined> {
-  if (!stopsPods(disruption) || hasFeature('keptPipelines')) return undefined;
+  if (!pods) return { pipelines: [], unsaved: [], unasked: [], isComplete: false };
   const { namespace } = target;
-  const read = await readSnapshot(api, namespace, releaseShape(former), signal);
-  if (!read.ok) return { pipelines: [], isComplete: false };
-  const stopping = read.value.workloads.flatMap((workload) =>
-    podsToStop(workload, disruption).map((pod) => ({ pod, workload })),
+  const { held, unasked } = await listPipelines(access, namespace, pods, signal);
+  if (held.length === 0 && unasked.length === 0) return undefined;
+  const tried = await inParallel(held, 16, async (one) => ({
+    ...one,
+    reply: await readPipeline(access, namespace, one.pod, one.pipeline, signal),
+  }));
+  return {
+    pipelines: tried.flatMap(({ reply, ...one }) =>
+      reply.ok ? planSaving(target, one, reply.way, wanted) : [],
+    ),
+    unsaved: tried.flatMap(({ pod, pipeline, reply }) => {
+      if (reply.ok) return [];
+      // XERV never decodes a path, so it does not find names with a space or an accent.
+      const why =
+        reply.status === 404 ? 'XERV does not hand out a pipeline with such a name' : reply.why;
+      return { pod: pod.metadata.name, pipeline, why };
+    }),
+    unasked,
+    isComplete: unasked.length === 0,
+  };
+}
+
+/** Finds a pipeline that was deployed after the review, which therefore did not name it. */
+export async function findNewPipeline(
+  access: XervAccess,
+  namespace: string,
+  pods: readonly Pod[],
+  reviewed: ForgottenPipelines | undefined,
+): Promise<Problem | undefined> {
+  const { pipelines = [], unsaved = [], unasked = [] } = reviewed ?? {};
+  const asked = pods.filter(({ metadata }) => !unasked.some(({ pod }) => pod === metadata.name));
+  const { held } = await listPipelines(access, namespace, asked);
+  const added = held.find(({ pod, pipeline }) =>
+    [...pipelines, ...unsaved].every(
+      (one) => one.pod !== pod.metadata.name || one.pipeline !== pipeline,
+    ),
   );
-  const pods = stopping.map(({ pod }) => pod);
-  const answers = await askXerv(api, namespace, pods, signal);
-  const kubectl = (...args: string[]) => kubectlCommand({ ...target, namespace: '' }, ...args);
-  const pipelines = stopping.flatMap(({ pod, workload }) => {
-    const { name } = pod.metadata;
-    const answer = answers.find((one) => one.pod === name);
-    if (!answer?.answered) return [];
-    const [before, after] = [addressOf(pod), addressAfter(pod, workload, wanted)];
-    return answer.pipelines.map((pipeline) => {
-      const file = `./${`${name}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
-      const url = encodeURI(`${xervPath(namespace, after)}/pipelines`);
-      const path = encodeURI(`${xervPath(namespace, before)}/pipelines/${pipeline}`);
-      return {
-        pod: name,
-        pipeline,
-        path,
-        file,
-        // Pasted after the restart, a plain `>` would empty the only copy.
-        save: `${kubectl('get', '--raw', path)} > ${file}.new && mv ${file}.new ${file}`,
-        deploy: kubectl('create', '--raw', url, '-f', file),
-      };
-    });
-  });
-  const isComplete = answers.every(({ answered }) => answered);
-  return isComplete && pipelines.length === 0 ? undefined : { pipelines, isComplete };
+  return (
+    added && {
+      message: `Pipeline ${added.pipeline} was deployed to ${added.pod.metadata.name} in the meantime.`,
+      why: 'XERV forgets it when the pod stops.',
+      next: 'Run this again: it saves the pipelines that XERV has now.',
+    }
+  );
 }
 
-const stopsPods = (disruption: ForgottenInput['disruption']): boolean =>
-  disruption === 'all' || disruption.some(({ restarts }) => restarts > 0);
-
-/** A StatefulSet stops its highest pods; of a Deployment, it may be any. */
-function podsToStop(
-  { kind, name, replicas, pods }: WorkloadSnapshot,
-  disruption: ForgottenInput['disruption'],
-): readonly Pod[] {
-  if (disruption === 'all') return pods;
-  const own = disruption.filter(({ workload }) => workload === `${kind}/${name}`);
-  const count = own.reduce((sum, { restarts }) => sum + restarts, 0);
-  if (count === 0 || kind === 'Deployment') return count === 0 ? [] : pods;
-  return pods.filter((pod) => ordinalOf(pod, name) >= replicas - count);
+interface HeldPipeline {
+  readonly pod: Pod;
+  readonly pipeline: string;
 }
 
-/** Where to deploy a pod's pipelines after the change: only a StatefulSet's pods keep their names. */
-function addressAfter(
+async function listPipelines(
+  access: XervAccess,
+  namespace: string,
+  pods: readonly Pod[],
+  signal?: AbortSignal,
+) {
+  const answers = await askXervPatiently(access, namespace, pods.filter(forgets), signal);
+  return {
+    held: pods.flatMap((pod): HeldPipeline[] => {
+      const answer = answers.find((one) => one.pod === pod.metadata.name);
+      return answer?.answered ? answer.pipelines.map((pipeline) => ({ pod, pipeline })) : [];
+    }),
+    unasked: answers.flatMap((one) => (one.answered ? [] : { pod: one.pod, why: one.why })),
+  };
+}
+
+/** The version that runs decides, not the one that is about to. */
+function forgets(pod: Pod): boolean {
+  const [, tag = 'latest'] = /^[^@]*:([^:@/]+)(?:@|$)/.exec(serverOf(pod)?.image ?? '') ?? [];
+  return !hasFeature('keptPipelines', { tag });
+}
+
+/** Reads a pipeline's definition. */
+export function readPipeline(
+  access: XervAccess,
+  namespace: string,
   pod: Pod,
-  { kind, name }: WorkloadSnapshot,
-  wanted: readonly ManifestObject[],
-): string {
-  const workloads = workloadsOf(wanted);
-  const same = workloads.find((one) => one.kind === kind && one.name === name);
-  const { replicas, template } = same?.object.spec ?? {};
-  const stays = kind === 'StatefulSet' && ordinalOf(pod, name) < (replicas ?? Infinity);
-  return stays && template
-    ? addressOf({ ...pod, spec: template.spec })
-    : `services/${same?.name ?? workloads[0]?.name ?? name}:http`;
+  id: string,
+  signal?: AbortSignal,
+): Promise<XervReply> {
+  return readFromXerv(access, namespace, pod, pipelinePath(id), signal);
 }
 
-const ordinalOf = ({ metadata }: Pod, set: string) => Number(metadata.name.slice(set.length + 1));
+/** XERV needs the `@` as it is. */
+const pipelinePath = (id: string) =>
+  `/pipelines/${encodeURI(id).replace(/[/?#]/g, encodeURIComponent)}`;
+
+function planSaving(
+  target: CommandTarget,
+  { pod, pipeline }: HeldPipeline,
+  way: 'proxy' | 'exec',
+  wanted: readonly ManifestObject[],
+): ForgottenPipelines['pipelines'][number] {
+  const { name } = pod.metadata;
+  const file = `./${`${name}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
+  const path = `${xervPath(target.namespace, addressOf(pod))}${pipelinePath(pipeline)}`;
+  const [main] = workloadsOf(wanted);
+  const next = { ...pod, spec: main?.object.spec.template?.spec ?? pod.spec };
+  // Only a StatefulSet's pods keep their names.
+  const stays =
+    main?.kind === 'StatefulSet' &&
+    name === `${main.name}-${ordinalOfPod(pod)}` &&
+    ordinalOfPod(pod) < (main.object.spec.replicas ?? Infinity);
+  const service = `services/${main?.name ?? target.release}`;
+  const raw = (verb: string, ...args: string[]) =>
+    kubectlCommand({ ...target, namespace: '' }, verb, '--raw', ...args);
+  const curl = (where: string, ...args: string[]) =>
+    kubectlCommand(target, 'exec', '-i', where, '--', 'curl', '-fsS', ...args);
+  const [read, deploy] =
+    way === 'proxy'
+      ? [
+          raw('get', path),
+          raw(
+            'create',
+            `${xervPath(target.namespace, stays ? addressOf(next) : `${service}:http`)}/pipelines`,
+            '-f',
+            file,
+          ),
+        ]
+      : [
+          curl(name, localUrl(pod, pipelinePath(pipeline))),
+          `${curl(stays ? name : service, '--data-binary', '@-', localUrl(next, '/pipelines'))} < ${file}`,
+        ];
+  // Pasted after the restart, a plain `>` would empty the only copy.
+  const save = `${read} > ${file}.new && mv ${file}.new ${file}`;
+  return { pod: name, pipeline, path, file, save, deploy };
+}
 
 /**
  * What the user should know before the pods stop.
- * @param saving what happens to the pipelines that are known
+ * @param saving what happens to the pipelines that can be saved
  */
 export function describeForgotten(
-  { pipelines, isComplete }: ForgottenPipelines,
-  disruption: ForgottenInput['disruption'],
+  { pipelines, unsaved, unasked, isComplete }: ForgottenPipelines,
+  disruption: readonly Disruption[] | 'all',
   saving = 'They are saved to files first. The end says how to deploy them again.',
 ): string {
   const names = pipelines.map(({ pod, pipeline }) => `${pipeline} in ${pod}`).join(', ');
-  const forgets = stopsPods(disruption)
-    ? 'This makes XERV forget'
-    : 'If a pod must restart for its volume to grow, XERV forgets';
+  const forgets =
+    disruption === 'all' || disruption.some(({ restarts }) => restarts > 0)
+      ? 'This makes XERV forget'
+      : 'If a pod must restart for its volume to grow, XERV forgets';
+  const which = unasked[0]
+    ? ` (${unasked.map(({ pod }) => pod).join(', ')}: ${unasked[0].why})`
+    : '';
   return [
     `${forgets} its pipelines, the workflows that you gave it${names && `: ${names}`}.`,
     ...(names ? [saving] : []),
-    ...(isComplete ? [] : ['Not all pods could be asked for theirs: save those yourself.']),
+    ...unsaved.map(({ pod, pipeline, why }) => `${pipeline} in ${pod} cannot be saved: ${why}.`),
+    ...(isComplete ? [] : [`Not all pods could be asked for theirs${which}. Those are not saved.`]),
   ].join(' ');
 }
 

@@ -1,6 +1,7 @@
 import { uninstallPermissionProblems } from '../checks/concerns/permissions.ts';
 import { describeApiFailure } from '../cluster/failure-problem.ts';
-import { isKeptOnUninstall, type ManifestObject } from '../cluster/manifest.ts';
+import { isKeptOnUninstall, type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
+import type { Pod } from '../cluster/objects.ts';
 import { describeOwner, findOwner } from '../cluster/owner.ts';
 import type { Release } from '../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../command-text.ts';
@@ -11,6 +12,7 @@ import { describeForgotten, findForgotten } from './forgotten-pipelines.ts';
 import type { ForgottenPipelines } from './preview.ts';
 import { isInstalled, isPending, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { findDamage, unservedProblems } from './repair.ts';
+import { readRunningPods } from './running-pods.ts';
 import { listOurSecrets } from './secrets.ts';
 import type { Target } from './target.ts';
 import { readTargetState } from './target-state.ts';
@@ -31,7 +33,9 @@ export interface UninstallPlan {
   /** Secrets that this program created for the release; they are deleted. */
   readonly secrets: readonly string[];
   /** Pipelines that XERV forgets. They are saved to files, like the data that is kept. */
-  readonly pipelines: ForgottenPipelines['pipelines'];
+  readonly forgotten: ForgottenPipelines | undefined;
+  /** The pods that stop. */
+  readonly pods: readonly Pod[];
   /** Whether the namespace is being deleted, which deletes all PVCs in it. */
   readonly namespaceEnds: boolean;
   /** What the user should know before confirming. */
@@ -61,7 +65,8 @@ export async function planUninstall(
     leaves: [],
     claims: [],
     secrets: [],
-    pipelines: [],
+    forgotten: undefined,
+    pods: [],
     namespaceEnds: state.namespace === 'terminating',
     warnings: [],
     problems: state.problems,
@@ -79,11 +84,15 @@ export async function planUninstall(
   const damage = await findDamage(api, state.history, 'uninstall', signal);
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
   if (problems.length > 0) return { ...nothing, problems };
+  const running = await Promise.all(
+    workloadsOf(manifest).map((one) => readRunningPods(api, target.namespace, one, signal)),
+  );
+  const pods = running.every((one) => one !== undefined) ? running.flat() : undefined;
   const [claims, secrets, owner, forgotten, forbidden] = await Promise.all([
     readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
     findOwner(api, target, release?.manifest.objects, signal),
-    findForgotten(api, { target, former: manifest, wanted: [], disruption: 'all' }, signal),
+    findForgotten(deps, { target, wanted: [], pods }, signal),
     release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
   ]);
   const doing = `read the PVCs of namespace ${target.namespace}`;
@@ -96,7 +105,8 @@ export async function planUninstall(
     leaves: manifest.filter((object) => isKeptOnUninstall(object) && !isClaim(object)).map(nameOf),
     claims: claims.ok ? claims.value.map((entry) => inNamespace(entry, nothing)) : [],
     secrets: secrets.ok ? secrets.value : [],
-    pipelines: forgotten?.pipelines ?? [],
+    forgotten,
+    pods: pods ?? [],
     warnings: [
       ...(owner ? Object.values(describeOwner(owner, target.release)) : []),
       ...(release ? warningsOf(release) : []),

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { findingOutput, targetOutput } from '../checks/output-schema.ts';
-import { objectActions } from './preview.ts';
+import { forgottenPipelines, objectActions } from './preview.ts';
 
 const text = z.string();
 const count = z.int().check(z.minimum(0));
@@ -44,24 +44,15 @@ export const planOutput = z.strictObject({
     z.strictObject({ workload: text, restarts: count, atOnce: count, message: text }),
   ),
   /** Pipelines that XERV forgets because their pods stop or restart; absent if there are none. */
-  forgotten: z.optional(
-    z.strictObject({
-      pipelines: z.array(
-        z.strictObject({
-          pod: text,
-          pipeline: text,
-          path: text,
-          file: text,
-          save: text,
-          deploy: text,
-        }),
-      ),
-      /** False if not all pods could be asked, so that there may be more. */
-      isComplete: z.boolean(),
-    }),
-  ),
+  forgotten: z.optional(forgottenPipelines),
   steps: z.array(
-    z.strictObject({ step: text, why: text, meanwhile: z.optional(text), writes: z.boolean() }),
+    z.strictObject({
+      step: text,
+      why: text,
+      meanwhile: z.optional(text),
+      writes: z.boolean(),
+      stops: z.array(text),
+    }),
   ),
   /** What the new chart or XERV version changes for this release. */
   upgradeNotes: z.array(

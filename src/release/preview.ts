@@ -1,3 +1,4 @@
+import * as z from 'zod/mini';
 import type { Target } from './target.ts';
 import type { UpgradeNote } from './upgrade-notes.ts';
 
@@ -49,24 +50,32 @@ export interface Disruption {
   readonly message: string;
 }
 
-/** Pipelines that XERV forgets because their pods stop or restart. */
-export interface ForgottenPipelines {
-  readonly pipelines: readonly {
-    readonly pod: string;
-    /** Its id, such as `hello@v1`. */
-    readonly pipeline: string;
-    /** Where the API server has its definition. */
-    readonly path: string;
-    /** The change saves it to this file. */
-    readonly file: string;
-    /** The command that saves it to that file by hand. */
-    readonly save: string;
-    /** The command that deploys it again from that file, after the change. */
-    readonly deploy: string;
-  }[];
+export const forgottenPipelines = z.strictObject({
+  pipelines: z.array(
+    z.strictObject({
+      pod: z.string(),
+      /** Its id, such as `hello@v1`. */
+      pipeline: z.string(),
+      /** Where the API server has its definition. */
+      path: z.string(),
+      /** The change saves it to this file. */
+      file: z.string(),
+      /** The command that saves it to that file by hand. */
+      save: z.string(),
+      /** The command that deploys it again from that file, after the change. */
+      deploy: z.string(),
+    }),
+  ),
+  /** Pipelines whose definitions XERV does not hand out. Their loss needs the release's name. */
+  unsaved: z.array(z.strictObject({ pod: z.string(), pipeline: z.string(), why: z.string() })),
+  /** Pods that could not be asked. */
+  unasked: z.array(z.strictObject({ pod: z.string(), why: z.string() })),
   /** False if not all pods could be asked, so that there may be more. */
-  readonly isComplete: boolean;
-}
+  isComplete: z.boolean(),
+});
+
+/** Pipelines that XERV forgets because their pods stop or restart. */
+export type ForgottenPipelines = z.infer<typeof forgottenPipelines>;
 
 export interface PlanStep {
   readonly step: string;
@@ -75,6 +84,8 @@ export interface PlanStep {
   readonly meanwhile?: string;
   /** Whether it may write to the cluster. */
   readonly writes: boolean;
+  /** Names of the running pods that it may stop; none by default. */
+  readonly stops?: readonly string[];
 }
 
 /** Whether a plan changes the cluster, and so needs consent. */

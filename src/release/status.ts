@@ -143,7 +143,7 @@ export async function readStatus(
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
-    askXerv(deps.api, target.namespace, podsOf(read.value), signal),
+    askXerv(deps, target.namespace, podsOf(read.value), signal),
     readRevisions(deps, state.history, signal, read.value),
     readOutsideUrl(deps.api, target, objects, signal),
   ]);
@@ -221,7 +221,7 @@ async function readUnrecordedRelease(
   const { target } = empty;
   return {
     ...empty,
-    xerv: await askXerv(deps.api, target.namespace, podsOf(snapshot), signal),
+    xerv: await askXerv(deps, target.namespace, podsOf(snapshot), signal),
     summary: `${empty.summary} ${counted}.`,
     workloads: snapshot.workloads.map(toWorkloadStatus),
     pods,

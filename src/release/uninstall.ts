@@ -1,6 +1,7 @@
 import { describeState } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
 import { concludeConflict, findConflict } from './find-conflict.ts';
+import { findNewPipeline } from './forgotten-pipelines.ts';
 import { leftProblems, nameObject, readObjectStates } from './object-states.ts';
 import {
   concludeCancelled,
@@ -54,9 +55,12 @@ export async function* uninstallRelease(
       'Nothing was removed.',
     );
   const forbidden = options.deleteData ? await missingDeletePermission(deps, plan) : undefined;
-  const pipelines = options.deleteData ? [] : plan.pipelines;
+  const pipelines = options.deleteData ? [] : (plan.forgotten?.pipelines ?? []);
   const refused =
-    forbidden ?? (await savePipelines(deps, pipelines)) ?? (await protect(deps, plan, options));
+    forbidden ??
+    (await findNewPipeline(deps, target.namespace, plan.pods, plan.forgotten)) ??
+    (await savePipelines(deps, target.namespace, pipelines)) ??
+    (await protect(deps, plan, options));
   if (refused)
     return yield* concludeFailed(deps.writes.any(), {
       message: 'Nothing was removed.',

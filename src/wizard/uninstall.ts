@@ -29,7 +29,7 @@ export async function uninstall(state: WizardState): Promise<Ending | Failure | 
       lines: [...problems.flatMap(problemLines), ...uninstallLines(plan, deletes)],
       verb: 'uninstall',
       refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
-      typed: typedNameFor([], target, uninstallEffects(deletes)),
+      typed: typedNameFor([], target, uninstallEffects(plan, deletes)),
     });
     if (reply.kind === 'chosen') {
       const options = {

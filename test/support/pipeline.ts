@@ -8,15 +8,18 @@ edges: [{from: by_hand, to: greet}]
 `;
 
 /**
- * Deploys the pipeline `hello@v1` through the API server's proxy.
+ * Deploys a pipeline through the API server's proxy.
  * @param address such as `pods/xerv-0:8080`
  */
 export async function deployPipeline(
   cluster: SharedCluster,
   namespace: string,
   address: string,
+  name = 'hello',
 ): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/${address}/proxy/api/v1/pipelines`;
-  const posted = await kubectl(cluster, ['create', '--raw', path, '-f', '-'], { input: pipeline });
+  const posted = await kubectl(cluster, ['create', '--raw', path, '-f', '-'], {
+    input: pipeline.replace('hello', name),
+  });
   if (posted.code !== 0) throw new Error(posted.stderr);
 }

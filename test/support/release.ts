@@ -162,7 +162,7 @@ export async function makePlan(
   const tried = await dryRunObjects(deps.api, {
     ...{ namespace, release, objects, state: state.namespace, serverSide, former },
   });
-  const { steps, preview } = await compareWithLive(deps.api, {
+  const { steps, preview } = await compareWithLive(deps, {
     ...{ plan, tried, serverSide, changesValues: true },
   });
   return { ...plan, steps, forgotten: preview.forgotten };
@@ -253,6 +253,7 @@ export async function setReleaseStatus(
   cluster: SharedCluster,
   namespace: string,
   status: string,
+  info: object = {},
 ): Promise<void> {
   const records = (await names(cluster, 'secrets', namespace)).filter((name) =>
     name.startsWith('sh.helm.release.v1.xerv.'),
@@ -264,7 +265,7 @@ export async function setReleaseStatus(
   }>(cluster, [...['get', 'secret', record, '-n', namespace]]);
   const packed = Buffer.from(Buffer.from(secret.data.release, 'base64').toString(), 'base64');
   const release = JSON.parse(gunzipSync(packed).toString()) as { info: { status: string } };
-  release.info.status = status;
+  Object.assign(release.info, info, { status });
   const stored = gzipSync(JSON.stringify(release)).toString('base64');
   const changed = {
     ...secret,

@@ -31,6 +31,51 @@ describeCluster('pipelines', (cluster) => {
     expect(await readFile(join(directory, file), 'utf8')).toBe(pipeline);
   });
 
+  async function installWith(name: string) {
+    const place = await openWorkplace(cluster, await makeNamespace(cluster));
+    await place.run(['install', '--yes']);
+    await deployPipeline(cluster, place.namespace, 'services/xerv:http', name);
+    return place;
+  }
+
+  test('that XERV does not hand out are named, and --confirm accepts their loss', async () => {
+    const { run } = await installWith('Order Processing');
+    for (const command of [['upgrade', '--log-level', 'warn'], ['uninstall']]) {
+      const refused = await run([...command, '--yes']);
+      expect(refused.code).toBe(2);
+      expect(refused.stderr).toMatch(/loses pipeline Order Processing@v1[\s\S]*--confirm=xerv/);
+    }
+    expect(await run(['uninstall', '--confirm=xerv'])).toMatchObject({ code: 0 });
+  });
+
+  test('are saved through exec where the proxy is closed', async () => {
+    const { run, kubectl, directory } = await installWith('hello');
+    const resources =
+      'pods,pods/exec,secrets,configmaps,services,serviceaccounts,pvc,*.apps,*.policy';
+    await kubectl('create', 'role', 'no-proxy', '--verb=*', `--resource=${resources}`);
+    await kubectl('create', 'rolebinding', 'no-proxy', '--role=no-proxy', '--user=ci');
+
+    const removed = await run(['uninstall', '--yes', '--as', 'ci']);
+    const file = /saved to (\.\/.*)/.exec(removed.stdout)?.[1] ?? removed.stderr;
+    expect(await readFile(join(directory, file), 'utf8')).toBe(pipeline);
+  });
+
+  test('stay in the old pod through a failed upgrade and its rollback', async () => {
+    const { run } = await installWith('execute-orders');
+    const failed = await run([
+      'upgrade',
+      '--image',
+      'ghcr.io/unpullable/xerv:1',
+      '--timeout',
+      '3s',
+      '--yes',
+    ]);
+    expect(failed.code).toBe(4);
+    expect(failed.stdout).not.toContain('Deploy the saved pipelines again');
+    expect((await run(['rollback', '--yes'])).stdout).not.toContain('forget');
+    expect((await run(['status'])).stdout).toContain('pipelines: execute-orders@v1');
+  });
+
   test('survive a restart through the commands that plan and review print', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory, paste } = await openWorkplace(cluster, namespace);

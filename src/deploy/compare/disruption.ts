@@ -2,25 +2,19 @@ import * as z from 'zod/mini';
 import { type Workload, workload } from '../../cluster/objects.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
+import type { WorkloadChange } from './stopping-pods.ts';
 
-const isWorkload = ({ object }: PlannedObject) => /^(StatefulSet|Deployment)\//.test(object);
-
-/**
- * Estimates which pods stop or restart, and how many at a time.
- * @param states a workload as it is, and as the server would store it
- */
+/** Estimates how many pods stop or restart, and how many at a time. */
 export function estimateDisruption(
   objects: readonly PlannedObject[],
-  states: (object: string) => {
-    readonly before?: Tree | undefined;
-    readonly after?: Tree | undefined;
-  },
+  workloads: readonly WorkloadChange[],
 ): Disruption[] {
-  return objects.filter(isWorkload).flatMap((planned): Disruption[] => {
+  return objects.flatMap((planned): Disruption[] => {
     const { object, action } = planned;
-    const { before, after } = states(object);
-    const [live, wanted] = [before, after].map(read);
-    const replicas = live?.spec.replicas ?? 1;
+    const change = workloads.find((one) => one.object === object);
+    if (!change || action === 'kept') return [];
+    const [live, wanted] = [change.before, change.after].map(read);
+    const replicas = live?.spec.replicas ?? change.pods?.length ?? 1;
     if (action === 'removed' || action === 'replaced') {
       const message =
         action === 'removed'
@@ -28,8 +22,8 @@ export function estimateDisruption(
           : `its ${pods(replicas)} would have to be replaced`;
       return [{ workload: object, restarts: replicas, atOnce: replicas, message }];
     }
-    if (action !== 'changed' || !live) return [];
-    const next = wanted?.spec.replicas ?? replicas;
+    if (!wanted) return [];
+    const next = wanted.spec.replicas ?? replicas;
     const scaled: Disruption[] =
       next < replicas
         ? [
@@ -41,8 +35,8 @@ export function estimateDisruption(
             },
           ]
         : [];
-    return changesPods(planned)
-      ? [...scaled, rolling(object, wanted ?? live, Math.min(replicas, next), isHalfway(live))]
+    return changesPods(planned) || change.outdated.length > 0
+      ? [...scaled, rolling(object, wanted, Math.min(replicas, next), !live || isHalfway(live))]
       : scaled;
   });
 }

@@ -3,8 +3,9 @@ import type { ManualChange } from '../../cluster/reads/change.ts';
 import { Unread } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { fieldManager, isController } from '../../release/field-manager.ts';
-import { parseQuantity } from '../../values/quantity.ts';
-import { isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import type { FieldChange } from '../../release/preview.ts';
+import { isTree, type Tree } from '../../values/tree.ts';
+import { hasValue } from './apply-locally.ts';
 import { managersOf, readField } from './field-path.ts';
 import { keepReplicas, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
@@ -45,6 +46,7 @@ export async function findManualChanges(
     const [object, given] = [live.get(name), before.get(name)];
     if (action !== 'changed' || object?.state !== 'present' || !given) return [];
     return changes
+      .filter((change) => !isRestart(change))
       .map(({ path }) => ({
         object: name,
         path,
@@ -53,32 +55,17 @@ export async function findManualChanges(
         live: readField(object.object, path),
       }))
       .filter(({ by, release, live: now }) => {
-        if (has(now, release)) return false;
+        if (hasValue(now, release)) return false;
         return now === undefined ? isDeployed : by.length > 0;
       }) as ManualChange[];
   });
 }
 
-/** Whether a live field still has the value that it was given. The server adds defaults. */
-function has(live: Node | undefined, given: Node | undefined): boolean {
-  if (isEmpty(given) || isEmpty(live)) return isEmpty(given) && isEmpty(live);
-  if (isTree(given))
-    return isTree(live) && Object.entries(given).every(([key, one]) => has(live[key], one));
-  if (isList(given))
-    return (
-      isList(live) &&
-      live.length === given.length &&
-      given.every((one, index) => has(live[index], one))
-    );
-  if (isTree(live) || isList(live)) return false;
-  return String(live) === String(given) || parseQuantity(`${live}`) === parseQuantity(`${given}`);
+/** `kubectl rollout restart` changes the pod template, but no setting that could be lost. */
+function isRestart({ path, before }: FieldChange): boolean {
+  const keys = path.endsWith('.annotations') && isTree(before) ? Object.keys(before) : [path];
+  return keys.every((key) => key.includes('kubectl.kubernetes.io/restartedAt'));
 }
-
-/** The server leaves out empty fields. */
-const isEmpty = (node: Node | undefined): node is undefined | null =>
-  node === undefined ||
-  node === null ||
-  (typeof node === 'object' && Object.keys(node).length === 0);
 
 /** helm 3 takes the name of its file, which may be `helm3`. */
 const isProgram = (manager: string): boolean =>

@@ -9,6 +9,7 @@ import { findHandOvers } from '../../release/steps/hand-over-replicas.ts';
 import { deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import { dropRemoved } from '../dry-run/helm-3-merge.ts';
 import type { ObjectDryRun } from '../dry-run.ts';
+import { applyLocally } from './apply-locally.ts';
 import { compareObjects } from './fields.ts';
 
 /** The live object of a name. */
@@ -74,41 +75,44 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
   if (live?.state === 'absent') return { object, action: 'created', changes: [] };
   if (live?.state !== 'present')
     return { object, action: 'unknown', changes: [], because: live?.why ?? 'not looked at' };
-  const former = input.former.find((one) => keyOf(one) === object);
-  const after = tried?.stored as Tree | undefined;
-  if (after) {
-    const settled =
-      input.serverSide || !former
-        ? after
-        : dropRemoved(after, former as unknown as Tree, source as unknown as Tree);
-    const changes = compareObjects(live.object, settled);
-    return {
-      object,
-      action: changes.length > 0 ? 'changed' : 'unchanged',
-      changes,
-      ...(tried?.needs === 'replacement' && {
-        because: 'created again for its immutable fields; its pods and PVCs stay',
-      }),
-    };
-  }
-  // The server refused the dry run, so only the two manifests can be compared.
-  const changes = former
-    ? compareObjects(former as unknown as Tree, source as unknown as Tree)
-    : [];
+  const changes = compareObjects(live.object, objectAfter(object, input) ?? {});
+  const planned = {
+    object,
+    action: changes.length > 0 ? 'changed' : 'unchanged',
+    changes,
+  } as const;
+  if (tried?.stored)
+    return tried.needs === 'replacement'
+      ? { ...planned, because: 'created again for its immutable fields; its PVCs stay' }
+      : planned;
   if (tried?.entry.reason === 'immutable')
     return {
-      object,
+      ...planned,
       action: 'replaced',
-      changes,
       because: 'an immutable field would change: it has to be replaced (XV-903)',
     };
-  if (former && changes.length === 0) return { object, action: 'unchanged', changes };
-  return {
-    object,
-    action: former ? 'changed' : 'unknown',
-    changes,
-    because: 'compared with the stored manifest: the API server gave no dry run of it',
-  };
+  const because = 'an estimate: the API server gave no dry run of it';
+  if (!input.former.some((one) => keyOf(one) === object))
+    return { ...planned, action: 'unknown', because };
+  return changes.length > 0 ? { ...planned, because } : planned;
+}
+
+/**
+ * An object as it will be after the change; undefined if the change removes it.
+ * @param key `Kind/name`
+ */
+export function objectAfter(key: string, input: ObjectsInput): Tree | undefined {
+  const [wanted, former] = [input.wanted, input.former].map(
+    (objects) => objects.find((one) => keyOf(one) === key) as Tree | undefined,
+  );
+  if (!wanted) return undefined;
+  const live = input.live.get(key);
+  const tried = input.tried.find(({ entry }) => entry.object === key);
+  const stored = tried?.stored as Tree | undefined;
+  if (live?.state !== 'present') return stored ?? wanted;
+  if (stored && (input.serverSide || tried?.needs === 'replacement')) return stored;
+  const applied = stored ?? applyLocally(live.object, wanted);
+  return former ? dropRemoved(applied, former, wanted) : applied;
 }
 
 const replicas = ['spec', 'replicas'];

@@ -38,8 +38,30 @@ export async function dryRunReplacement(
     ({ result }) => !result.ok && !isQuotaFailure(result.failure),
   );
   if (refused) return refused;
-  const value = { ...withReplaceable(changed.result.value as Tree, wanted) };
+  // helm creates it from the chart alone, so nothing stays that others have added.
+  const fresh = created.result.ok ? (created.result.value as Tree) : wanted;
+  const value = setNode(fresh, ['metadata', 'name'], nameOf(live) ?? '');
   return { ...changed, result: { ok: true, value } };
+}
+
+/**
+ * Corrects the dry run of a workload that helm 4 takes over. A step makes helm the owner of all that
+ * people have set, so its pod template becomes that of a new workload.
+ */
+export async function withFreshTemplate(
+  api: ReadApi,
+  request: DryRunRequest,
+  tried: DryRunAnswer,
+  signal?: AbortSignal,
+): Promise<DryRunAnswer> {
+  const [wanted, path] = [request.object as Tree, ['spec', 'template']];
+  if (!tried.result.ok || !getNode(wanted, path)) return tried;
+  const { result } = await api.dryRun(creationRequest(request, wanted), signal);
+  const template = getNode(result.ok ? result.value : wanted, path) ?? {};
+  return {
+    ...tried,
+    result: { ok: true, value: setNode(tried.result.value as Tree, path, template) },
+  };
 }
 
 /** Quota errors do not count: the old StatefulSet is deleted before the new one is created. */

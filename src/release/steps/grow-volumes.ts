@@ -70,7 +70,10 @@ export async function* awaitVolumes(
       return yield* concludeCancelled({
         message: 'Stopped waiting; the volumes continue to grow in the cluster.',
         state: `Release ${release} is deployed.`,
-        next: [`See the state: ${ownCommand(plan.target, 'status')}`],
+        next: [
+          `See the state: ${ownCommand(plan.target, 'status')}`,
+          `Finish it: ${ownCommand(plan.target, 'upgrade')}`,
+        ],
       });
     const small = await findSmall(change, ({ status }) => status.capacity.storage);
     if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
@@ -144,7 +147,7 @@ async function restartPod(change: Change, { metadata }: Pod): Promise<StepEnd | 
     const next = await optional(deps.api.get(path, podSchema));
     if (next.ok && next.value && next.value.metadata.uid !== uid && isPodReady(next.value)) {
       // Its earlier answer names pipelines that it has now forgotten.
-      const answers = await askXerv(deps.api, plan.target.namespace, [next.value], signal);
+      const answers = await askXerv(deps, plan.target.namespace, [next.value], signal);
       done.xerv = (done.xerv ?? []).flatMap((one) => (one.pod === name ? answers : one));
       return undefined;
     }

@@ -7,13 +7,18 @@ const changed = (path: string): PlannedObject => ({
   action: 'changed',
   changes: [{ kind: 'changed', path, before: 'info', after: 'debug' }],
 });
-const states = () => {
-  const workload = { metadata: { name: 'xerv' }, spec: { replicas: 3 } };
-  return { before: workload, after: workload };
+const workload = { metadata: { name: 'xerv' }, spec: { replicas: 3 } };
+const change = {
+  object: 'StatefulSet/xerv',
+  before: workload,
+  after: workload,
+  pods: undefined,
+  surplus: [],
+  outdated: [],
 };
 
 test('a changed pod template restarts all pods, one at a time', () => {
-  expect(estimateDisruption([changed('spec.template.spec')], states)).toEqual([
+  expect(estimateDisruption([changed('spec.template.spec')], [change])).toEqual([
     {
       workload: 'StatefulSet/xerv',
       restarts: 3,
@@ -21,13 +26,13 @@ test('a changed pod template restarts all pods, one at a time', () => {
       message: '3 pods to restart, 1 at a time, highest first',
     },
   ]);
-  expect(estimateDisruption([changed('spec.replicas')], states)).toEqual([]);
+  expect(estimateDisruption([changed('spec.replicas')], [change])).toEqual([]);
 });
 
 test('after a failed rollout, some pods may stay as they are', () => {
   const template = [changed('spec.template.spec')];
-  const [before, after] = [{ ...states().before, status: { updatedReplicas: 1 } }, states().after];
-  expect(estimateDisruption(template, () => ({ before, after }))[0]?.message).toMatch(
+  const before = { ...workload, status: { updatedReplicas: 1 } };
+  expect(estimateDisruption(template, [{ ...change, before }])[0]?.message).toMatch(
     /^up to 3 pods to restart, 1 at a time/,
   );
 });

@@ -16,7 +16,10 @@ const release = { manifest: new Manifest(manifest), revision: 4, values: {} };
 const main = { kind: 'StatefulSet', name: 'xerv' } as const;
 const live = (members = '', podManagementPolicy = 'Parallel') => {
   const set = makeSet({ spec: { podManagementPolicy } });
-  const annotations = { 'create-xerv-deploy/members': members };
+  const annotations = {
+    'create-xerv-deploy/members': members,
+    'create-xerv-deploy/volume-size': members.replace('7', '2Gi'),
+  };
   return { ...set, metadata: { ...set.metadata, annotations } };
 };
 const follow = (set: Parameters<typeof liveValueOverrides>[1], given = {}, startsFromLive = true) =>
@@ -38,6 +41,10 @@ test('but not one that another revision has ended, or the user has changed', () 
   const set = { ...main, live: live('7 after revision 4'), size: '2Gi' };
   expect(follow(set, { storage: { size: '3Gi' }, replicaCount: 5 })).toEqual({});
   expect(follow(set, {}, false)).toEqual({});
+});
+
+test('volumes that a rollback left larger ask for no change', () => {
+  expect(follow({ ...main, live: live(), size: '2Gi' })).toEqual({});
 });
 
 test('a StatefulSet keeps how it starts its pods, unless told otherwise', () => {

@@ -3,7 +3,6 @@ import type { Finding } from '../../../src/checks/types.ts';
 import type { Plan } from '../../../src/deploy/plan.ts';
 import { reviewLines, reviewScreen, uninstallLines } from '../../../src/deploy/review.ts';
 import type { UninstallPlan } from '../../../src/release/plan-uninstall.ts';
-import { runHelm } from '../../../src/release/steps/run-helm.ts';
 
 const finding = (check: string, status: string, more: object = {}) =>
   ({ check, status, message: `about ${check}`, ...more }) as Finding;
@@ -18,7 +17,7 @@ const plan = {
     finding('XV-7', 'fail', { evidence: lines, remedies: [{ text: 'Do it.' }] }),
     finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
   ],
-  steps: [{ run: runHelm }],
+  steps: [{ writes: true }],
   createNamespace: false,
   preview: {
     objects: lines.map((name) => ({ object: `Secret/${name}`, action: 'changed' })),
@@ -76,7 +75,7 @@ test('the second uninstall, for the data, lists no objects to remove', () => {
 });
 
 test('without a planned restart, XERV may forget its pipelines but need not', () => {
-  const forgotten = { pipelines: [], isComplete: false };
+  const forgotten = { pipelines: [], unsaved: [], unasked: [], isComplete: false };
   const warningFor = (restarts: number) => {
     const disruption = [{ workload: 'StatefulSet/xerv', restarts, atOnce: 1, message: '' }];
     const preview = { ...plan.preview, disruption, forgotten };

@@ -12,6 +12,8 @@ const refuse = (status: number, reason: string, message = '') => ({
   json: { kind: 'Status', reason, message },
 });
 
+const runInPod = async () => ({ ran: false, why: 'exec is forbidden' }) as const;
+
 test('asks XERV in each running pod at its own port', async () => {
   const status = { status: 'running', uptime_seconds: 74, pipelines: { ids: ['a@v1'], total: 1 } };
   const transport = fakeTransport(() => ({ json: status }));
@@ -20,7 +22,7 @@ test('asks XERV in each running pod at its own port', async () => {
     makeServer('xerv-1', { state: { waiting: { reason: 'CrashLoopBackOff' } } }),
   ];
 
-  expect(await askXerv(createApi(transport, 1000), 'lab', pods)).toEqual([
+  expect(await askXerv({ api: createApi(transport, 1000), runInPod }, 'lab', pods)).toEqual([
     { pod: 'xerv-0', answered: true, uptimeSeconds: 74, pipelines: ['a@v1'] },
   ]);
   expect(transport.requests.map(({ path }) => path)).toEqual([
@@ -43,7 +45,7 @@ test.each([
     1000,
   );
 
-  expect(await askXerv(api, 'lab', [makeServer('xerv-0')])).toEqual([
-    { pod: 'xerv-0', answered: false, why },
+  expect(await askXerv({ api, runInPod }, 'lab', [makeServer('xerv-0')])).toEqual([
+    { pod: 'xerv-0', answered: false, why: expect.stringContaining(why) },
   ]);
 });

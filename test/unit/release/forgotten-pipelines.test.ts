@@ -22,16 +22,16 @@ const api = createApi(
       return { status: 503, json: { kind: 'Status', reason: 'ServiceUnavailable', message } };
     if (path.endsWith('/status'))
       return { json: { uptime_seconds: 5, pipelines: { ids: ['hello@v1'] } } };
-    return { json: path.includes('/pods') ? { items: pods } : set };
+    return { body: 'name: hello' };
   }),
   1000,
 );
 const find = (restarts: number, wanted = former) => {
-  const disruption = [{ workload: 'StatefulSet/xerv', restarts, atOnce: 1, message: '' }];
-  return findForgotten(api, { target, former, wanted, disruption });
+  const runInPod = async () => ({ ran: false, why: 'exec is forbidden' }) as const;
+  return findForgotten({ api, runInPod }, { target, wanted, pods: pods.slice(3 - restarts) });
 };
 
-test('only the pods that stop forget their pipelines, the highest first', async () => {
+test('only the pods that stop forget their pipelines', async () => {
   expect(await find(0)).toBeUndefined();
   expect(await find(2)).toMatchObject({
     pipelines: [
@@ -54,10 +54,10 @@ test('a pod that is gone afterwards leaves its pipelines to the Service', async 
   expect(found?.pipelines[0]?.deploy).toContain('/services/xerv:http/proxy/');
 });
 
-test('without an answer, the warning is general', async () => {
+test('without an answer, the warning names the pod and the reason', async () => {
   const found = await find(1);
-  expect(found).toEqual({ pipelines: [], isComplete: false });
+  expect(found).toMatchObject({ pipelines: [], isComplete: false });
   expect(found && describeForgotten(found, 'all')).toMatch(
-    /forget its pipelines.*Not all pods could be asked/,
+    /forget its pipelines.*Not all pods could be asked.*xerv-2: the API server cannot reach it/,
   );
 });

@@ -5,17 +5,23 @@ import { expect, test } from 'vitest';
 import { createApi } from '../../../src/cluster/api.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { savePipelines } from '../../../src/release/steps/save-pipelines.ts';
+import { makePod } from '../../support/snapshots.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
 const api = createApi(
-  fakeTransport(({ path }) => (path === '/hello@v1' ? { body: 'name: hello' } : { status: 404 })),
+  fakeTransport(({ path }) => {
+    if (path.endsWith('/xerv-0')) return { json: makePod('xerv-0') };
+    return path.endsWith('/hello@v1') ? { body: 'name: hello' } : { status: 404 };
+  }),
   1000,
 );
+
+const runInPod = async () => ({ ran: false, why: 'exec is forbidden' }) as const;
 
 async function save(pipeline: string) {
   const file = join(await mkdtemp(join(tmpdir(), 'xerv-pipelines-')), 'saved.yaml');
   const known = { pod: 'xerv-0', pipeline, path: `/${pipeline}`, file, save: '', deploy: '' };
-  const problem = await savePipelines({ api, cleanup: createCleanup() }, [known]);
+  const problem = await savePipelines({ api, runInPod, cleanup: createCleanup() }, 'xerv', [known]);
   return { problem, saved: await readFile(file, 'utf8').catch(() => undefined) };
 }
 

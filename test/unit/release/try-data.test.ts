@@ -24,13 +24,13 @@ const members = ['xerv-0', 'xerv-10', 'xerv-9'].map((name) =>
 );
 
 test.each<[string, PodCommandResult, object]>([
-  ['succeeds', { ran: true, exitCode: 0 }, { kind: 'writable' }],
+  ['succeeds', { ran: true, exitCode: 0, stdout: '' }, { kind: 'writable' }],
   [
     'fails',
-    { ran: true, exitCode: 1 },
+    { ran: true, exitCode: 1, stdout: '' },
     { kind: 'unwritable', diagnosis: { message: expect.stringContaining('xerv-10 runs, but') } },
   ],
-  ['is not in the image', { ran: true, exitCode: 127 }, { kind: 'unknown' }],
+  ['is not in the image', { ran: true, exitCode: 127, stdout: '' }, { kind: 'unknown' }],
   ['may not run', { ran: false, why: 'forbidden' }, { kind: 'unknown', why: 'forbidden' }],
 ])('asks the member with the newest volume: “test -w” %s', async (_, answer, expected) => {
   const asked: object[] = [];

@@ -91,13 +91,17 @@ function runCurl({ xerv }, args) {
     options: {
       silent: { type: 'boolean', short: 's' },
       'show-error': { type: 'boolean', short: 'S' },
+      globoff: { type: 'boolean', short: 'g' },
+      noproxy: { type: 'string' },
+      'write-out': { type: 'string', short: 'w' },
       request: { type: 'string', short: 'X' },
       data: { type: 'string', short: 'd' },
     },
   });
   const { pathname } = new URL(`http://${positionals[0]}`);
   const method = values.request ?? (values.data === undefined ? 'GET' : 'POST');
-  return print(xerv.answer({ method, url: pathname }, values.data ?? ''));
+  const answer = xerv.answer({ method, url: pathname }, values.data ?? '');
+  return print(answer) + (values['write-out'] ?? '').replace('%{http_code}', `${answer.status}`);
 }
 
 /** @param {import('./xerv.mjs').Answer} answer */

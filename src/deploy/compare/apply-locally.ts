@@ -1,0 +1,50 @@
+import { parseQuantity } from '../../values/quantity.ts';
+import { getNode, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+
+/** Sets the wanted fields in a live object, for when the API server gives no dry run. */
+export function applyLocally(live: Tree, { stringData, ...wanted }: Tree): Tree {
+  const encoded = Object.entries(isTree(stringData) ? stringData : {}).map(([key, text]) => [
+    key,
+    Buffer.from(String(text)).toString('base64'),
+  ]);
+  return merge(merge(live, wanted), { data: Object.fromEntries(encoded) }) as Tree;
+}
+
+function merge(live: Node | undefined, wanted: Node): Node | undefined {
+  // The server leaves out most fields that are false, 0 or empty.
+  if (hasValue(live, wanted) || (live === undefined && !wanted)) return live;
+  if (isTree(live) && isTree(wanted)) {
+    const merged = Object.entries(wanted).map(([key, node]) => [key, merge(live[key], node)]);
+    return { ...live, ...Object.fromEntries(merged.filter(([, node]) => node !== undefined)) };
+  }
+  if (!isList(live) || !isList(wanted) || !wanted.every(nameOf)) return wanted;
+  const find = (list: readonly Node[], item: Node) =>
+    list.find((one) => nameOf(one) === nameOf(item));
+  return [
+    ...live.map((item) => merge(item, find(wanted, item) ?? item) ?? item),
+    ...wanted.filter((item) => !find(live, item)),
+  ];
+}
+
+const nameOf = (item: Node) => getNode(item, ['name']) ?? getNode(item, ['metadata', 'name']);
+
+/** Whether a live field still has the value that it was given. The server adds defaults. */
+export function hasValue(live: Node | undefined, given: Node | undefined): boolean {
+  if (isEmpty(given) || isEmpty(live)) return isEmpty(given) && isEmpty(live);
+  if (isTree(given))
+    return isTree(live) && Object.entries(given).every(([key, one]) => hasValue(live[key], one));
+  if (isList(given))
+    return (
+      isList(live) &&
+      live.length === given.length &&
+      given.every((one, index) => hasValue(live[index], one))
+    );
+  if (isTree(live) || isList(live)) return false;
+  return String(live) === String(given) || parseQuantity(`${live}`) === parseQuantity(`${given}`);
+}
+
+/** The server leaves out empty fields. */
+const isEmpty = (node: Node | undefined): node is undefined | null =>
+  node === undefined ||
+  node === null ||
+  (typeof node === 'object' && Object.keys(node).length === 0);

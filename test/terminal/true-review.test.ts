@@ -1,0 +1,139 @@
+import { expect, test } from 'vitest';
+import type { Preview } from '../../src/release/preview.ts';
+import { describeCluster, makeNamespace, kubectl as runKubectl } from '../support/cluster.ts';
+import { killWhen } from '../support/guided.ts';
+import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { deployPipeline } from '../support/pipeline.ts';
+import { setReleaseStatus } from '../support/release.ts';
+import { newPlace, runWizard } from '../support/wizard.ts';
+
+const raft = ['--backend', 'raft', '--replicas', '3', '--storage-size', '1Gi', '--yes'];
+const members = ['xerv-0', 'xerv-1', 'xerv-2'];
+const stopsOf = ({ steps }: Preview) => steps.flatMap(({ stops = [] }) => stops);
+
+describeCluster('the review', (cluster) => {
+  async function open(helm: HelmName = 'helm4') {
+    const place = await openWorkplace(cluster, await makeNamespace(cluster), { helm });
+    const plan = async (...args: string[]): Promise<Preview> =>
+      JSON.parse((await place.run(['plan', '--reuse-values', ...args, '-o', 'json'])).stdout);
+    return { ...place, plan };
+  }
+
+  test('asks for consent where only a step after helm is left', async () => {
+    const place = await open();
+    const { run, kubectl } = place;
+    await run(['install', ...raft]);
+    await kubectl('annotate', 'pvc', '--all', 'test.xerv.io/behaviour=grow-on-restart');
+    await killWhen(place, ['upgrade', '--storage-size', '2Gi'], /have grown","state":"started"/);
+
+    const dry = await run(['upgrade', '--dry-run']);
+    expect(dry.stdout).toContain('may stop xerv-0, xerv-1, xerv-2');
+    expect(dry.stdout).not.toMatch(/Nothing would change|up to date/);
+    expect(await run(['upgrade'])).toMatchObject({ code: 2 });
+    expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 5 });
+  });
+
+  test.each(['helm3', 'helm4'] as const)(
+    'says what a new StatefulSet does to pods and manual changes, with %s',
+    async (helm) => {
+      const { run, kubectl, plan, namespace } = await open(helm);
+      await run(['install', ...raft]);
+      const larger = ['--storage-size', '2Gi'];
+      const replace = ['--set', 'podManagementPolicy=OrderedReady'];
+      expect(stopsOf(await plan(...replace))).toEqual([]);
+
+      await kubectl('rollout', 'restart', 'statefulset/xerv');
+      await kubectl('rollout', 'status', 'statefulset/xerv');
+      await deployPipeline(cluster, namespace, 'pods/xerv-1:8080');
+      const restarting = await plan(...replace);
+      expect(stopsOf(restarting)).toEqual(members);
+      expect(restarting.forgotten?.pipelines).toMatchObject([{ pod: 'xerv-1' }]);
+      expect(JSON.stringify(restarting)).not.toMatch(/keep running|"status":"fail"/);
+
+      await kubectl('set', 'env', 'statefulset/xerv', 'BY_HAND=yes');
+      const refused = await run(['upgrade', ...larger, '--yes']);
+      expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('env[BY_HAND]') });
+    },
+  );
+
+  test('counts the pods that a removed StatefulSet has left', async () => {
+    const { run, kubectl, plan } = await open();
+    await run(['install', ...raft]);
+    await kubectl('delete', 'statefulset/xerv', '--cascade=orphan');
+
+    expect(stopsOf(await plan())).toEqual([]);
+    const changed = await plan('--log-level', 'warn');
+    expect(stopsOf(changed)).toEqual(members);
+    expect(changed.disruption).toMatchObject([{ restarts: 3 }]);
+  });
+
+  test('names the pod and the pipeline that a take-over stops', async () => {
+    const { run, kubectl, plan, namespace } = await open();
+    const { stdout: input } = await run(['render']);
+    await runKubectl(cluster, ['apply', '-n', namespace, '-f', '-'], { input });
+    await kubectl('rollout', 'status', 'deployment/xerv');
+    expect(stopsOf(await plan())).toEqual([]);
+    await kubectl('rollout', 'restart', 'deployment/xerv');
+    await kubectl('rollout', 'status', 'deployment/xerv');
+    await deployPipeline(cluster, namespace, 'services/xerv:http');
+
+    const taking = await plan();
+    expect(stopsOf(taking)).toHaveLength(1);
+    expect(taking.forgotten?.pipelines).toMatchObject([{ pipeline: 'hello@v1' }]);
+  });
+
+  test('compares with the live objects for a user who may not dry-run', async () => {
+    const { run, kubectl, plan } = await open();
+    await run(['install', ...raft]);
+    await kubectl('create', 'role', 'read', '--verb=get,list', '--resource=*.*');
+    await kubectl('create', 'rolebinding', 'read', '--role=read', '--user=reader');
+    const changed = async () =>
+      (await plan('--as', 'reader')).objects.filter(({ action }) => action !== 'unchanged');
+    expect(await changed()).toEqual([]);
+
+    await kubectl('scale', 'statefulset/xerv', '--replicas=4');
+    expect(await changed()).toMatchObject([{ changes: [{ path: 'spec.replicas', after: 3 }] }]);
+  });
+
+  test('no longer counts once somebody changes an object or deploys a pipeline', async () => {
+    const place = await newPlace(cluster);
+    await place.run(['install', '--yes']);
+    for (const [meanwhile, said] of [
+      [
+        () => deployPipeline(cluster, place.namespace, 'services/xerv:http'),
+        'hello@v1 was deployed',
+      ],
+      [() => place.kubectl('scale', 'deployment/xerv', '--replicas=2'), 'xerv: spec.replicas'],
+    ] as const) {
+      const upgrade = runWizard(place, ['upgrade', '--log-level', 'warn'], {
+        columns: 140,
+        rows: 45,
+      });
+      await upgrade.on(/\(y\/N\)/);
+      await meanwhile();
+      await upgrade.on(/\(y\/N\)/, 'y', 'enter');
+      expect(await upgrade.exit).toMatchObject({ code: 3 });
+      expect(upgrade.screen()).toContain(said);
+    }
+  });
+
+  test('a failure after a repair does not claim that nothing was changed', async () => {
+    const { run, namespace } = await open();
+    await run(['install', '--yes']);
+    await run(['upgrade', '--log-level', 'warn', '--yes']);
+    await setReleaseStatus(cluster, namespace, 'pending-upgrade', {
+      last_deployed: '2020-01-01T00:00:00Z',
+    });
+
+    const failed = await run([
+      'upgrade',
+      '--confirm=xerv',
+      '--values-out',
+      '/dev/full',
+      '-o',
+      'json',
+    ]);
+    expect(failed.code, failed.stdout).toBe(4);
+    expect(outcomeOf(failed).state).toMatch(/^Changed so far: .*helm’s record/);
+  });
+});

@@ -10,7 +10,8 @@ import { claimsToProtect } from '../release/claims.ts';
 import { describeFailure } from '../release/describe-state.ts';
 import { expectedSeconds } from '../release/expected-seconds.ts';
 import { describeOtherInstalls } from '../release/find-other-releases.ts';
-import type { Preview } from '../release/preview.ts';
+import { changesPods, type Preview } from '../release/preview.ts';
+import { findOutdated } from '../release/start-inputs/outdated.ts';
 import { runHelm } from '../release/steps/run-helm.ts';
 import type { SteppedPlan } from '../release/steps/step.ts';
 import type { ApplyPlan } from '../release/types.ts';
@@ -132,6 +133,10 @@ export async function makePlan(
     exitCodes.unfit,
     await ownedProblems(draft.api, target, live, compared.steps, context.signal),
   );
+  const keepsPods = live && !compared.preview.objects.some(changesPods);
+  const outdated = keepsPods
+    ? await findOutdated(draft.api, target, live, context.signal)
+    : undefined;
   const fallback = revisions && lastWorkingRevision(revisions);
   const makesRevision = compared.steps.some(({ run }) => run === runHelm);
   return {
@@ -157,6 +162,7 @@ export async function makePlan(
     changes,
     notices: [
       ...others,
+      ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
       ...describeOlderChart(draft),
       ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
       ...draft.overrides.notices,

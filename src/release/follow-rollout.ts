@@ -1,16 +1,10 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
-import type { RevisionMark } from '../cluster/types.ts';
+import type { RevisionMark, RevisionName } from '../cluster/types.ts';
 import { helmCommand, ownCommand } from '../command-text.ts';
 import { askXerv, hasPipelines } from './ask-xerv.ts';
 import { rollBackTo } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
-import {
-  describeAddresses,
-  firstCommands,
-  readOutsideUrl,
-  row,
-  warnOfOpenApi,
-} from './next-steps.ts';
+import { describeAddresses, firstCommands, row, warnOfOpenApi } from './next-steps.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
 import {
   concludeCancelled,
@@ -20,8 +14,10 @@ import {
   type Outcome,
 } from './outcome.ts';
 import { concludeReplaced, findReplacement, guardRevision, ownRevision } from './own-revision.ts';
+import { type Addresses, readAddresses } from './read-addresses.ts';
 import { releaseShape } from './read-snapshot.ts';
 import { countPods, type RolloutState } from './rollout-state.ts';
+import { findOutdated } from './start-inputs/outdated.ts';
 import type { Change, StepEnd } from './steps/step.ts';
 import { tryData } from './try-data.ts';
 import type { ChangePlan } from './types.ts';
@@ -90,12 +86,17 @@ export async function* watchPods(
   }
 }
 
-/** A command that changes nothing has no consent, so it leaves no mark either. */
-async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
+/** The record to keep notes on. A command that changes nothing has no consent, so it leaves none. */
+function writableRecord(change: Change): RevisionName | undefined {
   const own = ownRevision(change);
-  if (!own || !(change.done.startedHelm || change.deps.writes.any())) return;
+  if (!own || !(change.done.startedHelm || change.deps.writes.any())) return undefined;
   const { namespace, release: name } = change.plan.target;
-  await change.deps.releases.mark({ namespace, name, revision: own.revision }, mark);
+  return { namespace, name, revision: own.revision };
+}
+
+async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
+  const record = writableRecord(change);
+  if (record) await change.deps.releases.mark(record, mark);
 }
 
 /** XERV becomes ready even if it cannot write its data. */
@@ -130,14 +131,26 @@ export async function* concludeRollout(change: Change): AsyncGenerator<ReleaseEv
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
   const restored = plan.action === 'rollback' ? `Revision ${plan.revision} is restored. ` : '';
-  const upToDate = deps.writes.any() ? '' : 'Already up to date. ';
+  const [addresses, outdated] = await Promise.all([
+    readAddresses(deps.api, target.namespace, objects),
+    findOutdated(deps.api, target, {
+      manifest: plan.manifest,
+      inputDigests: plan.live?.inputDigests,
+    }),
+  ]);
+  const record = writableRecord(change);
+  if (record) await deps.releases.noteInputs(record, outdated.digests);
+  const upToDate = deps.writes.any() || outdated.isOutdated ? '' : 'Already up to date. ';
   return yield* concludeDone({
     message: `${upToDate}${restored}${doneMessage(done.rollout)}`,
     state: [
       `Release ${target.release} is deployed in namespace ${target.namespace}.`,
       ...warnOfOpenApi(objects),
     ].join(' '),
-    next: nextSteps({ plan, done }, await readOutsideUrl(deps.api, target, objects)),
+    next: [
+      ...outdated.notices.flatMap((text) => text.split('\n')),
+      ...nextSteps(change, addresses),
+    ],
     xerv: done.xerv,
   });
 }
@@ -186,16 +199,13 @@ function rollbackSteps(change: Change): string[] {
 /** More would push the outcome off a screen of 24 rows. */
 const mostNextSteps = 8;
 
-function nextSteps(
-  { plan, done }: Pick<Change, 'plan' | 'done'>,
-  outside: string | undefined,
-): string[] {
+function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Addresses): string[] {
   const { target, manifest, valuesFile, closedWays: closed, forgotten } = plan;
   const isPastFirst = forgotten !== undefined || hasPipelines(done.xerv ?? []);
   const rows = [
-    ...describeAddresses(manifest.objects, target, { closed, outside }),
+    ...describeAddresses(manifest.objects, target, { closed, addresses }),
     ...(done.rollout && done.rollout.wanted > 0
-      ? firstCommands(manifest.objects, target, { closed, hasPipelines: isPastFirst })
+      ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: isPastFirst })
       : []),
     row('Status', ownCommand(target, 'status')),
   ];

@@ -1,11 +1,10 @@
 import * as z from 'zod/mini';
 import steps from '../../charts/xerv/files/next-steps.json' with { type: 'json' };
 import { type Exposure, findExposures } from '../checks/exposures.ts';
-import type { ManifestObject } from '../cluster/manifest.ts';
-import { node, service } from '../cluster/objects.ts';
-import { paths } from '../cluster/paths.ts';
-import type { ReadApi } from '../cluster/types.ts';
+import { keyOf, type ManifestObject } from '../cluster/manifest.ts';
+import { service } from '../cluster/objects.ts';
 import { addClusterFlags, type CommandTarget, kubectlCommand } from '../command-text.ts';
+import type { Address, Addresses } from './read-addresses.ts';
 
 /** Where an Ingress, HTTPRoute or VirtualService publishes the API. */
 const published = z.looseObject({
@@ -15,60 +14,29 @@ const published = z.looseObject({
   hosts: z.optional(z.array(z.string())),
 });
 
-/**
- * The URL of the API outside the cluster, from the live Service: its load balancer, or a port on a node.
- * @returns undefined if it has none yet, or it cannot be read
- */
-export async function readOutsideUrl(
-  api: ReadApi,
-  { namespace }: Pick<CommandTarget, 'namespace'>,
-  objects: readonly ManifestObject[],
-  signal?: AbortSignal,
-): Promise<string | undefined> {
-  const exposed = objects.find(
-    (object) =>
-      object.kind === 'Service' &&
-      /^(?:LoadBalancer|NodePort)$/.test(z.safeParse(service, object).data?.spec.type ?? ''),
-  );
-  if (!exposed) return undefined;
-  const live = await api.get(
-    `${paths.services(namespace)}/${exposed.metadata.name}`,
-    service,
-    signal,
-  );
-  const port = live.ok ? live.value.spec.ports.find(({ name }) => name === 'http') : undefined;
-  if (!live.ok || !port) return undefined;
-  if (live.value.spec.type === 'LoadBalancer') {
-    const [balancer] = live.value.status?.loadBalancer?.ingress ?? [];
-    return urlOf(balancer?.hostname ?? balancer?.ip, port.port);
-  }
-  const found = await api.page(paths.nodes, node, { limit: 1 }, signal);
-  const addresses = found.ok ? (found.value.items[0]?.status.addresses ?? []) : [];
-  const addressOf = (kind: string) => addresses.find(({ type }) => type === kind)?.address;
-  return urlOf(addressOf('ExternalIP') ?? addressOf('InternalIP'), port.nodePort);
-}
-
-function urlOf(host?: string | null, port?: number | null): string | undefined {
-  if (!host || !port) return undefined;
-  return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
-}
-
 /** Why a way to the API does not work, by the kind of the object that would open it. */
 export type ClosedWays = { readonly [kind in Exposure['kind']]?: string };
 
 interface Ways {
   /** What does not work yet. With the Service no address does. */
   readonly closed?: ClosedWays | undefined;
-  /** The URL that the Service has outside the cluster, once it is known. */
-  readonly outside?: string | undefined;
+  readonly addresses: Addresses;
+}
+
+/** A check knows the cause, so its words come first. */
+function addressOf({ kind, object, text }: Exposure, { closed, addresses }: Ways): Address {
+  const why = closed?.Service ?? closed?.[kind];
+  if (why) return { state: 'missing', why };
+  return addresses.get(keyOf(object)) ?? { state: 'unknown', why: `could not read ${text}.` };
 }
 
 /** Where the API is: in the cluster and, if it is exposed, outside. */
 export function describeAddresses(
   objects: readonly ManifestObject[],
   target: CommandTarget,
-  { closed = {}, outside }: Ways = {},
+  ways: Ways,
 ): string[] {
+  const { closed = {} } = ways;
   const api = findApi(objects);
   if (!api) return [];
   const inside = closed.Service ? `not yet: ${closed.Service}` : fill(steps.address, target, api);
@@ -76,9 +44,15 @@ export function describeAddresses(
   return [
     row('In the cluster', inside),
     ...exposures.map((exposure) => {
-      const why = closed[exposure.kind];
-      const address = why ? `not yet: ${why}` : describeExposure(exposure, target, outside);
-      return row('From outside', address);
+      const address = addressOf(exposure, ways);
+      if (address.state === 'exists')
+        return row('From outside', address.url ?? describeExposure(exposure, target));
+      return row(
+        'From outside',
+        address.state === 'missing'
+          ? `not yet: ${address.why}`
+          : `not checked: ${address.why} Try ${describeExposure(exposure, target)}`,
+      );
     }),
   ];
 }
@@ -90,11 +64,11 @@ export function describeAddresses(
 export function firstCommands(
   objects: readonly ManifestObject[],
   target: CommandTarget,
-  { closed = {}, hasPipelines }: Pick<Ways, 'closed'> & { readonly hasPipelines: boolean },
+  { hasPipelines, ...ways }: Ways & { readonly hasPipelines: boolean },
 ): string[] {
   const api = findApi(objects);
   if (!api) return [];
-  const isOpen = !closed.Service && findExposures(objects).some(({ kind }) => !closed[kind]);
+  const isOpen = findExposures(objects).some((one) => addressOf(one, ways).state === 'exists');
   return [...(isOpen ? [] : [['From your machine', steps.forward]]), ...steps.commands].flatMap(
     ([label = '', command = '']) =>
       hasPipelines && command.includes('/pipelines')
@@ -136,17 +110,13 @@ function fill(text: string, { namespace, release }: CommandTarget, api: ApiServi
     .replaceAll('RELEASE', release);
 }
 
-function describeExposure(
-  { kind, name, object }: Exposure,
-  target: CommandTarget,
-  outside: string | undefined,
-): string {
+function describeExposure({ kind, name, object }: Exposure, target: CommandTarget): string {
   const { data } = z.safeParse(published, object.spec);
   const { rules = [], tls = [], hostnames = [], hosts = [] } = data ?? {};
   const named = rules.flatMap(({ host }) => host ?? []);
   switch (kind) {
     case 'Service':
-      return outside ?? kubectlCommand(target, 'get', 'service', name);
+      return kubectlCommand(target, 'get', 'service', name);
     case 'Ingress':
       return named.length > 0
         ? named.map((host) => `${tls.length > 0 ? 'https' : 'http'}://${host}`).join(', ')

@@ -15,13 +15,15 @@ import type { ClaimState, Diagnosis, PodState } from './events.ts';
 import { findOtherReleases } from './find-other-releases.ts';
 import { backendOf } from './follow-rollout.ts';
 import { type Health, judgeHealth, type ReleaseHealth } from './health.ts';
-import { describeAddresses, firstCommands, readOutsideUrl, warnOfOpenApi } from './next-steps.ts';
+import { describeAddresses, firstCommands, warnOfOpenApi } from './next-steps.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
 import { namespaceEnding } from './plan-uninstall.ts';
+import { readAddresses } from './read-addresses.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from './read-snapshot.ts';
 import { isInstalled, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { countPods, type RolloutState, rolloutState } from './rollout-state.ts';
 import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+import { findOutdated } from './start-inputs/outdated.ts';
 import { judgeRevision, type RevisionStatus } from './status-revision.ts';
 import { readWithoutRecord } from './status-without-record.ts';
 import type { Target } from './target.ts';
@@ -60,6 +62,8 @@ export interface ReleaseStatus {
   readonly diagnoses: readonly Diagnosis[];
   /** What the user should know besides the health. */
   readonly notices: readonly string[];
+  /** Those notices that say what changed after the pods read it. */
+  readonly outdated?: readonly string[];
   /** What is wrong or could not be read. */
   readonly problems: readonly Problem[];
   /** Where XERV is, and what to try first; empty unless it runs. */
@@ -139,13 +143,14 @@ export async function readStatus(
     };
   }
   const now = deps.now();
-  const [snapshot, xerv, revisions, outside] = await Promise.all([
+  const [snapshot, xerv, revisions, addresses, outdated] = await Promise.all([
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
     askXerv(deps, target.namespace, podsOf(read.value), signal),
     readRevisions(deps, state.history, signal, read.value),
-    readOutsideUrl(deps.api, target, objects, signal),
+    readAddresses(deps.api, target.namespace, objects, signal),
+    findOutdated(deps.api, target, newest, signal, read.value.workloads),
   ]);
   const rollout = rolloutState(snapshot, now);
   const suspicions = findSuspicions(snapshot, { target, now });
@@ -165,6 +170,7 @@ export async function readStatus(
     health,
     summary: `${verdict.summary} ${describeRollout(rollout, judged)}.`,
     rollout: verdict.rollout,
+    outdated: outdated.notices,
     workloads: snapshot.workloads.map(toWorkloadStatus),
     pods: rollout.pods,
     xerv,
@@ -175,13 +181,15 @@ export async function readStatus(
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
       ...verdict.notices,
+      ...outdated.notices,
+      ...outdated.movingTags,
       ...sizeNotices(target, objects, rollout.claims),
       ...warnOfOpenApi(objects),
     ],
     next: podsOf(snapshot).some(isPodReady)
       ? [
-          ...describeAddresses(objects, target, { outside }),
-          ...firstCommands(objects, target, { hasPipelines: hasPipelines(xerv) }),
+          ...describeAddresses(objects, target, { addresses }),
+          ...firstCommands(objects, target, { addresses, hasPipelines: hasPipelines(xerv) }),
         ]
       : [],
   };

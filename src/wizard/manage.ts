@@ -70,11 +70,18 @@ async function carryOut(
   }
 }
 
-function statusLines({ health, summary, diagnoses, problems }: ReleaseStatus): readonly Line[] {
+function statusLines({
+  health,
+  summary,
+  diagnoses,
+  problems,
+  outdated = [],
+}: ReleaseStatus): readonly Line[] {
   const sign = health === 'healthy' ? 'done' : health === 'failing' ? 'failed' : 'running';
   return [
     { text: summary, sign },
     ...diagnoses.map(({ message }): Line => ({ text: message, sign: 'failed' })),
+    ...outdated.map((text): Line => ({ text, sign: 'warning' })),
     ...problems
       .flatMap(problemLines)
       // The options do the same.

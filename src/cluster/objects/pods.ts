@@ -39,7 +39,7 @@ const containerStatus = z.looseObject({
 const keyReference = z.looseObject({ name: text, key: text, optional: optionalFlag });
 /** Refers to a whole Secret or ConfigMap. */
 const reference = z.looseObject({ name: text, optional: optionalFlag });
-const items = listOf(z.looseObject({ key: text }));
+const items = listOf(z.looseObject({ key: text, path: optionalText }));
 
 const probe = z.looseObject({
   initialDelaySeconds: optionalNumber,
@@ -51,6 +51,7 @@ const probe = z.looseObject({
 const container = z.looseObject({
   name: z.string(),
   image: text,
+  imagePullPolicy: optionalText,
   env: listOf(
     z.looseObject({
       name: z.string(),
@@ -71,7 +72,14 @@ const container = z.looseObject({
     requests: {},
     limits: {},
   }),
-  volumeMounts: listOf(z.looseObject({ name: z.string(), mountPath: text })),
+  volumeMounts: listOf(
+    z.looseObject({
+      name: z.string(),
+      mountPath: text,
+      subPath: optionalText,
+      subPathExpr: optionalText,
+    }),
+  ),
   startupProbe: z.optional(probe),
   readinessProbe: z.optional(probe),
   livenessProbe: z.optional(probe),

@@ -139,6 +139,7 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
     chart: async () => notInCluster,
     change: async () => notInCluster,
     forget: async () => notInCluster,
+    noteInputs: async () => {},
     mark: async () => {},
     rememberMarks: async () => async () => {},
     async list({ namespace, chartName }, signal) {

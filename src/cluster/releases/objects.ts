@@ -13,7 +13,7 @@ import type {
   RevisionName,
   StoredRelease,
 } from '../types.ts';
-import { changeRecord, decodeChart, decodeRelease } from './record.ts';
+import { changeRecord, decodeChart, decodeRelease, parseJson } from './record.ts';
 import { sortReleases } from './sort.ts';
 
 /** Number of parallel requests when we list releases. */
@@ -43,6 +43,10 @@ type RevisionObject = Pick<StoredRevision, 'object' | 'namespace' | 'name' | 're
 
 /** Marks the backup of a record that we changed. The value names the release. */
 const backupLabel = 'create-xerv-deploy/record-of';
+
+/** Our key in helm's Secret; helm reads only `release`. */
+const inputsKey = 'create-xerv-deploy.inputs';
+const digestsSchema = z.record(z.string(), z.record(z.string(), z.string()));
 
 const labelled = z.looseObject({ metadata: objectMetadata });
 
@@ -91,8 +95,10 @@ export function createObjectStorage(api: Api, kind: 'secrets' | 'configmaps'): R
     if (!found.ok) return found;
     if (!found.value) return { ok: true, value: undefined };
     const release = await decodeRelease(encodedIn(found.value));
+    const noted = Buffer.from(found.value.data[inputsKey] ?? '', 'base64').toString();
+    const inputDigests = parseJson(noted, digestsSchema);
     return release
-      ? { ok: true, value: storedIn(revision.namespace, release) }
+      ? { ok: true, value: storedIn(revision.namespace, { ...release, inputDigests }) }
       : unreadable(revision);
   };
 
@@ -162,6 +168,11 @@ export function createObjectStorage(api: Api, kind: 'secrets' | 'configmaps'): R
       return { ok: true, value: undefined };
     },
     mark,
+    async noteInputs(revision, digests) {
+      if (kind !== 'secrets' || Object.keys(digests).length === 0) return;
+      const body = { stringData: { [inputsKey]: JSON.stringify(digests) } };
+      await api.patch(pathOf(toObject(revision)), body, labelled);
+    },
     async rememberMarks({ namespace, name }) {
       const before = await listRevisions(namespace, name, undefined);
       return async () => {

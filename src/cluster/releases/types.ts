@@ -18,7 +18,12 @@ export interface Release {
   /** The user's values, without the chart's defaults. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly manifest: Manifest;
+  /** See `noteInputs`. */
+  readonly inputDigests?: InputDigests | undefined;
 }
+
+/** Digests of what containers read at their start: by Secret or ConfigMap key, then by container run. */
+export type InputDigests = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /** A release with all fields that we read of helm's record. */
 export interface StoredRelease extends Release {
@@ -110,6 +115,11 @@ export interface ReleaseStorage {
    * as the objects are applied. Does nothing if helm stores releases outside the cluster.
    */
   mark(revision: RevisionName, mark: RevisionMark): Promise<void>;
+  /**
+   * Keeps the digests beside helm's record until helm next writes it. They derive from passwords, so
+   * this does nothing unless the record is a Secret.
+   */
+  noteInputs(revision: RevisionName, digests: InputDigests): Promise<void>;
   /**
    * Remembers the marks while helm runs: helm 3.12 removes them from the revision that
    * it supersedes.

@@ -3,9 +3,9 @@ import { parseManifest } from '../../../src/cluster/manifest.ts';
 import {
   describeAddresses,
   firstCommands,
-  readOutsideUrl,
   warnOfOpenApi,
 } from '../../../src/release/next-steps.ts';
+import { type Addresses, readAddresses } from '../../../src/release/read-addresses.ts';
 import { memoryApi } from './memory-api.ts';
 
 const target = { context: 'lab', namespace: 'flows', release: 'shop', flags: undefined };
@@ -18,10 +18,13 @@ const services = [
   object('Service', 'xerv', ports('http', 8080)),
 ];
 const parse = (...objects: string[]) => parseManifest(objects.join('\n---\n'));
+const none = { addresses: new Map() };
 const columns = (rows: readonly string[]) => rows.map((one) => one.split(/ {2,}/));
 
 test('the commands lead to the Service of the API, wherever it stands', () => {
-  const commands = columns(firstCommands(parse(...services), target, { hasPipelines: false }));
+  const commands = columns(
+    firstCommands(parse(...services), target, { ...none, hasPipelines: false }),
+  );
   expect(commands).toContainEqual([
     'From your machine',
     'kubectl --context lab -n flows port-forward svc/xerv 8080',
@@ -31,7 +34,7 @@ test('the commands lead to the Service of the API, wherever it stands', () => {
     'kubectl --context lab -n flows logs -l app.kubernetes.io/instance=shop --prefix',
   ]);
   expect(commands.flat().join()).not.toMatch(/SERVICE|PORT|NAMESPACE|RELEASE/);
-  const later = columns(firstCommands(parse(...services), target, { hasPipelines: true }));
+  const later = columns(firstCommands(parse(...services), target, { ...none, hasPipelines: true }));
   expect(later).toEqual(commands.filter(([label]) => !/pipeline|delete/.test(label ?? '')));
 });
 
@@ -50,7 +53,8 @@ describe('the addresses', () => {
     ['Service', { type: 'LoadBalancer' }, 'kubectl --context lab -n flows get service way'],
   ])('outside, with %s %j', (kind, spec, address) => {
     const objects = parse(...services, object(kind, 'way', spec));
-    expect(columns(describeAddresses(objects, target))).toEqual([
+    const addresses: Addresses = new Map([[`${kind}/way`, { state: 'exists' }]]);
+    expect(columns(describeAddresses(objects, target, { addresses }))).toEqual([
       ['In the cluster', 'http://xerv.flows.svc:8080'],
       ['From outside', address],
     ]);
@@ -58,14 +62,14 @@ describe('the addresses', () => {
   });
 
   test('only in the cluster', () => {
-    expect(describeAddresses(parse(...services), target)).toHaveLength(1);
+    expect(describeAddresses(parse(...services), target, none)).toHaveLength(1);
     expect(warnOfOpenApi(parse(...services))).toEqual([]);
   });
 });
 
 test.each([
   ['LoadBalancer', { ingress: [{ ip: '203.0.113.7' }] }, 'http://203.0.113.7:8080'],
-  ['LoadBalancer', {}, undefined],
+  ['LoadBalancer', {}, 'not yet: the load balancer of Service xerv has no address.'],
   ['NodePort', {}, 'http://[2001:db8::1]:30080'],
 ])('the URL outside is that of the live Service: %s %j', async (type, loadBalancer, url) => {
   const metadata = { name: 'xerv' };
@@ -76,7 +80,75 @@ test.each([
     '/api/v1/nodes/one': { metadata: { name: 'one' }, status: { addresses } },
   });
   const objects = parseManifest(object('Service', 'xerv', spec));
-  const outside = await readOutsideUrl(api, target, objects);
-  expect(outside).toBe(url);
-  expect(describeAddresses(objects, target, { outside }).at(-1)).toContain(url ?? 'get service');
+  const ways = { addresses: await readAddresses(api, 'flows', objects) };
+  expect(columns(describeAddresses(objects, target, ways)).at(-1)).toEqual(['From outside', url]);
+});
+
+describe('an address shows only once it exists', () => {
+  const metadata = { name: 'way' };
+  const host = 'a.example.com';
+  const specs = {
+    Ingress: { rules: [{ host }], tls: [{ secretName: 'way' }] },
+    HTTPRoute: { hostnames: [host] },
+    VirtualService: { hosts: [host], gateways: ['flows/way'] },
+  };
+  const live = (plural: string, status: object, spec = {}) => ({
+    [`/apis/v1/namespaces/flows/${plural}/way`]: { metadata, spec, status },
+  });
+  const ingress = live(
+    'ingresses',
+    { loadBalancer: { ingress: [{ ip: '203.0.113.7' }] } },
+    specs.Ingress,
+  );
+  const certificate = (content: string) => ({
+    '/api/v1/namespaces/flows/secrets/way': {
+      metadata,
+      data: { 'tls.crt': content, 'tls.key': content },
+    },
+  });
+  const route = (status: string) =>
+    live('httproutes', {
+      parents: [
+        { parentRef: metadata, conditions: [{ type: 'Accepted', status, reason: 'NotAllowed' }] },
+      ],
+    });
+  const gateway = (status: string) =>
+    live('gateways', {
+      addresses: [{}],
+      listeners: [
+        { name: 'tls', conditions: [{ type: 'ResolvedRefs', status, message: 'no certificate' }] },
+      ],
+    });
+
+  test.each([
+    [
+      'Ingress',
+      'not yet: Ingress way has no address. Secret way',
+      live('ingresses', {}, specs.Ingress),
+    ],
+    ['Ingress', 'not yet: Secret way with the certificate does not exist', ingress],
+    ['Ingress', 'not yet: Secret way has no certificate', { ...ingress, ...certificate('') }],
+    ['Ingress', `https://${host}`, { ...ingress, ...certificate('eA==') }],
+    ['HTTPRoute', 'not yet: no Gateway has accepted', live('httproutes', {})],
+    ['HTTPRoute', 'not yet: HTTPRoute way is not ready: NotAllowed', route('False')],
+    [
+      'HTTPRoute',
+      'not yet: Gateway way has no address',
+      { ...route('True'), ...live('gateways', {}) },
+    ],
+    [
+      'HTTPRoute',
+      'not yet: listener tls of Gateway way',
+      { ...route('True'), ...gateway('False') },
+    ],
+    ['HTTPRoute', host, { ...route('True'), ...gateway('True') }],
+    ['VirtualService', 'not yet: Gateway flows/way does not exist', {}],
+    ['VirtualService', host, live('gateways', {})],
+  ] as const)('%s: %s', async (kind, said, stored) => {
+    const objects = parse(...services, object(kind, 'way', specs[kind]));
+    const addresses = await readAddresses(memoryApi(stored).api, 'flows', objects);
+    expect(describeAddresses(objects, target, { addresses }).at(-1)).toContain(said);
+    const commands = firstCommands(objects, target, { addresses, hasPipelines: true }).join();
+    expect(commands.includes('port-forward')).toBe(said.startsWith('not yet'));
+  });
 });

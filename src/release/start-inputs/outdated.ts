@@ -1,0 +1,90 @@
+import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
+import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
+import { readSnapshot, releaseShape } from '../read-snapshot.ts';
+import type { WorkloadSnapshot } from '../snapshot.ts';
+import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
+
+/** How the running pods differ from pods that would start now. */
+export interface Outdated {
+  /** Whether a Secret or ConfigMap is known or likely to differ. */
+  readonly isOutdated: boolean;
+  /** What differs or could not be compared, with what to do. */
+  readonly notices: readonly string[];
+  /** Images that may differ. Only the registry knows. */
+  readonly movingTags: readonly string[];
+  readonly digests: InputDigests;
+}
+
+/**
+ * Finds Secrets, ConfigMaps and images that changed behind their names. Writes nothing.
+ * @param known the live workloads, if the caller has read them
+ */
+export async function findOutdated(
+  api: ReadApi,
+  target: CommandTarget,
+  { manifest, inputDigests }: Pick<Release, 'manifest' | 'inputDigests'>,
+  signal?: AbortSignal,
+  known?: readonly WorkloadSnapshot[],
+): Promise<Outdated> {
+  const read = known
+    ? undefined
+    : await readSnapshot(api, target.namespace, releaseShape(manifest.objects), signal);
+  const workloads = known ?? (read?.ok ? read.value.workloads : []);
+  const pods = workloads.flatMap((one) => one.pods);
+  const inputs = await compareInputs(api, target.namespace, pods, inputDigests, signal);
+  const stale = inputs.filter(({ state }) => state !== 'current' && state !== 'unreadable');
+  const affected = workloads.filter((one) => stale.some(({ pod }) => one.pods.includes(pod)));
+  // After a restart, pods would wait for the missing object.
+  const restartHelps = stale.length > 0 && stale.every(({ state }) => state !== 'missing');
+  const lines = [
+    ...new Set(inputs.flatMap(describeInput)),
+    ...(restartHelps ? [restartAdvice(target, affected)] : []),
+  ];
+  return {
+    isOutdated: stale.length > 0,
+    notices: lines.length > 0 ? [lines.join('\n')] : [],
+    movingTags: workloads.flatMap((one) => describeMovingTags(one, target)),
+    digests: digestsOf(inputs),
+  };
+}
+
+function describeInput({ kind, name, key, state }: ComparedInput): string[] {
+  const object = `${kind} ${name}`;
+  switch (state) {
+    case 'current':
+      return [];
+    case 'changed':
+      return [`${object} changed after the pods started. They still use its old content.`];
+    case 'touched':
+      return [`${object} changed after the pods started. They may still use its old content.`];
+    case 'missing':
+      return [
+        `${object}${key ? ` or its key ${key}` : ''} was deleted after the pods started. Create it again: new pods need it.`,
+      ];
+    case 'unreadable':
+      return [`Could not read ${object} to check whether the pods have its current content.`];
+  }
+}
+
+function restartAdvice(target: CommandTarget, workloads: readonly WorkloadSnapshot[]): string {
+  const names = workloads.map(({ kind, name }) => `${kind.toLowerCase()}/${name}`);
+  return `Restart the pods (they forget their pipelines): ${kubectlCommand(target, 'rollout', 'restart', ...names)}`;
+}
+
+/** A tag with a full version, a date or a commit is taken to stay. */
+const fixedTag = /\d+\.\d+\.\d+|[\da-f]{7}/;
+
+function describeMovingTags(workload: WorkloadSnapshot, target: CommandTarget): string[] {
+  if (workload.pods.length === 0) return [];
+  return (workload.live?.spec.template?.spec.containers ?? []).flatMap(
+    ({ image, imagePullPolicy }) => {
+      const [, tag = 'latest'] = /:([^:/]+)$/.exec(image) ?? [];
+      if (image.includes('@') || fixedTag.test(tag)) return [];
+      const advice =
+        imagePullPolicy === 'Always'
+          ? restartAdvice(target, [workload])
+          : 'Nodes keep the image that they have. To get a newer one, name its version or digest.';
+      return [`The tag of ${image} may have moved since the pods started.\n${advice}`];
+    },
+  );
+}

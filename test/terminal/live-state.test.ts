@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
+
+describeCluster('what changes outside the release', (cluster) => {
+  test('a rotated password shows until the pods restart', async () => {
+    const { run, kubectl, paste } = await openWorkplace(cluster, await makeNamespace(cluster));
+    const url = (word: string) => `redis://:${word}@redis.example:6379`;
+    const create = () =>
+      kubectl('create', 'secret', 'generic', 'mine', `--from-literal=url=${url('first-word')}`);
+    const said = 'Secret mine changed after the pods started';
+    await create();
+    expect(
+      await run(['install', '--backend', 'redis', '--redis-secret', 'mine', '--yes']),
+    ).toMatchObject({ code: 0 });
+    await kubectl('delete', 'secret', 'mine');
+    await create();
+    await kubectl('label', 'secret', 'mine', 'team=a');
+    expect((await run(['status'])).stdout).not.toContain(said);
+
+    await kubectl(
+      'patch',
+      'secret',
+      'mine',
+      '-p',
+      JSON.stringify({ stringData: { url: url('second-word') } }),
+    );
+    const [upgrade, status] = await Promise.all([run(['upgrade']), run(['status'])]);
+    for (const result of [upgrade, status]) {
+      expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining(said) });
+      expect(result.stdout).not.toMatch(/Already up to date|-word/);
+    }
+    const [restart = 'false'] = /kubectl .*rollout restart.*/.exec(status.stdout) ?? [];
+    expect(await paste(restart)).toMatchObject({ code: 0 });
+    await kubectl('rollout', 'status', 'deployment/xerv');
+    expect((await run(['status'])).stdout).not.toContain(said);
+  });
+
+  test('a load balancer shows once it has an address', async () => {
+    const { run, kubectl, paste, namespace } = await openWorkplace(
+      cluster,
+      await makeNamespace(cluster),
+    );
+    const install = await run([
+      'install',
+      '--preset',
+      'evaluation',
+      '--expose',
+      'load-balancer',
+      '--confirm=xerv',
+    ]);
+    expect(install.code).toBe(0);
+    expect(install.stdout).toMatch(
+      /not yet: the load balancer .* has no address.*\n.*port-forward/,
+    );
+
+    const { stdout: uid } = await kubectl(
+      'get',
+      'service',
+      'xerv',
+      '-o',
+      'jsonpath={.metadata.uid}',
+    );
+    const event = {
+      ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'failed', namespace } },
+      ...{ type: 'Warning', reason: 'SyncLoadBalancerFailed', message: 'no subnet' },
+      involvedObject: { kind: 'Service', name: 'xerv', namespace, uid },
+    };
+    await paste(`echo '${JSON.stringify(event)}' | kubectl create -f -`);
+    expect(await run(['status'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('SyncLoadBalancerFailed: no subnet'),
+    });
+
+    const status = { loadBalancer: { ingress: [{ ip: '203.0.113.7' }] } };
+    await kubectl(
+      'patch',
+      'service',
+      'xerv',
+      '--subresource=status',
+      '-p',
+      JSON.stringify({ status }),
+    );
+    expect((await run(['status'])).stdout).toMatch(/From outside +http:\/\/203\.0\.113\.7:8080/);
+  });
+});

@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import { Manifest } from '../../../src/cluster/manifest.ts';
+import { pod, workload } from '../../../src/cluster/objects.ts';
+import { compareInputs, digestsOf } from '../../../src/release/start-inputs/compare.ts';
+import { findOutdated } from '../../../src/release/start-inputs/outdated.ts';
+import { inputUses } from '../../../src/release/start-inputs/references.ts';
+import { memoryApi } from './memory-api.ts';
+
+const at = (second: number) => `2026-01-01T00:00:0${second}Z`;
+const podWith = (container: object, volumes: object[] = []) =>
+  pod.parse({
+    metadata: { uid: 'one', resourceVersion: '50' },
+    spec: { containers: [{ name: 'xerv', ...container }], volumes },
+    status: { containerStatuses: [{ name: 'xerv', state: { running: { startedAt: at(5) } } }] },
+  });
+const env = [{ name: 'URL', valueFrom: { secretKeyRef: { name: 'mine', key: 'url' } } }];
+const [url, label] = [{ 'f:data': { 'f:url': {} } }, { 'f:metadata': {} }];
+
+function written(second: number, fieldsV1: object, resourceVersion = '60', content = 'a') {
+  const metadata = {
+    name: 'mine',
+    resourceVersion,
+    managedFields: [{ time: at(second), fieldsV1 }],
+  };
+  return memoryApi({ '/api/v1/namespaces/n/secrets/mine': { metadata, data: { url: content } } })
+    .api;
+}
+
+test('a container reads variables and subPath mounts only at its start', () => {
+  const volumeMounts = [{ name: 'whole' }, { name: 'file', subPath: 'ca.pem' }];
+  const volumes = [
+    { name: 'whole', configMap: { name: 'whole' } },
+    {
+      name: 'file',
+      secret: {
+        secretName: 'tls',
+        items: [
+          { key: 'ca', path: 'ca.pem' },
+          { key: 'b', path: 'b' },
+        ],
+      },
+    },
+  ];
+  const uses = inputUses(
+    podWith({ env, envFrom: [{ configMapRef: { name: 'all' } }], volumeMounts }, volumes),
+  );
+  expect(uses.map(({ kind, name, key = '*' }) => `${kind} ${name} ${key}`)).toEqual([
+    'Secret mine url',
+    'ConfigMap all *',
+    'Secret tls ca',
+  ]);
+});
+
+test.each([
+  ['an earlier write', 'current', written(4, url)],
+  ['a later write', 'changed', written(6, url)],
+  ['a later write in the same second', 'changed', written(5, url)],
+  ['an earlier write in the same second', 'current', written(5, url, '40')],
+  ['a new label', 'current', written(6, label)],
+  ['another key', 'current', written(6, { 'f:data': { 'f:other': {} } })],
+  ['a write to the key or a label', 'touched', written(6, { ...url, ...label })],
+  ['a deletion', 'missing', memoryApi({}).api],
+])('without digests, %s counts as %s', async (_, state, api) => {
+  expect(await compareInputs(api, 'n', [podWith({ env })], undefined)).toMatchObject([{ state }]);
+});
+
+test.each([
+  ['current', written(6, url)],
+  ['changed', written(4, url, '40', 'b')],
+])('with digests, only the content decides: %s', async (state, api) => {
+  const pods = [podWith({ env })];
+  const noted = digestsOf(await compareInputs(written(4, url), 'n', pods, undefined));
+  const compared = await compareInputs(api, 'n', pods, noted);
+  expect(compared).toMatchObject([{ state }]);
+  expect(digestsOf(compared)).toEqual(noted);
+});
+
+test.each([
+  ['xerv:latest', 'Always', /rollout restart deployment\/xerv/],
+  ['host:5000/xerv:0.1', 'IfNotPresent', /name its version or digest/],
+  ['xerv:0.1.0', 'Always', /^$/],
+  ['xerv:latest@sha256:0', 'Always', /^$/],
+])('the note on %s with pull policy %s', async (image, imagePullPolicy, said) => {
+  const one = podWith({ image, imagePullPolicy });
+  const live = workload.parse({ metadata: {}, spec: { template: one } });
+  const target = { context: 'lab', namespace: 'n', release: 'xerv', flags: undefined };
+  const { movingTags } = await findOutdated(
+    memoryApi({}).api,
+    target,
+    { manifest: new Manifest('') },
+    undefined,
+    [{ kind: 'Deployment', name: 'xerv', live, replicas: 1, replicaSets: [], pods: [one] }],
+  );
+  expect(movingTags.join()).toMatch(said);
+});

@@ -68,6 +68,16 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'histories',
+          include: ['test/histories/**/*.test.ts'],
+          maxConcurrency: Number(process.env.HISTORIES_AT_ONCE ?? 3),
+          // Each command has a time limit, and so has the search for a shorter history.
+          testTimeout: 0,
+          hookTimeout: 900_000,
+        },
+      },
+      {
+        test: {
           name: 'nodes',
           retry,
           include: ['test/nodes/**/*.test.ts'],

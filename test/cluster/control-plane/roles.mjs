@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 /**
- * @typedef {{directory: string,
+ * @typedef {{directory: string, auditPolicy?: string | undefined,
  *   ports: {etcd: number, etcdPeer: number, apiserver: number, kubelet: number}}} Place
  */
 
@@ -57,7 +57,7 @@ export const ROLES = {
     `--initial-cluster=default=http://127.0.0.1:${ports.etcdPeer}`,
     '--log-level=warn',
   ],
-  'kube-apiserver': ({ directory, ports }) => [
+  'kube-apiserver': ({ directory, ports, auditPolicy }) => [
     `--etcd-servers=http://127.0.0.1:${ports.etcd}`,
     '--bind-address=127.0.0.1',
     '--advertise-address=127.0.0.1',
@@ -68,6 +68,14 @@ export const ROLES = {
     `--service-account-signing-key-file=${LAYOUT.serviceAccountKey(directory)}`,
     ...(HAS_GATEWAY ? [`--egress-selector-config-file=${LAYOUT.egress(directory)}`] : []),
     `--token-auth-file=${LAYOUT.tokens(directory)}`,
+    ...(auditPolicy
+      ? [
+          `--audit-policy-file=${auditPolicy}`,
+          `--audit-log-path=${LAYOUT.log(directory, 'audit')}`,
+          // In megabytes: readers follow one file, so it must not rotate.
+          '--audit-log-maxsize=100000',
+        ]
+      : []),
     '--authorization-mode=RBAC',
     '--service-cluster-ip-range=10.96.0.0/16',
     // Those that are not on by default; PodSecurity and LimitRanger are named to be sure of them.

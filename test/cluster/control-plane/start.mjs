@@ -30,6 +30,7 @@ const SUFFIX = process.platform === 'win32' ? '.exe' : '';
  *   crds?: readonly string[],
  *   users?: readonly string[],
  *   detached?: boolean,
+ *   auditPolicy?: string,
  * }} StartOptions
  *
  * @typedef {{
@@ -52,6 +53,7 @@ const SUFFIX = process.platform === 'win32' ? '.exe' : '';
  *   profile: which storage classes there are (default: test). name: of cluster and context in the
  *   kubeconfigs. crds: names of add-ons, see crds.json. users: names of users.mjs (default: all).
  *   detached: it outlives this process; otherwise it ends with it, however it ends.
+ *   auditPolicy: a file that says which requests the API server writes to logs/audit.log.
  * @returns {Promise<ControlPlane>} stop: ends all processes and, unless told otherwise, removes
  *   the directory
  * @throws with the end of the log of the role that failed
@@ -81,6 +83,7 @@ async function startOnce({
   crds = [],
   users = Object.keys(USERS),
   detached = false,
+  auditPolicy,
 }) {
   // What is left of one that was killed while it started, or of which a part has died.
   await stopControlPlane(directory);
@@ -88,7 +91,7 @@ async function startOnce({
   await makeDirectory(directory, tokens);
   const [etcd = 0, etcdPeer = 0, apiserver = 0, kubelet = 0] = await findFreePorts(4);
   const server = `https://127.0.0.1:${apiserver}`;
-  const place = { directory, ports: { etcd, etcdPeer, apiserver, kubelet } };
+  const place = { directory, auditPolicy, ports: { etcd, etcdPeer, apiserver, kubelet } };
   const roles = launcher({ programs, place, detached });
   const failure = () => roles.ended();
   const waiting = { timeout: READY_TIMEOUT, failure };

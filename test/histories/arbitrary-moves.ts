@@ -1,0 +1,169 @@
+import fc, { type Arbitrary } from 'fast-check';
+import { questions } from '../../src/questions/catalogue.ts';
+import { flagOf, type Question, yesNo } from '../../src/questions/question.ts';
+import type { Move } from './moves.ts';
+import type { Moment } from './program.ts';
+import { password } from './world.ts';
+
+const { constant, constantFrom: oneOf, tuple } = fc;
+
+function weighted<T>(
+  ...rows: (readonly [weight: number, arbitrary: Arbitrary<T>])[]
+): Arbitrary<T> {
+  return fc.oneof(...rows.map(([weight, arbitrary]) => ({ weight, arbitrary })));
+}
+
+function line(...parts: (string | Arbitrary<string>)[]): Arbitrary<string> {
+  const words = parts.map((part) => (typeof part === 'string' ? constant(part) : part));
+  return tuple(...words).map((all) => all.filter(Boolean).join(' '));
+}
+
+const urls = (name: string, port: number) =>
+  [1, 2].map(
+    (n) =>
+      `--backend=${name} XERV_DEPLOY_${name.toUpperCase()}_URL=${name}://user:${password}${n}@${name}:${port}`,
+  );
+
+/** Flags for the questions whose own choices or example would get nowhere. */
+const answers: Readonly<Record<string, readonly string[]>> = {
+  'redis-url': urls('redis', 6379),
+  'nats-url': urls('nats', 4222),
+  'redis-secret': ['--backend=redis --redis-secret=redis-credentials'],
+  'nats-secret': ['--backend=nats --nats-secret=nats-credentials'],
+  'ingress-host': ['--ingress-host=$NAMESPACE.example.com'],
+  'api-clients': ['--network-policy --api-clients=default'],
+  'min-replicas': ['--autoscaling=hpa --min-replicas=2'],
+  'max-replicas': ['--autoscaling=hpa --max-replicas=4'],
+  'target-cpu': ['--autoscaling=hpa --target-cpu=60'],
+  'persistence-size': ['--persistence --persistence-size=20Gi'],
+};
+
+function flagsFor(question: Question): readonly string[] {
+  const { flag, choices, example } = question;
+  if (choices === yesNo) return choices.map((answer) => flagOf(question, answer));
+  return answers[flag] ?? (choices ?? [example]).map((answer) => `--${flag}=${answer}`);
+}
+
+const flag = (name: string, ...values: (string | number)[]) =>
+  oneOf(...values.map((value) => `--${name}=${value}`));
+const image = (...tags: string[]) =>
+  flag('image', ...tags.map((tag) => `ghcr.io/ml-rust/xerv:${tag}`));
+
+const goodImage = image('0.1.1', '0.1.2', '0.1.3');
+const failingImage = image('0.1.4-unpullable', '0.1.4-never-ready', '0.1.4-crash-loop');
+const size = flag('storage-size', '20Gi', '40Gi', '60Gi');
+const answer = weighted(
+  [6, fc.oneof(...questions.map((question) => oneOf(...flagsFor(question))))],
+  // These lead to steps of their own, or restart pods.
+  [3, size],
+  [2, flag('replicas', 1, 3, 5)],
+  [2, goodImage],
+  [1, flag('log-level', 'debug', 'warn')],
+  [1, oneOf('--backend=raft', ...urls('redis', 6379))],
+);
+const consent = oneOf('--yes', '--confirm=xerv');
+const manualChanges = weighted([3, constant('')], [2, flag('manual-changes', 'keep', 'overwrite')]);
+
+export const install = line(
+  'install',
+  weighted(
+    [3, constant('--backend=raft --replicas=3')],
+    [1, constant('--backend=raft')],
+    [3, oneOf('', '--persistence', ...urls('redis', 6379))],
+  ),
+  '--confirm=xerv',
+);
+const upgrade = line('upgrade', answer, manualChanges, consent);
+const failingUpgrade = line(
+  'upgrade',
+  failingImage,
+  weighted([3, constant('')], [1, size], [1, flag('replicas', 3, 5)]),
+  consent,
+);
+const rollback = line('rollback', oneOf('', '', '', '1', '2'), manualChanges, consent);
+const uninstall = line('uninstall', oneOf('', '--delete-data'), consent);
+const change = weighted(
+  [6, upgrade],
+  [2, line('upgrade', goodImage, consent)],
+  [2, failingUpgrade],
+  [2, rollback],
+  [1, uninstall],
+  [1, install],
+);
+const harmless = fc.oneof(
+  oneOf('status', 'check', 'upgrade', 'rollback', 'uninstall'),
+  line(oneOf('upgrade', 'plan --reuse-values'), answer),
+  line(change, '--dry-run'),
+);
+
+const moment = weighted<Moment>(
+  [3, fc.integer({ min: 1, max: 8 })],
+  [1, oneOf('the review', 'the helm step')],
+  [4, oneOf('the watch', 'the last step')],
+);
+const run = (command: Arbitrary<string>) => tuple(constant('run'), command);
+const interrupt = (command: Arbitrary<string>) =>
+  tuple(
+    constant('interrupt'),
+    command,
+    oneOf('Ctrl+C', 'SIGKILL'),
+    moment,
+    oneOf('', 'again', 'upgrade'),
+  );
+
+/** Makes the volumes behave like those of drivers that grow them only when a pod starts. */
+export const growOnRestart: Move = [
+  'kubectl',
+  'annotate pvc --all test.xerv.io/behaviour=grow-on-restart',
+];
+
+const edit = 'patch --field-manager=kubectl-edit';
+const kubectl = fc.oneof(
+  line('scale WORKLOAD', flag('replicas', 1, 2, 5)),
+  constant('rollout restart WORKLOAD'),
+  oneOf(
+    `${edit} WORKLOAD -p {"spec":{"template":{"spec":{"terminationGracePeriodSeconds":77}}}}`,
+    `${edit} service/xerv -p {"spec":{"type":"NodePort"}}`,
+    'set env WORKLOAD BY_HAND=1',
+    'set resources WORKLOAD --limits=memory=3Gi',
+  ),
+);
+
+/** Moves for an installed release, each with its weight. */
+export const anyMove = weighted<Move>(
+  [6, run(change)],
+  [2, run(harmless)],
+  [3, tuple(constant('orElse'), failingUpgrade, line('rollback', consent))],
+  [5, interrupt(change)],
+  [1, interrupt(line('upgrade', size, consent))],
+  [
+    3,
+    tuple(
+      constant('overlap'),
+      fc.oneof(change, failingUpgrade),
+      weighted<Moment>([1, constant('the start')], [4, moment]),
+      fc.oneof(change, line('upgrade', goodImage, consent)),
+    ),
+  ],
+  [3, tuple(constant('kubectl'), kubectl)],
+  [
+    2,
+    tuple(
+      constant('helm'),
+      line(
+        '--reuse-values',
+        flag('set', 'image.tag=0.1.5', 'image.tag=0.1.5-unpullable', 'podLabels.team=a'),
+      ),
+    ),
+  ],
+  [2, constant(['deployPipeline'])],
+  [1, constant(['recover'])],
+);
+
+/** Moves for a namespace without the release. */
+export const reinstall = weighted<Move>(
+  [3, run(install)],
+  [2, run(line('install -f xerv-values.yaml', goodImage, consent))],
+  [1, run(line('install', failingImage, consent))],
+  [2, interrupt(install)],
+);

@@ -1,0 +1,105 @@
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ensureTools } from '../../scripts/tools.mjs';
+import { createClient } from '../cluster/control-plane/api.mjs';
+import { formatKubeconfig, readKubeconfig } from '../cluster/control-plane/kubeconfig.mjs';
+import { LAYOUT } from '../cluster/control-plane/roles.mjs';
+import { startControlPlane } from '../cluster/control-plane/start.mjs';
+
+/** A request that the API server accepted, and that was no dry run. */
+export interface Write {
+  readonly verb: string;
+  readonly resource: string;
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly subresource?: string;
+}
+
+export type AuditedCluster = Awaited<ReturnType<typeof startAuditedCluster>>;
+
+/** Starts a control plane that tells who wrote what. */
+export async function startAuditedCluster(programs: string) {
+  const tools = await ensureTools();
+  const directory = await mkdtemp(join(tmpdir(), 'xerv-histories-'));
+  const plane = await startControlPlane({
+    programs,
+    directory,
+    auditPolicy: join(import.meta.dirname, 'audit-policy.yaml'),
+    // Histories that run side by side must not compete for room.
+    nodes: { capacity: { cpu: '64', memory: '256Gi', pods: '250', 'ephemeral-storage': '1Ti' } },
+  });
+  const admin = await readKubeconfig(plane.kubeconfig);
+  const client = createClient(admin);
+  const log = followAuditLog(LAYOUT.log(directory, 'audit'));
+  let users = 0;
+
+  async function request(method: string, path: string, body: object | string = '') {
+    const contentType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+    const answer = await client.send(method, path, { body, contentType, timeout: 120_000 });
+    if (answer.status >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer.body)}`);
+    return answer.body;
+  }
+
+  /** A new administrator, whose writes the audit log tells from all others. */
+  async function addUser() {
+    const user = `user-${++users}`;
+    const accounts = '/api/v1/namespaces/default/serviceaccounts';
+    await request('POST', accounts, { metadata: { name: user } });
+    const { status } = await request('POST', `${accounts}/${user}/token`, {
+      spec: { expirationSeconds: 86_400 },
+    });
+    const kubeconfig = plane.kubeconfigFor(user);
+    const text = formatKubeconfig({ ...admin, cluster: 'test-cluster', user, token: status.token });
+    await writeFile(kubeconfig, text, { mode: 0o600 });
+    return { kubeconfig, writes: () => log.writesOf(`system:serviceaccount:default:${user}`) };
+  }
+
+  await request('POST', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
+    metadata: { name: 'audited-users' },
+    roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
+    subjects: [{ kind: 'Group', name: 'system:serviceaccounts:default' }],
+  });
+  await request('POST', '/apis/networking.k8s.io/v1/ingressclasses', {
+    metadata: {
+      name: 'nginx',
+      annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true' },
+    },
+    spec: { controller: 'k8s.io/ingress-nginx' },
+  });
+  return {
+    tools,
+    kubeconfig: plane.kubeconfig,
+    request,
+    addUser,
+    async stop() {
+      log.close();
+      client.close();
+      await plane.stop();
+    },
+  };
+}
+
+function followAuditLog(path: string) {
+  const file = openSync(path, 'r');
+  const writes = new Map<string, readonly Write[]>();
+  let rest = '';
+  return {
+    close: () => closeSync(file),
+    writesOf(name: string): readonly Write[] {
+      // With a descriptor, each read continues where the last one ended.
+      const lines = (rest + readFileSync(file, 'utf8')).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) {
+        const { user, verb, objectRef, requestURI, requestObject, responseStatus } =
+          JSON.parse(line);
+        const options = requestObject?.deleteOptions ?? requestObject;
+        if (responseStatus.code >= 300 || requestURI.includes('dryRun=') || options?.dryRun)
+          continue;
+        writes.set(user.username, [...(writes.get(user.username) ?? []), { verb, ...objectRef }]);
+      }
+      return writes.get(name) ?? [];
+    },
+  };
+}

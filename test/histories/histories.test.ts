@@ -1,0 +1,54 @@
+import { afterAll, beforeAll, describe, test } from 'vitest';
+import { cacheDirectory } from '../../scripts/cache.mjs';
+import { ensureControlPlane } from '../cluster/control-plane/programs.mjs';
+import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
+import { describeResult, explore, type History, type Result, replay } from './history.ts';
+import { settings } from './settings.ts';
+
+/** Histories that once broke a promise. Unlike seeds, they outlast changes to the tables. */
+const known: Readonly<Record<string, History>> = {
+  'larger volumes with a bad image, then a rollback': {
+    helm: 'helm4',
+    moves: [
+      ['run', 'install --backend=raft --replicas=3 --yes'],
+      ['run', 'upgrade --storage-size=60Gi --image=ghcr.io/ml-rust/xerv:unpullable --yes'],
+      ['run', 'rollback --confirm=xerv'],
+    ],
+  },
+};
+
+const found = await ensureControlPlane({ cacheDirectory: cacheDirectory(), log: console.log });
+if (found.kind === 'unusable' && process.env.CI) throw new Error(found.reason);
+
+describe.skipIf(found.kind === 'unusable').concurrent('the promises hold', () => {
+  let cluster: AuditedCluster;
+  const total = { histories: 0, commands: 0, failures: 0 };
+
+  beforeAll(async () => {
+    if (found.kind !== 'unusable') cluster = await startAuditedCluster(found.programs);
+  });
+  afterAll(() => cluster?.stop());
+
+  /** Prints at once, because a long run should not keep its findings until the end. */
+  function report(name: string, results: readonly Result[]): void {
+    const [whole, shortest] = [results[0], results.at(-1)];
+    if (!whole || !shortest) throw new Error('No history ran.');
+    total.histories += 1;
+    total.commands += whole.transcript.length;
+    if (whole.error) total.failures += 1;
+    const details = whole.error || settings.isVerbose ? `\n${describeResult(shortest)}` : '';
+    console.log(
+      `${name}: ${whole.error ? 'FAILED' : 'ok'}. So far ${total.commands} commands in ${total.histories} histories, ${total.failures} broken.${details}`,
+    );
+    if (whole.error) throw new Error(describeResult(shortest));
+  }
+
+  const given: typeof known = settings.replay ? { replay: JSON.parse(settings.replay) } : known;
+  for (const [name, history] of Object.entries(given))
+    test(name, async () => report(name, [await replay(cluster, history)]));
+
+  const { firstSeed, count } = settings;
+  if (!settings.replay)
+    for (let seed = firstSeed; seed < firstSeed + count; seed += 1)
+      test(`seed ${seed}`, async () => report(`seed ${seed}`, await explore(cluster, seed)));
+});

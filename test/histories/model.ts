@@ -1,0 +1,33 @@
+import type { Revision, State } from './observe.ts';
+import type { Run } from './program.ts';
+
+/** What the test knows of the release, without asking the program. */
+export interface Model {
+  state: State;
+  /** UIDs of the revisions that the program must know to have run. Others may have run unseen. */
+  readonly ran: Set<string>;
+  /** The name of each deployed pipeline, by the UID of its pod. */
+  readonly pipelines: Map<string, string>;
+  lastRun?: Run | undefined;
+}
+
+export const onlyReads = ({ command, line }: Run): boolean =>
+  ['check', 'plan', 'status'].includes(command) || line.includes('--dry-run');
+
+/** Whether the run claims that its change runs. */
+export const hasDeployed = (run: Run): boolean =>
+  run.code === 0 && !onlyReads(run) && run.command !== 'uninstall';
+
+export function runningRevision({ isRunning, revisions: [newest] }: State): Revision | undefined {
+  return isRunning && newest?.status === 'deployed' ? newest : undefined;
+}
+
+export function advance(model: Model, runs: readonly Run[], after: State): void {
+  const [was, is] = [runningRevision(model.state), runningRevision(after)];
+  const [run, other] = runs;
+  // A run that writes nothing cannot note what it saw. The one that replaces the revision can.
+  if (was && run && after.revisions[0]?.uid !== was.uid) model.ran.add(was.uid);
+  if (is && run && !other && hasDeployed(run) && run.writes().length > 0) model.ran.add(is.uid);
+  model.state = after;
+  model.lastRun = runs.at(-1);
+}

@@ -1,0 +1,183 @@
+import { pipeline } from '../support/pipeline.ts';
+import { advance, type Model, onlyReads, runningRevision } from './model.ts';
+import { hasCondition, isFailingImage, observe, ofKind, workloadsOf } from './observe.ts';
+import {
+  adviceOf,
+  asCommand,
+  describeMoment,
+  type Moment,
+  type Run,
+  runProgram,
+  startProgram,
+} from './program.ts';
+import { BrokenPromise, checkPromises, isChecked } from './promises.ts';
+import { chart, runTool, type World } from './world.ts';
+
+/** What can happen to a release. Each move checks the promises after each of its commands. */
+const moves = {
+  run,
+
+  /** Runs `next` if the command fails, like `upgrade || rollback` in a CI job. */
+  async orElse(scene: Scene, line: string, next: string) {
+    if ((await run(scene, line)).code !== 0) await run(scene, next);
+  },
+
+  async interrupt(
+    scene: Scene,
+    line: string,
+    signal: 'Ctrl+C' | 'SIGKILL',
+    at: Moment,
+    next: string,
+  ) {
+    const started = await startProgram(scene.world, withTimeout(scene, line));
+    await started.reach(at);
+    started.send(signal);
+    await judge(scene, [await started.ended], `${signal} ${describeMoment(at)}`);
+    if (next) await run(scene, next === 'again' ? line : next);
+  },
+
+  async overlap(scene: Scene, line: string, at: Moment, otherLine: string) {
+    const { world } = scene;
+    const first = await startProgram(world, line, { isAlone: false });
+    await first.reach(at);
+    // Either may inherit the other's failing image, so their time is up when the pods are at rest.
+    const second = await startProgram(world, otherLine, { isAlone: false });
+    const both = [first, second];
+    await Promise.all(both.map((one) => one.reach('a wait')));
+    await observe(world);
+    const timer = setInterval(() => both.map((one) => one.send('skip a minute')), 1000);
+    const runs = await Promise.all(both.map(({ ended }) => ended)).finally(() =>
+      clearInterval(timer),
+    );
+    await judge(scene, runs, `the next command starts ${describeMoment(at)}`);
+  },
+
+  async kubectl(scene: Scene, line: string) {
+    const [workload] = workloadsOf(scene.model.state.objects);
+    if (workload)
+      await byHand(
+        scene,
+        'kubectl',
+        line.replace('WORKLOAD', `${workload.kind.toLowerCase()}/xerv`).split(' '),
+      );
+  },
+
+  helm: (scene: Scene, flags: string) =>
+    byHand(scene, 'helm', ['upgrade', 'xerv', chart, ...flags.split(' ')]),
+
+  async deployPipeline({ world, model }: Scene) {
+    const pod = ofKind(model.state.objects, 'Pod').find((one) => hasCondition(one, 'Ready'));
+    if (!pod || !model.state.isRunning || model.pipelines.has(pod.uid)) return;
+    const path = `/api/v1/namespaces/${world.namespace}/pods/${pod.name}:8080/proxy/api/v1/pipelines`;
+    await world.cluster.request('POST', path, pipeline.replace('hello', 'orders'));
+    world.transcript.push(`kubectl create --raw ${path} -f orders.yaml`);
+    model.pipelines.set(pod.uid, 'orders');
+  },
+
+  recover,
+
+  /** Ends every history. */
+  async end(scene: Scene) {
+    if (!isChecked(8) || scene.model.state.revisions.length === 0) return;
+    await recover(scene);
+    const removed = await run(scene, 'uninstall --delete-data --confirm=xerv');
+    if (removed.code !== 0) throw new BrokenPromise(8, ['The uninstall was refused.'], removed);
+  },
+};
+
+interface Scene {
+  readonly world: World;
+  readonly model: Model;
+}
+
+type Moves = typeof moves;
+
+/** A move's name and arguments: plain data, so that a history can be printed and replayed. */
+export type Move = {
+  [Name in keyof Moves]: Moves[Name] extends (scene: Scene, ...args: infer Args) => unknown
+    ? readonly [Name, ...Args]
+    : never;
+}[keyof Moves];
+
+export async function play(scene: Scene, [name, ...args]: Move): Promise<void> {
+  await Reflect.apply(moves[name], undefined, [scene, ...args]);
+}
+
+async function run(scene: Scene, line: string): Promise<Run> {
+  const ended = await runProgram(scene.world, withTimeout(scene, line));
+  await judge(scene, [ended]);
+  // Left open, this question would block the rest of the history.
+  const answer = '--manual-changes=overwrite';
+  const isAsked =
+    ended.code === 3 && !onlyReads(ended) && ended.output.includes('--manual-changes');
+  if (!isAsked || line.includes(answer)) return ended;
+  return run(scene, `${line.replace(/ --manual-changes[ =]\w+/, '')} ${answer}`);
+}
+
+/** Follows the printed commands, newest first, until the release runs. */
+async function recover(scene: Scene): Promise<void> {
+  const { model } = scene;
+  if (!isChecked(8)) return;
+  const tried: string[] = [];
+  const timesTried = (line: string) => tried.filter((one) => one === line).length;
+  while (!runningRevision(model.state)) {
+    const printed = model.lastRun ? adviceOf(model.lastRun) : [];
+    const status = await run(scene, 'status');
+    const [next] = [...printed, ...adviceOf(status)]
+      .filter((line) => !line.includes('--delete-data'))
+      .sort((a, b) => timesTried(a) - timesTried(b));
+    if (!next)
+      throw new BrokenPromise(8, ['The release does not run, and no command is printed.'], status);
+    tried.push(next);
+    const followed = await run(scene, `${next} --confirm=xerv`);
+    if (tried.length >= 6 && !runningRevision(model.state))
+      throw new BrokenPromise(
+        8,
+        ['The release does not run after six printed commands.'],
+        followed,
+      );
+  }
+}
+
+/** Only a change that cannot succeed gets a short timeout, so a slow machine fails no other. */
+function withTimeout({ model: { state } }: Scene, line: string): string {
+  const number = Number(/^rollback (\d+)/.exec(line)?.[1]);
+  const source = line.startsWith('upgrade')
+    ? state.revisions[0]
+    : state.revisions.find((one) => one.number === number);
+  const image = /--image[= ](\S+)/.exec(line)?.[1] ?? source?.image ?? '';
+  return isFailingImage(image) ? `${line} --timeout=2s` : line;
+}
+
+/** helm and kubectl promise nothing, and may refuse. */
+async function byHand(
+  scene: Scene,
+  tool: 'helm' | 'kubectl',
+  args: readonly string[],
+): Promise<void> {
+  const { code } = await runTool(scene.world, tool, args);
+  const quoted = args.map((word) => (word.includes('"') ? `'${word}'` : word));
+  scene.world.transcript.push(`${tool} ${quoted.join(' ')}  # exit ${code}`);
+  await judge(scene, []);
+}
+
+/** @param note what happened to the first run */
+async function judge({ world, model }: Scene, runs: readonly Run[], note?: string): Promise<void> {
+  for (const [index, { line, code }] of runs.entries())
+    world.transcript.push(
+      `${asCommand(line)}  # ${note && index === 0 ? `${note}; ` : ''}exit ${code}`,
+    );
+  const after = await observe(world);
+  // Without this, a blind audit log would keep most promises.
+  if (
+    runs.length > 0 &&
+    after.revisions.length > model.state.revisions.length &&
+    runs.every((one) => one.code === 0 && one.writes().length === 0)
+  )
+    throw new Error('The audit log missed the writes of a new revision.');
+  for (const one of runs) {
+    const rivals = runs.filter((other) => other !== one && other.writes().length > 0);
+    await checkPromises({ world, model, run: one, rivals, before: model.state, after });
+  }
+  advance(model, runs, after);
+}

@@ -1,0 +1,164 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
+import { neighbour, type World } from './world.ts';
+
+/** The kinds that a release has on a cluster without add-ons. */
+const kinds = {
+  Deployment: ['apis/apps/v1', 'deployments'],
+  StatefulSet: ['apis/apps/v1', 'statefulsets'],
+  Pod: ['api/v1', 'pods'],
+  PersistentVolumeClaim: ['api/v1', 'persistentvolumeclaims'],
+  Secret: ['api/v1', 'secrets'],
+  ConfigMap: ['api/v1', 'configmaps'],
+  Service: ['api/v1', 'services'],
+  ServiceAccount: ['api/v1', 'serviceaccounts'],
+  Ingress: ['apis/networking.k8s.io/v1', 'ingresses'],
+  NetworkPolicy: ['apis/networking.k8s.io/v1', 'networkpolicies'],
+  PodDisruptionBudget: ['apis/policy/v1', 'poddisruptionbudgets'],
+  HorizontalPodAutoscaler: ['apis/autoscaling/v2', 'horizontalpodautoscalers'],
+} as const;
+
+type Kind = keyof typeof kinds;
+
+// biome-ignore lint/suspicious/noExplicitAny: the test reads objects without the program's schemas.
+type Fields = Readonly<Record<string, any>>;
+
+export interface LiveObject extends Fields {
+  readonly kind: Kind;
+  readonly resource: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** One of helm's records. */
+export interface Revision {
+  readonly uid: string;
+  readonly number: number;
+  readonly status: string;
+  readonly description: string;
+  readonly image: string;
+  /** Values, manifest and notes. */
+  readonly text: string;
+}
+
+export interface State {
+  /** Without helm's records and the neighbour's objects. */
+  readonly objects: readonly LiveObject[];
+  /** Newest first. */
+  readonly revisions: readonly Revision[];
+  /** Whether every wanted pod is up to date and ready. */
+  readonly isRunning: boolean;
+}
+
+export const isFailingImage = (text: string): boolean =>
+  /unpullable|never-ready|crash-loop/.test(text);
+
+export const ofKind = (objects: readonly LiveObject[], ...wanted: Kind[]): LiveObject[] =>
+  objects.filter(({ kind }) => wanted.includes(kind));
+
+export const workloadsOf = (objects: readonly LiveObject[]): LiveObject[] =>
+  ofKind(objects, 'Deployment', 'StatefulSet');
+
+export const hasCondition = ({ status }: LiveObject, type: string): boolean =>
+  (status.conditions ?? []).some((one: Fields) => one.type === type && one.status === 'True');
+
+export const imageOf = ({ spec }: LiveObject): string =>
+  (spec.template?.spec ?? spec).containers[0].image;
+
+export async function list(
+  { cluster, namespace }: World,
+  ...wanted: Kind[]
+): Promise<LiveObject[]> {
+  const lists = wanted.map(async (kind): Promise<LiveObject[]> => {
+    const [api, resource] = kinds[kind];
+    const { items } = await cluster.request('GET', `/${api}/namespaces/${namespace}/${resource}`);
+    return items.map((item: Fields) => ({
+      ...item,
+      kind,
+      resource,
+      name: item.metadata.name,
+      uid: item.metadata.uid,
+    }));
+  });
+  return (await Promise.all(lists)).flat().filter(({ name }) => !name.includes(neighbour));
+}
+
+/** Reads the state once Kubernetes has done what it can, so that each effect has its command. */
+export async function observe(world: World): Promise<State> {
+  const end = Date.now() + 300_000;
+  while (
+    !isAtRest(await list(world, 'Deployment', 'StatefulSet', 'Pod', 'HorizontalPodAutoscaler'))
+  ) {
+    if (Date.now() > end) throw new Error('The pods did not come to rest in five minutes.');
+    await sleep(300);
+  }
+  const all = await list(world, ...(Object.keys(kinds) as Kind[]));
+  const isRecord = ({ type }: LiveObject) => type === 'helm.sh/release.v1';
+  const workloads = workloadsOf(all);
+  return {
+    objects: all.filter((one) => !isRecord(one)),
+    revisions: all
+      .filter(isRecord)
+      .map(decode)
+      .sort((a, b) => b.number - a.number),
+    isRunning:
+      workloads.length > 0 && workloads.every(isRolledOut) && !ofKind(all, 'Pod').some(isStuck),
+  };
+}
+
+function isAtRest(objects: readonly LiveObject[]): boolean {
+  const pods = ofKind(objects, 'Pod');
+  const workloads = workloadsOf(objects);
+  const [scaler] = ofKind(objects, 'HorizontalPodAutoscaler');
+  const podsOf = ({ kind }: LiveObject) => pods.filter((pod) => ownerKind(pod) === kind);
+  // A stuck pod blocks a StatefulSet even after its template is repaired.
+  const isBlocked = (workload: LiveObject) =>
+    podsOf(workload).some(
+      (pod) =>
+        isStuck(pod) && (workload.kind === 'StatefulSet' || imageOf(pod) === imageOf(workload)),
+    );
+  const willScale = ({ kind, spec }: LiveObject) =>
+    scaler?.spec.scaleTargetRef.kind === kind &&
+    (spec.replicas < scaler.spec.minReplicas || spec.replicas > scaler.spec.maxReplicas);
+  const willGo = (pod: LiveObject) =>
+    ownerKind(pod) && !workloads.some(({ kind }) => kind === ownerKind(pod));
+  return (
+    objects.every(({ metadata }) => !metadata.deletionTimestamp) &&
+    pods.every((pod) => !willGo(pod) && (hasCondition(pod, 'Ready') || isStuck(pod))) &&
+    workloads.every(
+      (one) => isObserved(one) && !willScale(one) && (isRolledOut(one) || isBlocked(one)),
+    )
+  );
+}
+
+function ownerKind({ metadata }: LiveObject): string | undefined {
+  return metadata.ownerReferences?.[0]?.kind.replace('ReplicaSet', 'Deployment');
+}
+
+function isStuck(pod: LiveObject): boolean {
+  return isFailingImage(imageOf(pod)) || /ConfigError|not found/.test(JSON.stringify(pod.status));
+}
+
+function isObserved({ metadata, status }: LiveObject): boolean {
+  return status.observedGeneration === metadata.generation;
+}
+
+function isRolledOut(workload: LiveObject): boolean {
+  const { spec, status } = workload;
+  const counts = [status.replicas, status.updatedReplicas, status.readyReplicas];
+  return isObserved(workload) && counts.every((count = 0) => count === spec.replicas);
+}
+
+function decode({ uid, data }: LiveObject): Revision {
+  const { version, info, config, manifest } = JSON.parse(
+    gunzipSync(Buffer.from(atob(data.release), 'base64')).toString(),
+  );
+  return {
+    uid,
+    number: version,
+    status: info.status,
+    description: info.description,
+    image: /^ +image: "?([^"\s]+)/m.exec(manifest)?.[1] ?? '',
+    text: JSON.stringify([config, manifest, info]),
+  };
+}

@@ -1,0 +1,35 @@
+// Node loads this before the program under test. It touches none of the program's code.
+import { subscribe } from 'node:diagnostics_channel';
+import { appendFileSync } from 'node:fs';
+
+/** @typedef {import('node:child_process').ChildProcess} Child */
+
+/** @type {Set<Child>} */
+const children = new Set();
+
+// Records the arguments of every helm and kubectl, where no password may appear.
+subscribe('child_process', (message) => {
+  const child = /** @type {{process: Child}} */ (message).process;
+  child.once('spawn', () => {
+    children.add(child);
+    appendFileSync('arguments.log', `${child.spawnargs.join(' ')}\n`);
+  });
+  child.once('exit', () => children.delete(child));
+});
+
+// SIGUSR2 moves the clock on by a minute, so that no test sits out a fixed wait.
+const realNow = Date.now;
+let skipped = 0;
+Date.now = () => realNow() + skipped;
+process.on('SIGUSR2', () => {
+  skipped += 61_000;
+});
+
+// SIGALRM plays a CI runner that goes away: the program and its helm both get SIGKILL.
+process.on('SIGALRM', () => {
+  try {
+    for (const { pid } of children) if (pid) process.kill(-pid, 'SIGKILL');
+  } finally {
+    process.kill(process.pid, 'SIGKILL');
+  }
+});

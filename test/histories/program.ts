@@ -1,0 +1,178 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Write } from './audited-cluster.ts';
+import { hasCondition, list } from './observe.ts';
+import { settings } from './settings.ts';
+import type { World } from './world.ts';
+
+/** The review in the JSON output. Older releases lack `stops`. */
+export interface Review {
+  readonly objects: readonly { object: string; action: string }[];
+  readonly data: readonly { claim: string; fate: string }[];
+  readonly disruption: readonly { restarts: number; message: string }[];
+  readonly steps: readonly { step: string; writes?: boolean; stops?: readonly string[] }[];
+  readonly wayBack?: string;
+}
+
+/** One run of the program; it fills in while the program runs. */
+export interface Run {
+  /** As typed, without the program's name: `upgrade --replicas=3 --yes`. */
+  readonly line: string;
+  readonly command: string;
+  readonly writes: () => readonly Write[];
+  /** The steps that have started. */
+  readonly steps: string[];
+  output: string;
+  review?: Review;
+  /** What `uninstall` announced, each as `Kind name`. */
+  removes?: readonly string[];
+  /** The exit code, or the signal that ended it. */
+  code?: number | string;
+}
+
+const moments = {
+  'the start': () => true,
+  'the review': ({ review, removes }) => Boolean(review ?? removes),
+  'the helm step': ({ steps }) => steps.some((step) => /^helm |by helm/.test(step)),
+  'the watch': ({ steps }) => steps.some((step) => step.startsWith('watch')),
+  'a wait': ({ output }) =>
+    /"type":"rollout"|"step":"(watch|wait|remove raft|add )[^"]*","state"|whether helm is still running/.test(
+      output,
+    ),
+  'the last step': ({ steps, review }) => steps.includes(review?.steps.at(-1)?.step ?? ''),
+} satisfies Record<string, (run: Run) => boolean>;
+
+/** A point in a run. A number means right after that many writes, which reaches into every step. */
+export type Moment = keyof typeof moments | number;
+
+export const describeMoment = (at: Moment): string =>
+  typeof at === 'number' ? `after write ${at}` : `at ${at}`;
+
+/** preload.mjs handles all but the first. */
+const signals = { 'Ctrl+C': 'SIGINT', SIGKILL: 'SIGALRM', 'skip a minute': 'SIGUSR2' } as const;
+
+interface Started {
+  readonly ended: Promise<Run>;
+  /** Waits for the moment, or for the end if it never comes. */
+  readonly reach: (moment: Moment) => Promise<void>;
+  readonly send: (signal: keyof typeof signals) => void;
+}
+
+/** Starts the built program without a terminal. Words such as `NAME=value` become variables. */
+export async function startProgram(
+  world: World,
+  line: string,
+  { isAlone = true } = {},
+): Promise<Started> {
+  const { cluster, namespace, directory } = world;
+  const { kubeconfig, writes } = await cluster.addUser();
+  const words = line.replaceAll('$NAMESPACE', namespace).split(' ');
+  const args = words.filter((word) => !isVariable(word));
+  const program = join(settings.checkout, 'bin/create-xerv-deploy.js');
+  const preload = join(import.meta.dirname, 'preload.mjs');
+  const child = spawn(process.execPath, ['--import', preload, program, ...args, '--output=json'], {
+    cwd: directory,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: 1_200_000,
+    env: {
+      PATH: process.env.PATH,
+      HOME: directory,
+      TMPDIR: directory,
+      KUBECONFIG: kubeconfig,
+      XERV_DEPLOY_HELM: cluster.tools[world.helm],
+      XERV_DEPLOY_KUBECTL: cluster.tools.kubectl,
+      XERV_DEPLOY_NAMESPACE: namespace,
+      // Neither a slow machine nor a skipped minute may end a request.
+      XERV_DEPLOY_REQUEST_TIMEOUT: '10m',
+      ...Object.fromEntries(words.filter(isVariable).map((word) => word.split('='))),
+    },
+  });
+  const run: Run = { line, command: args[0] ?? '', writes, steps: [], output: '' };
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on('line', (text) => record(run, text));
+  const closed = once(child, 'close').then(([code, signal]) => {
+    run.code = code ?? signal;
+  });
+  const send: Started['send'] = (signal) => child.kill(signals[signal]);
+  const skipWaits = async () => {
+    for (; run.code === undefined; await Promise.race([closed, sleep(700)]))
+      if ((isAlone && waitsForHelm(run)) || (await waitsForVolumes(world, run)))
+        send('skip a minute');
+  };
+  return {
+    send,
+    ended: skipWaits().then(() => run),
+    async reach(at) {
+      const isThere = () => (typeof at === 'number' ? writes().length >= at : moments[at](run));
+      while (run.code === undefined && !isThere()) await sleep(10);
+    },
+  };
+}
+
+export async function runProgram(world: World, line: string): Promise<Run> {
+  return (await startProgram(world, line)).ended;
+}
+
+/** The line as a shell takes it. */
+export function asCommand(line: string): string {
+  const words = line.split(' ');
+  return [
+    ...words.filter(isVariable),
+    'create-xerv-deploy',
+    ...words.filter((word) => !isVariable(word)),
+  ].join(' ');
+}
+
+/** The program's own commands that a run printed and that change something, ready to run. */
+export function adviceOf({ output }: Run): string[] {
+  const last = output.split('\n').findLast((text) => text.startsWith('{')) ?? '';
+  const commands = [
+    ...last.matchAll(
+      /create-xerv-deploy ((?:install|upgrade|rollback|uninstall|restart)\b.*?)(?:[.,;] |\.?["\\])/g,
+    ),
+  ];
+  return commands.map(([, line = '']) =>
+    withoutConsent(line)
+      .replace(/ (--context|-n|-o|--output|--timeout|--request-timeout)[ =]\S+|'/g, '')
+      .replace('REPOSITORY:TAG', 'ghcr.io/ml-rust/xerv:0.1.0'),
+  );
+}
+
+export const withoutConsent = (line: string): string =>
+  line.replace(/ (--yes|--confirm[ =]xerv)/g, '');
+
+function isVariable(word: string): boolean {
+  return /^[A-Z_]+=/.test(word);
+}
+
+function record(run: Run, text: string): void {
+  run.output += `${text}\n`;
+  if (!/^\{"type":.*\}$/.test(text)) return;
+  const event = JSON.parse(text);
+  if (event.type === 'plan') run.review = event.plan;
+  if (event.type === 'uninstall-plan')
+    run.removes = [...event.removes, ...event.secrets.map((name: string) => `Secret ${name}`)];
+  if (event.type === 'step' && event.state === 'started') run.steps.push(event.step);
+}
+
+function waitsForHelm({ output }: Run): boolean {
+  return /whether helm is still running.*\n$/.test(output);
+}
+
+/** Whether only time stands between the program and the restart that its volumes need. */
+async function waitsForVolumes(world: World, run: Run): Promise<boolean> {
+  const isWaiting = () => /"wait until the volumes[^"]*","state":"started".*\n$/.test(run.output);
+  if (!isWaiting()) return false;
+  const claims = await list(world, 'PersistentVolumeClaim');
+  const small = claims.filter(
+    ({ spec, status }) => status.capacity?.storage !== spec.resources.requests.storage,
+  );
+  return (
+    isWaiting() &&
+    small.length > 0 &&
+    small.every((one) => hasCondition(one, 'FileSystemResizePending'))
+  );
+}

@@ -1,0 +1,72 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { HelmName } from '../support/on-cluster.ts';
+import { type CommandResult, runCommand } from '../support/run-command.ts';
+import type { AuditedCluster } from './audited-cluster.ts';
+import { settings } from './settings.ts';
+
+/** Another release in the namespace. Its name begins like ours, which tempts careless matches. */
+export const neighbour = 'xerv-two';
+/** Every password begins with this. */
+export const password = 'hunter2secret';
+export const chart = join(settings.checkout, 'charts/xerv.tgz');
+
+/** Where one history happens. */
+export interface World {
+  readonly cluster: AuditedCluster;
+  readonly helm: HelmName;
+  readonly namespace: string;
+  readonly directory: string;
+  /** The commands so far, as a user would type them. */
+  readonly transcript: string[];
+}
+
+/** Makes a namespace with the neighbour, and with the objects that answers refer to. */
+export async function openWorld(cluster: AuditedCluster, helm: HelmName): Promise<World> {
+  const namespace = `history-${randomBytes(4).toString('hex')}`;
+  const directory = await mkdtemp(join(tmpdir(), 'xerv-history-'));
+  const world = { cluster, helm, namespace, directory, transcript: [] };
+  await cluster.request('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
+  const create = (resource: string, name: string, body: object) =>
+    cluster.request('POST', `/api/v1/namespaces/${namespace}/${resource}`, {
+      metadata: { name },
+      ...body,
+    });
+  for (const [name, port] of Object.entries({ redis: 6379, nats: 4222 })) {
+    await create('services', name, { spec: { ports: [{ port }] } });
+    await create('secrets', `${name}-credentials`, {
+      stringData: { url: `${name}://user:${password}@${name}:${port}` },
+    });
+  }
+  await create('secrets', 'registry-login', {
+    type: 'kubernetes.io/dockerconfigjson',
+    stringData: { '.dockerconfigjson': '{"auths":{}}' },
+  });
+  const installed = await runTool(world, 'helm', [
+    'install',
+    neighbour,
+    chart,
+    '--set=dispatch.backend=raft',
+  ]);
+  if (installed.code !== 0) throw new Error(installed.stderr);
+  return world;
+}
+
+export async function closeWorld({ cluster, namespace, directory }: World): Promise<void> {
+  await cluster.request('DELETE', `/api/v1/namespaces/${namespace}`);
+  await rm(directory, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/** Runs helm or kubectl as another person. */
+export function runTool(
+  { cluster, helm, namespace }: World,
+  tool: 'helm' | 'kubectl',
+  args: readonly string[],
+): Promise<CommandResult> {
+  const env = { KUBECONFIG: cluster.kubeconfig };
+  return runCommand(cluster.tools[tool === 'helm' ? helm : tool], ['-n', namespace, ...args], {
+    env,
+  });
+}

@@ -7,7 +7,7 @@ import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding, Status } from '../../src/checks/types.ts';
 import { orPass } from '../../src/checks/verdicts.ts';
 import { parseManifest } from '../../src/cluster/manifest.ts';
-import { savedCluster } from '../../src/cluster/reads.ts';
+import { known, savedCluster } from '../../src/cluster/reads.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from '../support/check-input.ts';
 import { liveChecks } from '../support/live-checks.ts';
@@ -124,6 +124,16 @@ describe('each change of values that is offered fixes what it is offered for', (
 /** How many times the same is said, or something worse. */
 const count = (findings: readonly Finding[], { check, status }: Finding): number =>
   statusesOf(findings, check).filter((one) => one === status || one === 'fail').length;
+
+test('XV-801 is unknown if it cannot read where a volume is', async () => {
+  const { facts, ...rest } = await prepare({ on: 'bare', what: 'raft', says: {} });
+  const claim = { name: 'data-xerv-0', phase: 'Bound', storageClass: '', size: '1Gi' };
+  const claims = known([{ ...claim, accessModes: [], zones: null, hosts: null }]);
+  const findings = await judge({ ...rest, facts: { ...facts, claims } });
+  expect(findings.filter(({ check }) => check === 'XV-801')).toMatchObject([
+    { status: 'unknown', evidence: ['PVC data-xerv-0'] },
+  ]);
+});
 
 test('every check has a test', async () => {
   const folder = join(import.meta.dirname, '..');

@@ -74,3 +74,18 @@ describe('running checks', () => {
     expect(findings[0]?.message).toContain('oops');
   });
 });
+
+test.each([
+  ['ifKnown', 'pass', 'unknown'],
+  ['ifKnown', 'fail', 'fail'],
+  ['hint', 'pass', 'pass'],
+] as const)('after a failed %s, a %s counts as %s', async (method, status, expected) => {
+  const reading = check('XV-1', {
+    run: async (_, cluster) => {
+      await cluster[method](server);
+      return { status, message: 'Done.' };
+    },
+  });
+  const found = await runChecks([reading], checkInput({}), clusterOf({ unknown: ['server'] }));
+  expect(found).toMatchObject([{ status: expected }]);
+});

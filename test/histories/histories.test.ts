@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { cacheDirectory } from '../../scripts/cache.mjs';
 import { ensureControlPlane } from '../cluster/control-plane/programs.mjs';
+import { growOnRestart } from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import { describeResult, explore, type History, type Result, replay } from './history.ts';
 import { settings } from './settings.ts';
 
-/** Histories that once broke a promise. Unlike seeds, they outlast changes to the tables. */
+/** Histories that always run. Unlike seeds, they outlast changes to the tables. */
 const known: Readonly<Record<string, History>> = {
   'larger volumes with a bad image, then a rollback': {
     helm: 'helm4',
@@ -13,6 +14,22 @@ const known: Readonly<Record<string, History>> = {
       ['run', 'install --backend=raft --replicas=3 --yes'],
       ['run', 'upgrade --storage-size=60Gi --image=ghcr.io/ml-rust/xerv:unpullable --yes'],
       ['run', 'rollback --confirm=xerv'],
+    ],
+  },
+  'an upgrade without consent while volumes wait for a restart': {
+    helm: 'helm3',
+    moves: [
+      ['run', 'install --backend=raft --yes'],
+      growOnRestart,
+      ['interrupt', 'upgrade --storage-size=40Gi --yes', 'Ctrl+C', 'the last step', 'upgrade'],
+      ['run', 'upgrade --yes'],
+    ],
+  },
+  'a job that is killed while helm runs': {
+    helm: 'helm4',
+    moves: [
+      ['run', 'install --yes'],
+      ['interrupt', 'upgrade --log-level=debug --yes', 'SIGKILL', 1, 'again'],
     ],
   },
 };

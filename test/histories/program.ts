@@ -87,6 +87,8 @@ export async function startProgram(
       XERV_DEPLOY_NAMESPACE: namespace,
       // Neither a slow machine nor a skipped minute may end a request.
       XERV_DEPLOY_REQUEST_TIMEOUT: '10m',
+      // Lets an autoscaler in, which keeps its bounds even without metrics.
+      XERV_DEPLOY_SKIP_CHECK: 'XV-410=simulated',
       ...Object.fromEntries(words.filter(isVariable).map((word) => word.split('='))),
     },
   });

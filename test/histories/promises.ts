@@ -64,7 +64,8 @@ const promises: Readonly<Record<number, Rule>> = {
       for (const pod of ofKind(after.objects, 'Pod'))
         if (imageOf(pod) !== (image ?? after.revisions[0]?.image))
           yield `${pod.name} runs ${imageOf(pod)}.`;
-      const replicas = /--replicas[= ](\d+)/.exec(run.line)?.[1];
+      const isScaled = ofKind(after.objects, 'HorizontalPodAutoscaler').length > 0;
+      const replicas = !isScaled && /--replicas[= ](\d+)/.exec(run.line)?.[1];
       for (const { spec } of workloadsOf(after.objects))
         if (replicas && spec.replicas !== Number(replicas)) yield `${spec.replicas} replicas run.`;
       // A second rollback would go further back.

@@ -30,10 +30,13 @@ type Command = fc.AsyncCommand<Model, Real>;
 function command(move: Move, ifAbsent = move): Command {
   return {
     check: () => true,
-    run(model, { world, played }) {
+    async run(model, { world, played }) {
       const chosen = model.state.revisions.length > 0 ? move : ifAbsent;
       played.push(chosen);
-      return play({ world, model }, chosen);
+      await play({ world, model }, chosen);
+      // A program that refuses everything would keep every promise.
+      if (played.length === 1 && chosen[0] === 'run' && model.state.revisions.length === 0)
+        throw new Error(`The first command installed nothing: ${model.lastRun?.output}`);
     },
     toString: () => JSON.stringify(move),
   };

@@ -123,6 +123,7 @@ async function recover(scene: Scene): Promise<void> {
   while (!runningRevision(model.state)) {
     const printed = model.lastRun ? adviceOf(model.lastRun) : [];
     const status = await run(scene, 'status');
+    if (runningRevision(model.state)) return;
     const [next] = [...printed, ...adviceOf(status)]
       .filter((line) => !line.includes('--delete-data'))
       .sort((a, b) => timesTried(a) - timesTried(b));

@@ -84,8 +84,7 @@ export async function list(
 }
 
 /** Reads the state once Kubernetes has done what it can, so that each effect has its command. */
-export async function observe(world: World): Promise<State> {
-  const end = Date.now() + 300_000;
+export async function observe(world: World, end = Date.now() + 300_000): Promise<State> {
   while (
     !isAtRest(await list(world, 'Deployment', 'StatefulSet', 'Pod', 'HorizontalPodAutoscaler'))
   ) {
@@ -93,6 +92,7 @@ export async function observe(world: World): Promise<State> {
     await sleep(300);
   }
   const all = await list(world, ...(Object.keys(kinds) as Kind[]));
+  if (!isAtRest(all)) return observe(world, end);
   const isRecord = ({ type }: LiveObject) => type === 'helm.sh/release.v1';
   const workloads = workloadsOf(all);
   return {
@@ -123,7 +123,7 @@ function isAtRest(objects: readonly LiveObject[]): boolean {
   const willGo = (pod: LiveObject) =>
     ownerKind(pod) && !workloads.some(({ kind }) => kind === ownerKind(pod));
   return (
-    objects.every(({ metadata }) => !metadata.deletionTimestamp) &&
+    [...pods, ...workloads].every(({ metadata }) => !metadata.deletionTimestamp) &&
     pods.every((pod) => !willGo(pod) && (hasCondition(pod, 'Ready') || isStuck(pod))) &&
     workloads.every(
       (one) => isObserved(one) && !willScale(one) && (isRolledOut(one) || isBlocked(one)),
@@ -136,7 +136,7 @@ function ownerKind({ metadata }: LiveObject): string | undefined {
 }
 
 function isStuck(pod: LiveObject): boolean {
-  return isFailingImage(imageOf(pod)) || /ConfigError|not found/.test(JSON.stringify(pod.status));
+  return isFailingImage(imageOf(pod)) || /ConfigError/.test(JSON.stringify(pod.status));
 }
 
 function isObserved({ metadata, status }: LiveObject): boolean {

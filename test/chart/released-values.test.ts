@@ -1,10 +1,19 @@
 import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { releasedFiles } from '../support/released.ts';
+import { distinct, releasedFiles, releases } from '../support/released.ts';
 import { render, renderError } from '../support/render.ts';
 
-const values = await readFile(`${releasedFiles}/chart-values.yaml`, 'utf8');
+const recorded = await Promise.all(
+  releases.map(async (version) => ({
+    version,
+    values: await readFile(`${releasedFiles(version)}/chart-values.yaml`, 'utf8'),
+  })),
+);
+const cases = distinct(recorded, (later, one) =>
+  isDeepStrictEqual(parse(later.values), parse(one.values)),
+);
 
 /** Settings of each deployment; together they cover every value in the file. */
 const deployments: Readonly<Record<string, readonly string[]>> = {
@@ -51,7 +60,7 @@ function marksIn(node: unknown): string[] {
   return /mark|^4\d{3}/.test(String(node)) ? [String(node)] : [];
 }
 
-test('the chart takes every value of release 0.1.0, and uses it', async () => {
+test.each(cases)('the chart takes every value of $version, and uses it', async ({ values }) => {
   const renderings = await Promise.all(
     Object.values(deployments).map((sets) =>
       render(values, { args: sets.flatMap((set) => ['--set', set]) }),
@@ -64,5 +73,5 @@ test('the chart takes every value of release 0.1.0, and uses it', async () => {
 });
 
 test('a value that the chart does not know would be refused', async () => {
-  expect(await renderError(`${values}\nnoSuchValue: 1\n`)).toContain('noSuchValue');
+  expect(await renderError(`${cases[0]?.values}\nnoSuchValue: 1\n`)).toContain('noSuchValue');
 });

@@ -13,6 +13,8 @@ export interface TerminalOptions {
   readonly cwd?: string;
   /** Another node than the one that runs the tests. */
   readonly node?: string;
+  /** Another place where the program is installed. */
+  readonly program?: string;
   /** Runs it in a shell, which prints its exit code and the terminal's settings afterwards. */
   readonly inShell?: boolean;
 }
@@ -49,19 +51,24 @@ export interface TerminalRun {
  */
 export function runInTerminal(
   args: readonly string[],
-  { node = process.execPath, inShell = false, ...options }: TerminalOptions = {},
+  {
+    node = process.execPath,
+    program: file = program,
+    inShell = false,
+    ...options
+  }: TerminalOptions = {},
 ): TerminalRun {
-  if (!inShell) return openTerminal(node, [program, ...args], options);
+  if (!inShell) return openTerminal(node, [file, ...args], options);
   // A shell that ended could take its last words with it: they are lost where nobody has read them yet.
   const script = `"$0" "$@"; echo "code $?"; stty -a; echo "${settingsEnd}"; read -r seen`;
-  return openTerminal('/bin/sh', ['-c', script, node, program, ...args], options);
+  return openTerminal('/bin/sh', ['-c', script, node, file, ...args], options);
 }
 
 /** Any program on a pseudo-terminal. */
 export function openTerminal(
   file: string,
   words: readonly string[],
-  { env = {}, columns = 80, rows = 24, cwd }: Omit<TerminalOptions, 'node' | 'inShell'>,
+  { env = {}, columns = 80, rows = 24, cwd }: Omit<TerminalOptions, 'node' | 'program' | 'inShell'>,
 ): TerminalRun {
   const emulator = new xterm.Terminal({
     cols: columns,

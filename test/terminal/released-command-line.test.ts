@@ -1,30 +1,29 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { exclusions } from '../../src/cli/exclusive-flags.ts';
-import { copyReleased, readReleased, variableOf } from '../support/released.ts';
+import {
+  type CommandLine,
+  copyReleased,
+  distinct,
+  type Flags,
+  readAllReleased,
+  variableOf,
+} from '../support/released.ts';
 import { runProgram } from '../support/run.ts';
 
-/** `true` for a flag without a value, a list for one that takes only these words. */
-type Flags = Readonly<Record<string, true | string | readonly string[]>>;
-
-interface CommandLine {
-  readonly flags: Readonly<Record<string, Flags>>;
-  readonly commands: Readonly<
-    Record<string, { readonly operands?: readonly string[]; readonly lines: readonly string[][] }>
-  >;
-  /** Values that a command refuses; its error names them. */
-  readonly refusals: readonly {
-    readonly command: string;
-    readonly values: Readonly<Record<string, string>>;
-  }[];
-}
-
-const { flags, commands, refusals } = await readReleased<CommandLine>('command-line.json');
-const names = await readReleased<{
+const commandLines = await readAllReleased<CommandLine>('command-line.json');
+const refusals = distinct(commandLines.flatMap((one) => one.refusals));
+const allNames = await readAllReleased<{
   readonly presets: readonly string[];
   readonly checks: readonly string[];
   readonly exitCodes: readonly number[];
 }>('names.json');
+const names = {
+  presets: distinct(allNames.flatMap((one) => one.presets)),
+  checks: distinct(allNames.flatMap((one) => one.checks)),
+  exitCodes: distinct(allNames.flatMap((one) => one.exitCodes)),
+};
 const tools = await ensureTools();
 
 /** Runs the program where it finds no kubeconfig, so it never gets as far as a cluster. */
@@ -35,12 +34,25 @@ async function run(args: readonly string[], env: Readonly<Record<string, string>
 }
 
 /** Without a kubeconfig these end with 3 once their command line is found to be valid. */
-const needsCluster = ['install', 'upgrade', 'uninstall', 'check', 'plan', 'status'];
+const needsCluster = ['install', 'upgrade', 'rollback', 'uninstall', 'check', 'plan', 'status'];
 
-const all = Object.entries(commands).map(([command, { operands = [], lines }]) => {
-  const given = lines.map((groups): Flags => Object.assign({}, ...groups.map((one) => flags[one])));
-  return { command, operands, lines: given, known: Object.assign({}, ...given) as Flags };
-});
+const all = distinct(commandLines.flatMap(({ commands }) => Object.keys(commands))).map(
+  (command) => {
+    const operands = commandLines.flatMap(({ commands }) => commands[command]?.operands ?? []);
+    const given = commandLines.flatMap(({ commands, flags }) =>
+      (commands[command]?.lines ?? []).map(
+        (groups): Flags => Object.assign({}, ...groups.map((one) => flags[one])),
+      ),
+    );
+    const lines = distinct(given, (later, line) => isDeepStrictEqual({ ...later, ...line }, later));
+    return {
+      command,
+      operands: distinct(operands),
+      lines,
+      known: Object.assign({}, ...given) as Flags,
+    };
+  },
+);
 
 /** Flags that exclude each other were dropped silently once. Now each needs a line of its own. */
 function apart(line: Flags): readonly Flags[] {

@@ -4,33 +4,36 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { copyReleased } from '../support/released.ts';
+import { copyReleased, releases } from '../support/released.ts';
 
-describeCluster('a file that release 0.1.0 wrote', (cluster) => {
-  async function open() {
-    const files = await copyReleased();
+describeCluster('a file that an earlier release wrote', (cluster) => {
+  async function open(version: string) {
+    const files = await copyReleased(version);
     const place = await openWorkplace(cluster, await makeNamespace(cluster));
     const run = (args: readonly string[], env = {}) => place.run(args, { cwd: files, env });
     return { ...place, files, run };
   }
 
-  test('values: they are used unchanged, and written with their comments', async () => {
-    const { run, files } = await open();
-    const written = await readFile(join(files, 'written-values.yaml'), 'utf8');
-    const planned = await run(['plan', '-f', 'written-values.yaml', '-o', 'json']);
-    expect(planned, planned.stderr).toMatchObject({ code: 0 });
-    expect(JSON.parse(planned.stdout).values).toEqual(parse(written));
-    const installed = await run(['install', '-f', 'written-values.yaml', '--yes'], {
-      XERV_DEPLOY_VALUES_OUT: 'new.yaml',
-    });
-    expect(installed, installed.stderr).toMatchObject({ code: 0 });
-    const anew = await readFile(join(files, 'new.yaml'), 'utf8');
-    expect(parse(anew)).toEqual(parse(written));
-    expect(anew).toContain('level: debug # while we look for the leak');
-  });
+  test.each(releases)(
+    'values of %s: they are used unchanged, and written with their comments',
+    async (version) => {
+      const { run, files } = await open(version);
+      const written = await readFile(join(files, 'written-values.yaml'), 'utf8');
+      const planned = await run(['plan', '-f', 'written-values.yaml', '-o', 'json']);
+      expect(planned, planned.stderr).toMatchObject({ code: 0 });
+      expect(JSON.parse(planned.stdout).values).toEqual(parse(written));
+      const installed = await run(['install', '-f', 'written-values.yaml', '--yes'], {
+        XERV_DEPLOY_VALUES_OUT: 'new.yaml',
+      });
+      expect(installed, installed.stderr).toMatchObject({ code: 0 });
+      const anew = await readFile(join(files, 'new.yaml'), 'utf8');
+      expect(parse(anew)).toEqual(parse(written));
+      expect(anew).toContain('level: debug # while we look for the leak');
+    },
+  );
 
-  test('facts: the checks judge them without the cluster', async () => {
-    const { run } = await open();
+  test.each(releases)('facts of %s: the checks judge them without the cluster', async (version) => {
+    const { run } = await open(version);
     /** What a check says about some flags. */
     const judge = async (check: string, ...flags: string[]) => {
       const args = ['check', '--facts', 'facts.json', '-o', 'json', '--verbose', ...flags];
@@ -43,31 +46,34 @@ describeCluster('a file that release 0.1.0 wrote', (cluster) => {
     };
     const raft = ['--backend', 'raft', '--replicas', '3'];
     expect(await judge('XV-205', ...raft, '--replicas', '2')).toContain('fail');
-    // The cluster has three nodes with 4 CPUs each, and no Linkerd.
+    // The cluster has nodes with 4 CPUs each, and no Linkerd.
     expect(await judge('XV-801', ...raft, '--cpu', '3')).toContain('pass');
     expect(await judge('XV-801', ...raft, '--cpu', '5')).toContain('fail');
     expect(await judge('XV-520', ...raft, '--mesh', 'linkerd')).toContain('fail');
   });
 
-  test('plan: it is read, and refused for another cluster or chart', async () => {
-    const { run, files } = await open();
-    const path = join(files, 'plan.json');
-    const install = async () => {
-      // The plan creates a Secret, and holds no password.
-      const env = { XERV_DEPLOY_REDIS_URL: 'redis://user:secret@redis:6379' };
-      return run(['install', '--plan', 'plan.json', '--confirm', 'xerv', '-n', 'flows'], env);
-    };
-    const otherCluster = await install();
-    expect(otherCluster, otherCluster.stderr).toMatchObject({ code: 3 });
-    expect(otherCluster.stderr).toContain('production');
+  test.each(releases)(
+    'plan of %s: it is read, and refused for another cluster or chart',
+    async (version) => {
+      const { run, files } = await open(version);
+      const path = join(files, 'plan.json');
+      const install = async () => {
+        // The plan creates a Secret, and holds no password.
+        const env = { XERV_DEPLOY_REDIS_URL: 'redis://user:secret@redis:6379' };
+        return run(['install', '--plan', 'plan.json', '--confirm', 'xerv', '-n', 'flows'], env);
+      };
+      const otherCluster = await install();
+      expect(otherCluster, otherCluster.stderr).toMatchObject({ code: 3 });
+      expect(otherCluster.stderr).toContain('production');
 
-    const { target } = JSON.parse((await run(['status', '-o', 'json'])).stdout);
-    const plan = JSON.parse(await readFile(path, 'utf8'));
-    plan.binding.target = { ...target, namespace: 'flows' };
-    plan.binding.chart.digest = `sha256:${'0'.repeat(64)}`;
-    await writeFile(path, JSON.stringify(plan));
-    const otherChart = await install();
-    expect(otherChart, otherChart.stderr).toMatchObject({ code: 3 });
-    expect(otherChart.stderr).toMatch(/chart.* changed/i);
-  });
+      const { target } = JSON.parse((await run(['status', '-o', 'json'])).stdout);
+      const plan = JSON.parse(await readFile(path, 'utf8'));
+      plan.binding.target = { ...target, namespace: 'flows' };
+      plan.binding.chart.digest = `sha256:${'0'.repeat(64)}`;
+      await writeFile(path, JSON.stringify(plan));
+      const otherChart = await install();
+      expect(otherChart, otherChart.stderr).toMatchObject({ code: 3 });
+      expect(otherChart.stderr).toMatch(/chart.* changed/i);
+    },
+  );
 });

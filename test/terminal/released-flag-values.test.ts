@@ -1,17 +1,15 @@
 import { expect, test } from 'vitest';
 import { ensureTools } from '../../scripts/tools.mjs';
-import { copyReleased, readReleased, variableOf } from '../support/released.ts';
+import {
+  copyReleased,
+  distinct,
+  type FlagCase,
+  readAllReleased,
+  variableOf,
+} from '../support/released.ts';
 import { runProgram } from '../support/run.ts';
 
-interface Case {
-  /** Values below the flags. */
-  readonly base?: object;
-  readonly flags: Readonly<Record<string, true | string>>;
-  /** What release 0.1.0 made of both. */
-  readonly values: object;
-}
-
-const cases = await readReleased<readonly Case[]>('flag-values.json');
+const cases = distinct((await readAllReleased<FlagCase[]>('flag-values.json')).flat());
 const tools = await ensureTools();
 
 /** `--no-alerts` is XERV_DEPLOY_ALERTS=false. */

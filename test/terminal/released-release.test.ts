@@ -4,16 +4,16 @@ import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
-import { releasedFiles } from '../support/released.ts';
+import { releasedFiles, releases } from '../support/released.ts';
 
 interface KubernetesObject {
   readonly metadata: { readonly name: string; readonly uid: string };
 }
 
-describeCluster('a release that 0.1.0 installed', (cluster) => {
-  /** Brings helm's record and its objects into a namespace, as 0.1.0 left them in `flows`. */
-  async function restore(namespace: string): Promise<void> {
-    const text = await readFile(`${releasedFiles}/release.yaml`, 'utf8');
+describeCluster('a release that an earlier version installed', (cluster) => {
+  /** Brings helm's record and its objects into a namespace, as that version left them in `flows`. */
+  async function restore(version: string, namespace: string): Promise<void> {
+    const text = await readFile(`${releasedFiles(version)}/release.yaml`, 'utf8');
     const record = parse(text.replaceAll(/\bflows\b/g, namespace));
     const packed = gzipSync(JSON.stringify(record)).toString('base64');
     const secret = {
@@ -40,9 +40,9 @@ describeCluster('a release that 0.1.0 installed', (cluster) => {
     expect(code, stderr).toBe(0);
   }
 
-  test('is known, and keeps its volumes and values in an upgrade', async () => {
+  test.each(releases)('%s: keeps its volumes and values in an upgrade', async (version) => {
     const namespace = await makeNamespace(cluster);
-    await restore(namespace);
+    await restore(version, namespace);
     const { run, kubectl: here } = await openWorkplace(cluster, namespace);
     /** Names and uids: a volume or workload made anew has another one. */
     const identities = async () => {

@@ -1,24 +1,30 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { copyReleased, readReleased } from '../support/released.ts';
+import {
+  copyReleased,
+  newestRelease,
+  productionKubeconfig,
+  readReleased,
+  releases,
+} from '../support/released.ts';
 import { runWizard, type WizardRun } from '../support/wizard.ts';
 
-describeCluster('a wizard session that release 0.1.0 saved', (cluster) => {
+describeCluster('a wizard session that an earlier release saved', (cluster) => {
   /** Continues a session, on a cluster whose context is called as it was then. */
-  async function resume(name: string, ...args: string[]): Promise<WizardRun> {
-    const folder = await copyReleased();
+  async function resume(version: string, name: string, ...args: string[]): Promise<WizardRun> {
+    const folder = await copyReleased(version);
     const state = join(folder, 'state', 'create-xerv-deploy');
     await mkdir(state, { recursive: true });
-    const session = await readReleased<object>(name);
+    const session = await readReleased<object>(version, name);
     // After a month a session is dropped.
     const text = JSON.stringify({ ...session, savedAt: Date.now() });
-    await writeFile(join(state, 'session-4711-mxskjr0k.json'), text);
-    const kubeconfig = join(folder, 'kubeconfig');
-    const now = await readFile(cluster.kubeconfigs.admin, 'utf8');
-    await writeFile(kubeconfig, now.replaceAll(cluster.context, 'production'));
+    // Up to 0.2.0, each process had a file of its own.
+    const file = 'pid' in session ? 'session-4711-mxskjr0k.json' : 'session.json';
+    await writeFile(join(state, file), text);
+    const kubeconfig = await productionKubeconfig(cluster, folder);
     const { env } = await openWorkplace(cluster, 'team');
     return runWizard({ env: { ...env, KUBECONFIG: kubeconfig }, directory: folder }, args, {
       columns: 120,
@@ -26,28 +32,28 @@ describeCluster('a wizard session that release 0.1.0 saved', (cluster) => {
     });
   }
 
-  test('continues with its target, presets and answers', async () => {
-    const wizard = await resume('session-half-answered.json', '--resume');
+  test.each(releases)('%s: continues with its target, presets and answers', async (version) => {
+    const wizard = await resume(version, 'session-half-answered.json', '--resume');
     // This question was next.
     await wizard.on(/Which StorageClass/, 'enter');
     const review = await wizard.on(/Install XERV on production\?[\s\S]*e edit/, 'ctrl-c');
     expect(review).toMatch(/production · namespace team/);
     expect(review).toMatch(/Raft, 3 replicas/);
-    // The second preset.
+    // From a second preset, or from answers.
     expect(review).toMatch(/metrics, ServiceMonitor, alerts/);
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test('is offered for the release that it is about', async () => {
-    const wizard = await resume('session-half-answered.json', '--namespace', 'team');
+  test.each(releases)('%s: is offered for the release that it is about', async (version) => {
+    const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
     await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
     await wizard.on(/Which StorageClass/, 'enter');
     await wizard.on(/Raft, 3 replicas[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test('keeps its file, edited values and skipped checks, which lines show too', async () => {
-    const wizard = await resume('session-edited.json', '--resume', '--plain');
+  test.each(releases)('%s: keeps its file, edited values and skipped checks', async (version) => {
+    const wizard = await resume(version, 'session-edited.json', '--resume', '--plain');
     await wizard.on(/Install XERV on production\?[\s\S]*Type production to install/, 'd', 'enter');
     const command = await wizard.on(/The same without[\s\S]*Type production to install/, 'ctrl-c');
     const text = command.replaceAll(/\s+/g, '');
@@ -63,14 +69,26 @@ describeCluster('a wizard session that release 0.1.0 saved', (cluster) => {
   });
 
   test('gives way to what the invocation says', async () => {
-    const wizard = await resume('session-half-answered.json', '--resume', '--replicas', '5');
+    const wizard = await resume(
+      newestRelease,
+      'session-half-answered.json',
+      '--resume',
+      '--replicas',
+      '5',
+    );
     await wizard.on(/Which StorageClass/, 'enter');
     await wizard.on(/Raft, 5 replicas[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test('is dropped with --fresh', async () => {
-    const wizard = await resume('session-half-answered.json', '--fresh', '--namespace', 'team');
+  test.each(releases)('%s: is dropped with --fresh', async (version) => {
+    const wizard = await resume(
+      version,
+      'session-half-answered.json',
+      '--fresh',
+      '--namespace',
+      'team',
+    );
     await wizard.on(/How do you want to run XERV\?/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
     expect(await readdir(wizard.sessions)).toEqual([]);
@@ -80,7 +98,7 @@ describeCluster('a wizard session that release 0.1.0 saved', (cluster) => {
     ['SIGHUP', 129],
     ['SIGTERM', 143],
   ] as const)('%s ends the wizard with %i', async (signal, code) => {
-    const wizard = await resume('session-half-answered.json', '--resume');
+    const wizard = await resume(newestRelease, 'session-half-answered.json', '--resume');
     await wizard.on(/production/);
     process.kill(wizard.pid, signal);
     expect(await wizard.exit).toMatchObject({ code });

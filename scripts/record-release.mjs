@@ -1,0 +1,44 @@
+// `npm run record-release -- COMMIT`: builds that commit, and records what its program offers and
+// stores in test/fixtures/release-VERSION.
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { run, runOrThrow } from './run.mjs';
+import { root, say } from './setup.mjs';
+
+const [commit, ...others] = process.argv.slice(2);
+if (!commit || commit.startsWith('-') || others.length > 0)
+  refuse('Usage: npm run record-release -- COMMIT');
+const manifest = await run('git', ['show', `${commit}:package.json`], { cwd: root, capture: true });
+if (manifest.code !== 0) refuse(`Cannot read ${commit}: ${manifest.stderr.trim()}`);
+const { version } = JSON.parse(manifest.stdout);
+const fixtures = `test/fixtures/release-${version}`;
+if (existsSync(join(root, fixtures)))
+  refuse(`${fixtures} exists. A release is recorded only once.`);
+
+const source = await mkdtemp(join(tmpdir(), 'xerv-release-'));
+try {
+  say(`Building release ${version}`);
+  const hash = await runOrThrow('git', ['rev-parse', '--short', `${commit}^0`], { cwd: root });
+  await runOrThrow('git', ['archive', '-o', join(source, 'source.tar'), commit], { cwd: root });
+  await runOrThrow('tar', ['-xf', 'source.tar'], { cwd: source });
+  // Its `prepare` script builds the program.
+  await runOrThrow('npm', ['ci', '--prefer-offline', '--no-audit'], { cwd: source });
+  const release = JSON.stringify({ source, version, commit: hash.trim() });
+  const args = ['scripts/test.mjs', '--config', 'test/record-release/vitest.config.mts'];
+  const env = { ...process.env, XERV_DEPLOY_RECORDED_RELEASE: release };
+  process.exitCode = (await run(process.execPath, args, { cwd: root, env })).code;
+  if (process.exitCode === 0) say(`Recorded ${fixtures}`);
+} finally {
+  await rm(source, { recursive: true, force: true });
+}
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function refuse(message) {
+  console.error(message);
+  process.exit(2);
+}

@@ -1,0 +1,97 @@
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'vitest';
+import { stringify } from 'yaml';
+import { eventually } from '../support/cluster.ts';
+import type { Workplace } from '../support/on-cluster.ts';
+import { runWizard, type WizardRun } from '../support/wizard.ts';
+
+const ownValues = `# Ours
+monitoring:
+  logging:
+    level: debug # while we look for the leak
+resources:
+  requests:
+    cpu: 100m
+    memory: 128Mi
+`;
+
+/** Uses a release as a user does, and returns what it stored, by file name. */
+export async function recordStored(
+  place: Workplace,
+  program: string,
+): Promise<Record<string, unknown>> {
+  const run = async (args: readonly string[], env = {}) => {
+    const { code, stdout, stderr } = await place.run(args, { env });
+    expect(code, stdout + stderr).toBe(0);
+  };
+  const read = (name: string) => readFile(join(place.directory, name), 'utf8');
+  const file = 'written-values.yaml';
+  await writeFile(join(place.directory, file), ownValues);
+  await run([
+    ...['install', '--preset', 'production-raft', '-f', file, '--values-out', file, '--yes'],
+    ...['--replicas', '3', '--storage-class', 'fast-ssd', '--storage-size', '5Gi'],
+  ]);
+  await run(['check', '--facts-out', 'facts.json']);
+  const redis = ['--reuse-values', '--backend', 'redis', '--skip-check', 'XV-210=our own image'];
+  await run(['plan', ...redis, '--out', 'plan.json'], {
+    XERV_DEPLOY_REDIS_URL: 'redis://user:secret@redis.example.com:6379',
+  });
+  const plan = JSON.parse(await read('plan.json'));
+  plan.binding.chart.reference = '/usr/lib/node_modules/create-xerv-deploy/charts/xerv.tgz';
+  return {
+    [file]: await read(file),
+    'facts.json': await read('facts.json'),
+    'plan.json': plan,
+    'release.yaml': await readRecord(place),
+    ...(await recordSessions(place, program, file)),
+  };
+}
+
+/** helm's record, without the chart's files. */
+async function readRecord({ kubectl }: Workplace): Promise<string> {
+  const template = '--template={{.data.release | base64decode}}';
+  const { stdout } = await kubectl('get', 'secret', 'sh.helm.release.v1.xerv.v1', template);
+  const record = JSON.parse(gunzipSync(Buffer.from(stdout, 'base64')).toString());
+  for (const key of ['templates', 'files', 'schema']) delete record.chart[key];
+  delete record.info.notes;
+  return stringify(record, { lineWidth: 0 });
+}
+
+async function recordSessions(place: Workplace, program: string, file: string) {
+  const start = async (option: string, args: readonly string[]) => {
+    const wizard = runWizard(place, ['-n', 'team', '--plain', ...args], { program, columns: 200 });
+    await choose(wizard, option);
+    return wizard;
+  };
+  const answers = ['--replicas', '3', '--metrics', '--service-monitor', '--alerts'];
+  const halfAnswered = await leave(await start('Production', answers));
+
+  const wizard = await start('Values file', [
+    ...['--replicas', '5', '--set', 'monitoring.logging.level=warn'],
+    ...['--skip-check', 'XV-801=two more nodes come tomorrow'],
+  ]);
+  // Since 0.3.0 the wizard lists the files of the folder first.
+  if ((await wizard.on(/Which values file\?/)).includes('Other')) await choose(wizard, 'Other');
+  await wizard.on(/Which values file\?(?![\s\S]*Other)/, file, 'enter');
+  return { 'session-half-answered.json': halfAnswered, 'session-edited.json': await leave(wizard) };
+}
+
+async function choose(wizard: WizardRun, option: string): Promise<void> {
+  const line = new RegExp(`(\\d+)\\W+${option}`);
+  const [, number = ''] = line.exec(await wizard.on(line)) ?? [];
+  await wizard.on(line, number, 'enter');
+}
+
+/** Ends the wizard once it has saved its session, and returns the session. */
+async function leave(wizard: WizardRun): Promise<object> {
+  const name = await eventually(async () =>
+    (await readdir(wizard.sessions)).find((one) => /^session.*\.json$/.test(one)),
+  );
+  await wizard.on(/./, 'ctrl-c');
+  await wizard.exit;
+  const saved = JSON.parse(await readFile(join(wizard.sessions, name), 'utf8'));
+  await rm(wizard.sessions, { recursive: true });
+  return 'pid' in saved ? { ...saved, pid: 4711, host: 'laptop' } : saved;
+}

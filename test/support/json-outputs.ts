@@ -1,0 +1,65 @@
+import { expect } from 'vitest';
+import { type JsonKeys, keysOf } from './json-keys.ts';
+import type { Workplace } from './on-cluster.ts';
+
+/**
+ * Takes a release through its life with `-o json`, and checks each exit code.
+ * @returns the keys of each kind of document and event
+ */
+export async function readJsonOutputs(
+  { run, kubectl }: Workplace,
+  factsFile: string,
+): Promise<Record<string, JsonKeys>> {
+  const documents: Record<string, unknown[]> = {};
+  const add = (kind: string, document: unknown) => {
+    documents[kind] = [...(documents[kind] ?? []), document];
+  };
+  /** Each line by its type, or the only one as a document of the command. */
+  const read = async (exitCode: number, command: string, ...args: string[]) => {
+    const { code, stdout, stderr } = await run([command, ...args, '-o', 'json']);
+    expect(code, `${command} ${args.join(' ')}\n${stderr}`).toBe(exitCode);
+    // Apart from the others, because release 0.1.0 was recorded without a rollback.
+    const event = command === 'rollback' ? 'rollback event' : 'event';
+    const lines = stdout.trim().split('\n');
+    for (const line of lines.map((text) => JSON.parse(text)))
+      add(line.type === undefined ? command : `${event} ${line.type}`, line);
+    return JSON.parse(lines.at(-1) ?? '');
+  };
+
+  const raft = ['--backend', 'raft', '--replicas', '3'];
+  const gold = ['--mesh', 'istio', '--storage-class', 'gold'];
+  const wrong = [...gold, '--set', 'storage.accessMode=ReadOnlyMany'];
+  const checked = await read(3, 'check', ...raft, ...wrong, '--skip-check', 'XV-302=known');
+  expect(checked.findings).toContainEqual(
+    expect.objectContaining({ check: 'XV-301', status: 'fail', category: 'storage' }),
+  );
+  await read(3, 'check', ...raft, ...wrong, '--facts', factsFile);
+  await read(2, 'install', '--no-such-flag');
+  await read(2, 'install', '-f', 'no-such-file.yaml');
+
+  expect(await read(0, 'install', ...raft, '--yes')).toMatchObject({ outcome: 'done' });
+  expect(await read(0, 'status')).toMatchObject({ health: 'healthy' });
+  const broken = ['--image', 'registry.example/unpullable/xerv:1'];
+  // An even number of members is told, with a change that fixes it.
+  const next = ['--reuse-values', ...broken, '--replicas', '4', '--detailed-exitcode'];
+  expect(await read(5, 'plan', ...next)).toMatchObject({ action: 'upgrade' });
+  const failed = await read(4, 'upgrade', ...broken, '--yes', '--timeout', '20s');
+  expect(failed).toMatchObject({ outcome: 'failed' });
+  const argo = 'argocd.argoproj.io/instance';
+  await kubectl('label', 'statefulset', 'xerv', `${argo}=flows`);
+  expect(await read(1, 'status')).toMatchObject({ health: 'failing' });
+  await kubectl('label', 'statefulset', 'xerv', `${argo}-`);
+  expect(await read(0, 'rollback', '--yes')).toMatchObject({ outcome: 'done' });
+  expect(await read(0, 'uninstall', '--yes')).toMatchObject({ outcome: 'done' });
+  expect(await read(3, 'status')).toMatchObject({ health: 'absent' });
+
+  for (const [command, operand] of [
+    ['presets', 'redis'],
+    ['explain', 'XV-301'],
+  ] as const) {
+    const [all, one] = [await read(0, command), await read(0, command, operand)];
+    documents[command] = all;
+    documents[`${command} ${operand}`] = [one];
+  }
+  return Object.fromEntries(Object.entries(documents).map(([kind, all]) => [kind, keysOf(all)]));
+}

@@ -3,6 +3,7 @@ import { type DraftPlan, makePlan } from '../deploy/plan.ts';
 import { readRequest } from '../deploy/request.ts';
 import { openSession } from '../deploy/session.ts';
 import { sayWarnings } from '../deploy/values-input.ts';
+import { refuseOtherRelease, warnOfOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
@@ -22,6 +23,10 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
   sayWarnings(context, request.input);
   const session = await openSession(context, problems);
   try {
+    const out = context.flags.text('out');
+    if (out === undefined) warnOfOtherRelease(context, request.files, session.target);
+    // A saved plan is applied without the file and its header.
+    else await refuseOtherRelease(context, request.files, session);
     const startsFromLive = request.layers.length === 0 || context.flags.isOn('reuse-values');
     const plan = await makePlan(context, session, {
       ...request,
@@ -30,7 +35,6 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
       writesValuesFile: false,
       findsNoEffect: true,
     });
-    const out = context.flags.text('out');
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.say : write;
     show(format(context, plan, startsFromLive));

@@ -19,7 +19,8 @@ describeCluster('a values file of another release', (cluster) => {
     const refused = await run(['install', ...given, '--yes']);
     expect(refused).toMatchObject(refusal);
     expect(await run(['upgrade', ...given, '--confirm=xerv'])).toMatchObject(refusal);
-    for (const command of ['check', 'render'])
+    expect(await run(['plan', ...given, '--out', 'plan.json'])).toMatchObject(refusal);
+    for (const command of ['plan', 'check', 'render'])
       expect(await run([command, ...given])).toMatchObject({ ...refusal, code: 0 });
 
     const input = own.replace(/context: .*\n.*/, 'context: eu\n#   cluster: another');

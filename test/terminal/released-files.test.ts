@@ -57,9 +57,10 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     async (version) => {
       const { run, files } = await open(version);
       const path = join(files, 'plan.json');
+      const plan = JSON.parse(await readFile(path, 'utf8'));
       const install = async () => {
         // The plan creates a Secret, and holds no password.
-        const env = { XERV_DEPLOY_REDIS_URL: 'redis://user:secret@redis:6379' };
+        const env = { XERV_DEPLOY_REDIS_URL: plan.secrets[0].url.replace('[secret]', 'secret') };
         return run(['install', '--plan', 'plan.json', '--confirm', 'xerv', '-n', 'flows'], env);
       };
       const otherCluster = await install();
@@ -67,7 +68,6 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
       expect(otherCluster.stderr).toContain('production');
 
       const { target } = JSON.parse((await run(['status', '-o', 'json'])).stdout);
-      const plan = JSON.parse(await readFile(path, 'utf8'));
       plan.binding.target = { ...target, namespace: 'flows' };
       plan.binding.chart.digest = `sha256:${'0'.repeat(64)}`;
       await writeFile(path, JSON.stringify(plan));

@@ -51,6 +51,8 @@ export async function readJsonOutputs(
   await kubectl('label', 'statefulset', 'xerv', `${argo}-`);
   expect(await read(0, 'rollback', '--yes')).toMatchObject({ outcome: 'done' });
   expect(await read(0, 'uninstall', '--yes')).toMatchObject({ outcome: 'done' });
+  // `status` has more keys if XERV runs elsewhere, which must not depend on other tests.
+  expect(await run(['install', '--release', 'neighbour', '--yes'])).toMatchObject({ code: 0 });
   expect(await read(3, 'status')).toMatchObject({ health: 'absent' });
 
   for (const [command, operand] of [

@@ -38,7 +38,9 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const palette = createPalette(terminal);
   const say = sayOn(proc.stderr, terminal);
   proc.stderr.on('error', () => {});
-  const answer = ['--version', '-V'].includes(args[0] ?? '') ? `${version}\n` : helpFor(args);
+  const answer = ['--version', '-V', 'version'].includes(args[0] ?? '')
+    ? `${version}\n`
+    : helpFor(args);
   // The exit code of a change describes the cluster, even if its output is lost.
   const changes =
     answer === undefined && changesCluster(parsed.command) && !parsed.flags.isOn('dry-run');

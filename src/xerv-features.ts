@@ -58,3 +58,23 @@ export function hasFeature(
   const version = String(tag) || bundledServerVersion;
   return since !== undefined && /^v?\d+\.\d+\.\d+/.test(version) && !isNewerChart(since, version);
 }
+
+/** The limits that everybody should know before an install, the largest first. */
+const limits: readonly (readonly [keyof typeof xervFeatures, string])[] = [
+  ['triggers', 'does not run pipelines yet'],
+  ['keptPipelines', 'forgets them on restart'],
+  ['sharedQueue', 'shares no work between pods'],
+  ['metrics', 'has no metrics'],
+  ['tracing', 'sends no traces'],
+];
+
+/** One short note on what XERV cannot do; empty once it can do all of it. */
+export function limitsNote(image?: { readonly tag: string | number }): string {
+  const [largest, ...others] = limits.flatMap(([name, text]) =>
+    hasFeature(name, image) ? [] : text,
+  );
+  if (largest === undefined) return '';
+  const rest =
+    others.length > 0 ? ` It also ${others.join(', ').replace(/, (?!.*,)/, ' and ')}.` : '';
+  return `XERV ${bundledServerVersion} ${largest}.${rest}`;
+}

@@ -11,6 +11,6 @@ export function describeRemedy(
       ? `take ${printPath(path)} out of the values`
       : `--set-json '${printPath(path)}=${JSON.stringify(value)}'`,
   );
-  const below = [...(command?.split('\n') ?? []), ...sets, ...(flags ? [flags] : [])];
+  const below = [...(command?.split('\n') ?? []), ...(flags ? [flags] : sets)];
   return [...text.split('\n'), ...below.map((line) => `  ${emphasise(line)}`)];
 }

@@ -5,6 +5,7 @@ const texts = z.array(z.string());
 
 const remedy = z.strictObject({
   text: z.string(),
+  flags: z.optional(z.string()),
   command: z.optional(z.string()),
   changes: z.optional(
     z.array(

@@ -29,7 +29,7 @@ export interface ValueChange {
 export interface Remedy {
   /** A sentence that starts with a verb, without flags: the wizard has keys instead. */
   readonly text: string;
-  /** Flags for it whose value only the user knows: `--image REPOSITORY:TAG`. */
+  /** Flags that make the changes, or whose value only the user knows: `--image REPOSITORY:TAG`. */
   readonly flags?: string;
   /** Can be pasted as it is; several lines are several commands. */
   readonly command?: string;

@@ -42,6 +42,7 @@ function programHelp(): string {
     '',
     'Without a command: the wizard on a terminal, otherwise the same as install.',
     'Flags of a command: create-xerv-deploy COMMAND --help',
+    'The version of this program: create-xerv-deploy --version',
     '',
     'Every flag is also an environment variable: --storage-size is XERV_DEPLOY_STORAGE_SIZE.',
     'A URL with a password is taken from its variable or from a values file, never from a flag.',
@@ -61,6 +62,9 @@ function commandHelp(name: CommandName): string {
     '',
     `Usage: create-xerv-deploy ${name}${operand} [FLAGS]`,
     '',
+    'Examples:',
+    ...command.examples.map((example) => `  ${example}`),
+    '',
     ...command.groups.flatMap((group) => [
       `${groupTitles[group]}:`,
       ...flagsOf([group]).flatMap((flag, index, flags) => [
@@ -69,9 +73,6 @@ function commandHelp(name: CommandName): string {
       ]),
       '',
     ]),
-    'Examples:',
-    ...command.examples.map((example) => `  ${example}`),
-    '',
   ].join('\n');
 }
 

@@ -20,7 +20,7 @@ export function commandLinePage(): string {
       return `| [\`${name}\`](#${name})${operand ? ` \`${operand}\`` : ''} | ${summary} |`;
     }),
     '',
-    'Without a command: the wizard on a terminal, otherwise the same as `install`.',
+    'Without a command: the wizard on a terminal, otherwise the same as `install`. `--version` prints the version.',
     '',
     'Every flag is also an environment variable, which the flag overrides. In a variable, a repeated flag',
     'has one value per line. A URL with a password is read only from its variable or from a values file,',

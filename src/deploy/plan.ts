@@ -5,7 +5,7 @@ import type { CommandContext } from '../command-context.ts';
 import { ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { describeChoices, type SectionSummary } from '../questions/describe.ts';
+import { reviewRows, type SectionSummary } from '../questions/describe.ts';
 import { claimsToProtect } from '../release/claims.ts';
 import { describeFailure } from '../release/describe-state.ts';
 import { expectedSeconds } from '../release/expected-seconds.ts';
@@ -29,6 +29,7 @@ import type { Values } from '../values/schema/index.ts';
 import type { ExtractedSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
+import { limitsNote } from '../xerv-features.ts';
 import { typedValuesFor } from './chart.ts';
 import type { LiveObject } from './compare/objects.ts';
 import { compareWithLive } from './compare.ts';
@@ -42,6 +43,7 @@ import { ownedProblems } from './owned-release.ts';
 import { refuseProblems } from './refuse.ts';
 import type { Session } from './session.ts';
 import { type Skips, skipFindings } from './skips.ts';
+import { describeTotals } from './totals.ts';
 import { planValuesFile } from './values-file.ts';
 import type { ValuesInput } from './values-input.ts';
 
@@ -68,6 +70,10 @@ export type Plan = SteppedPlan & {
   readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
   /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
   readonly otherValues: readonly string[];
+  /** What all pods and volumes request, beside what is free. */
+  readonly totals?: readonly string[];
+  /** What XERV cannot do yet; only before a first install. */
+  readonly limits?: string;
   /** With skipped failures marked. */
   readonly findings: readonly Finding[];
   /** Differences from the live values, without secrets. */
@@ -105,7 +111,7 @@ export async function makePlan(
   const problems: Problem[] = [];
   const [judgement, others, written] = await Promise.all([
     judge(context, draft, input.action ?? action),
-    live ? [] : describeOtherInstalls(draft.api, target, context.signal),
+    live || isTargetTyped(context) ? [] : describeOtherInstalls(draft.api, target, context.signal),
     input.writesValuesFile
       ? planValuesFile(context, target, input.input, values, problems, { live: before })
       : undefined,
@@ -157,6 +163,11 @@ export async function makePlan(
     liveObjects: compared.live,
     choices: choicesOf(draft),
     otherValues: otherValues(draft),
+    totals: await describeTotals(plan.manifest.objects, judgement.cluster),
+    ...(!live &&
+      draft.chart.bundled && {
+        limits: limitsNote(typedValuesFor(draft.chart, draft.effective).image),
+      }),
     findings,
     noEffect,
     changes,
@@ -173,6 +184,13 @@ export async function makePlan(
   };
 }
 
+/** Whoever types a namespace or a release wants one more install, and needs no warning of the others. */
+function isTargetTyped({ invocation: { flags, fromEnvironment } }: CommandContext): boolean {
+  return ['namespace', 'release'].some(
+    (name) => flags.text(name) !== undefined && !fromEnvironment.has(name),
+  );
+}
+
 /** @param stays values that the change leaves as they are in the cluster, whatever it asks for */
 export function choicesOf(
   { chart, chartDefaults, appVersion, effective, live }: Draft,
@@ -181,7 +199,7 @@ export function choicesOf(
   if (!chart.bundled) return [];
   const read = (values: Tree, version: string) =>
     withTag(typedValuesFor(chart, mergeTrees(values, stays)), version);
-  return describeChoices(
+  return reviewRows(
     read(effective, appVersion),
     live && read(coalesce(chartDefaults, live.values as Tree), live.appVersion),
   );

@@ -1,3 +1,5 @@
+import { byCause } from '../checks/causes.ts';
+import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding } from '../checks/types.ts';
 import { withoutOwnCommands } from '../command-text.ts';
 import { type Line, labelled } from '../plain/line.ts';
@@ -22,7 +24,7 @@ export function reviewScreen(
   { skipped = [], hasKey = false }: { skipped?: readonly Line[]; hasKey?: boolean } = {},
 ): readonly Line[] {
   const { findings } = plan;
-  const [first, ...others] = findings.filter(({ status }) => status === 'fail');
+  const [first, ...others] = byCause(findings).filter(({ status }) => status === 'fail');
   const shown = hasKey && first ? { ...first, remedies: [] } : first;
   return [
     ...(shown ? findingLines(shown, mostOnScreen) : []),
@@ -54,10 +56,22 @@ export function reviewLines(plan: Plan): readonly Line[] {
     ...labelled('Pipelines', commands),
     blank,
     ...effectLines(preview),
-    ...findings.filter(({ status }) => status === 'fail').flatMap((one) => findingLines(one)),
-    ...warningLines(plan),
+    ...byCause(findings)
+      .filter(({ status }) => status === 'fail')
+      .flatMap((one) => findingLines(one)),
+    ...warningLines(
+      plan.action === 'rollback' ? plan : { ...plan, findings: findings.map(withFlags) },
+    ),
     passedLine(findings),
   ];
+}
+
+/** Commands have flags where the wizard has keys. */
+function withFlags({ remedies = [], ...finding }: Finding): Finding {
+  return {
+    ...finding,
+    remedies: remedies.map((one) => ({ text: describeRemedy(one).join('\n') })),
+  };
 }
 
 const blank: Line = { text: '' };
@@ -69,17 +83,24 @@ function cut(items: readonly string[], most = Infinity): readonly string[] {
   return [...items.slice(0, most), `${items.length - most} more`];
 }
 
-function choiceLines({ choices, otherValues: values }: Plan, most?: number): readonly Line[] {
+function choiceLines(
+  { choices, otherValues: values, totals = [] }: Plan,
+  most?: number,
+): readonly Line[] {
   return [
     ...choices.map(({ label, text }) => ({ label, text })),
     ...(values.length === 0 ? [] : [{ label: 'Values', text: cut(values, most).join(', ') }]),
+    ...labelled('In total', totals),
   ];
 }
 
 /** What users lose, if only for a while: data, running pods, pipelines. */
 function effectLines({ data, disruption, forgotten }: Preview): readonly Line[] {
   return [
-    ...volumeLines(data.filter(({ fate }) => fate === 'deleted')),
+    ...volumeLines(
+      'Data loss',
+      data.filter(({ fate }) => fate === 'deleted'),
+    ),
     ...labelled(
       'Pods',
       disruption.map(({ workload, message }) => `${workload}: ${message}`),
@@ -110,12 +131,17 @@ function changeLines(plan: Plan, most?: number): readonly Line[] {
   });
   return [
     ...rows,
-    ...volumeLines(data.filter(({ fate }) => fate !== 'deleted')),
+    ...volumeLines(
+      'Data',
+      data.filter(({ fate }) => fate !== 'deleted'),
+    ),
     ...(wayBack === undefined ? [] : [{ label: 'Way back', text: wayBack }]),
-    ...upgradeNotes.map(({ of, version, note }) => ({
-      label: `${of === 'chart' ? 'Chart' : 'XERV'} ${version}`,
-      text: note,
-    })),
+    ...labelled(
+      'New',
+      upgradeNotes.map(
+        ({ of, version, note }) => `${of === 'chart' ? 'Chart' : 'XERV'} ${version}: ${note}`,
+      ),
+    ),
     ...labelled(
       'Steps',
       steps.map(({ step, meanwhile, stops = [] }, index) =>
@@ -147,21 +173,26 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
 };
 
 /** One row for all volumes of the same size and fate. */
-function volumeLines(data: readonly PlannedData[]): readonly Line[] {
+function volumeLines(label: string, data: readonly PlannedData[]): readonly Line[] {
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
   const texts = [...kinds].map((kind) => {
     const count = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`).length;
     return `${count === 1 ? '1 volume' : `${count} volumes`} ${kind}`;
   });
-  return labelled('Volumes', texts);
+  return labelled(label, texts);
 }
 
 /** Warnings with their fixes, then the skipped checks. */
-function warningLines({ findings, notices }: Plan, most = Infinity): readonly Line[] {
+function warningLines({ findings, notices, limits }: Plan, most = Infinity): readonly Line[] {
   const warnings = [
     ...notices.map((text): readonly Line[] => [{ text, sign: 'warning' }]),
-    ...findings
+    ...byCause(findings)
       .filter(({ status }) => status === 'warn' || status === 'unknown')
+      .filter((finding) => !limits || !isLimit(finding))
+      // One missing permission makes several checks unknown in the same words.
+      .filter(
+        (one, index, all) => all.findIndex(({ message }) => message === one.message) === index,
+      )
       .map((finding) => findingLines(finding, most)),
     ...findings.flatMap(({ check, skippedBecause }): (readonly Line[])[] =>
       skippedBecause === undefined
@@ -171,10 +202,15 @@ function warningLines({ findings, notices }: Plan, most = Infinity): readonly Li
   ];
   const more = warnings.length - most;
   return [
+    ...(limits ? [{ text: limits, sign: 'warning' as const }] : []),
     ...warnings.slice(0, most).flat(),
     ...(more > 0 ? [{ text: `${more} more: see the details`, sign: 'warning' as const }] : []),
   ];
 }
+
+/** Whether it says no more than the note on XERV's limits. */
+const isLimit = ({ check, remedies = [] }: Finding): boolean =>
+  check === 'XV-607' || check === 'XV-613' || (check === 'XV-210' && remedies.length === 0);
 
 function passedLine(findings: readonly Finding[]): Line {
   const passed = findings.filter(({ status }) => status === 'pass').length;
@@ -218,10 +254,12 @@ export function uninstallLines(plan: UninstallPlan, deletes: boolean): readonly 
       ? [{ label: 'Deletes', text: `all data: ${describeVolumes(erased)}` }]
       : []),
     ...(removed.length > 0 ? [{ label: 'Removes', text: removed.join(', ') }] : []),
-    ...[...rest].map((fate) => ({
-      label: 'Volumes',
-      text: `${describeVolumes(others.filter((entry) => fateOf(entry) === fate))}: ${fate}`,
-    })),
+    ...labelled(
+      'Volumes',
+      [...rest].map(
+        (fate) => `${describeVolumes(others.filter((entry) => fateOf(entry) === fate))}: ${fate}`,
+      ),
+    ),
     ...warnings.map((text): Line => ({ text, sign: 'warning' })),
   ];
 }

@@ -1,7 +1,9 @@
+import { byCause } from '../checks/causes.ts';
 import { manualChangesCheck } from '../checks/concerns/manual-changes.ts';
 import type { Finding } from '../checks/types.ts';
 import type { ManualChoice } from '../cluster/deployment.ts';
 import type { CommandContext } from '../command-context.ts';
+import { wantsJson } from '../command-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatLines } from '../plain/line.ts';
 import { findingProblems } from './finding-problems.ts';
@@ -25,7 +27,8 @@ export async function settlePlan(
     plan = await make(flagged);
   const answered = await askAboutManualChanges(context, plan.findings);
   if (answered) plan = await make(answered);
-  refuseProblems(exitCodes.unfit, findingProblems(plan.findings, plan.action !== 'rollback'));
+  const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);
+  refuseProblems(exitCodes.unfit, findingProblems(findings, plan.action !== 'rollback'));
   return plan;
 }
 

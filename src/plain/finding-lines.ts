@@ -1,3 +1,4 @@
+import { byCause } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, type Status, statuses } from '../checks/types.ts';
 import { indented } from './indented.ts';
@@ -15,22 +16,25 @@ import type { Palette } from './palette.ts';
  * 12 checks: 1 failed, 11 passed
  * ```
  *
- * @param verbose whether passes are shown
+ * @param verbose whether passes and symptoms are shown
  */
 export function formatFindings(
   findings: readonly Finding[],
   palette: Palette,
   verbose: boolean,
 ): string[] {
+  const causes = verbose ? findings : byCause(findings);
+  const hidden = findings.length - causes.length;
   const shown = statuses
-    .flatMap((status) => findings.filter((finding) => finding.status === status))
+    .flatMap((status) => causes.filter((finding) => finding.status === status))
     .filter(
       ({ status, skippedBecause }) =>
         verbose || skippedBecause !== undefined || (status !== 'pass' && status !== 'skip'),
     );
   return [
     ...groupAlike(shown).flatMap((alike) => [...formatFinding(alike, palette), '']),
-    summary(findings, palette),
+    summary(findings, palette) +
+      (hidden > 0 ? ` (${hidden} with a cause that is shown above)` : ''),
   ];
 }
 

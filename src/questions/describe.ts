@@ -1,4 +1,5 @@
 import { maskUrl } from '../values/mask.ts';
+import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { leaves, type Path } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
@@ -23,6 +24,52 @@ export function describeChoices(values: Values, live?: Values): readonly Section
     return texts.length === 0
       ? []
       : [{ section, label: sections[section], text: texts.join(', ') }];
+  });
+}
+
+interface Row {
+  readonly label: string;
+  readonly has: (question: Question) => boolean;
+  /** Its text if nothing is on. Without one, the row is left out then. */
+  readonly off?: (values: Values) => string;
+}
+
+const within =
+  (...names: readonly Section[]) =>
+  ({ id, section }: Question) =>
+    names.includes(section) && id !== 'replicas';
+
+const rows: readonly Row[] = [
+  { label: 'Backend', has: within('backend', 'connection') },
+  {
+    label: 'Replicas',
+    has: ({ id }) => id === 'replicas',
+    off: (values) =>
+      scalerOf(values) ? 'as many as the autoscaler wants' : `${values.replicaCount}`,
+  },
+  { label: 'Volumes', has: within('storage') },
+  { label: 'Mesh', has: within('mesh'), off: () => 'none' },
+  {
+    label: 'Autoscaling',
+    has: within('scaling'),
+    off: ({ dispatch }) => (dispatch.backend === 'raft' ? 'none: Raft has fixed members' : 'none'),
+  },
+  { label: 'Observability', has: within('observability'), off: () => 'none' },
+  { label: 'Access', has: within('network'), off: () => 'inside the cluster' },
+  { label: 'Image', has: within('image') },
+  { label: 'Resources', has: within('resources') },
+];
+
+/** The choices as the review shows them: one row for each topic, also for those that are off. */
+export function reviewRows(
+  values: Values,
+  live?: Values,
+): readonly Omit<SectionSummary, 'section'>[] {
+  const asked = summarised(values).filter(({ id }) => id !== 'replicas' || !scalerOf(values));
+  return rows.flatMap(({ label, has, off }) => {
+    const texts = asked.filter(has).flatMap((one) => describeAnswer(one, values, live) ?? []);
+    const text = texts.join(', ') || off?.(values);
+    return text ? [{ label, text }] : [];
   });
 }
 

@@ -119,7 +119,7 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
       note: expect.stringMatching(/^persistence\.enabled is false by default/),
     });
     const review = (await run(['upgrade', '--dry-run'])).stdout;
-    expect(review).toMatch(/Chart 0\.2\.0 +persistence\.enabled is false by default/);
+    expect(review).toMatch(/Chart 0\.2\.0: persistence\.enabled is false by default/);
     expect(review).toMatch(/Way back +create-xerv-deploy rollback 1 /);
     const kept = (await run(['upgrade', '--persistence', '--dry-run'])).stdout;
     expect(kept).not.toContain('persistence.enabled is false');

@@ -167,8 +167,15 @@ function describeSeparatePods(values: Deployment['values']): Verdict {
         evidence,
         remedies: [
           {
-            text: 'Scale on CPU usage, too.',
-            changes: [{ path: ['keda', 'triggers', 'cpu', 'enabled'], value: true }],
+            text: 'Scale on CPU usage instead.',
+            flags: '--keda-triggers cpu',
+            changes: [
+              { path: ['keda', 'triggers', 'cpu', 'enabled'], value: true },
+              ...['pendingTraces', 'activeTraces', 'redisStreams', 'natsJetstream'].map((key) => ({
+                path: ['keda', 'triggers', key, 'enabled'],
+                value: false,
+              })),
+            ],
           },
         ],
       },

@@ -81,7 +81,7 @@ async function permissionProblems(
   const problem = {
     message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
     why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
-    next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.',
+    next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context. If you have a namespace of your own, name it with -n.',
   };
   return { problems: [problem], unseen };
 }

@@ -1,0 +1,50 @@
+import type { CheckId, Finding } from './types.ts';
+
+/** A check, if its message or evidence matches. */
+type Match = readonly [CheckId, RegExp?];
+
+/** The API server's refusal of a kind whose add-on is missing. */
+const unserved = (group: string): Match => [
+  'XV-102',
+  new RegExp(`does not serve \\w+ of \\S*${group}/`),
+];
+
+const idleKeda: Match = ['XV-210', /reports no work to KEDA/];
+
+/** Each cause has the fix, and the others are its symptoms. */
+const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
+  [['XV-107'], ['XV-102', /failed calling webhook/]],
+  [['XV-307'], ['XV-102', /can be resized/]],
+  [['XV-309'], ['XV-104', /storage|persistentvolumeclaims/]],
+  [['XV-802'], ['XV-104', /Pod\//]],
+  [['XV-803'], ['XV-102', /(?:usage|ratio) per (?:Container|Pod)/]],
+  [['XV-405'], unserved('keda.sh')],
+  [['XV-415'], unserved('autoscaling.k8s.io')],
+  [['XV-501'], unserved('istio.io')],
+  [['XV-520'], unserved('linkerd.io')],
+  [['XV-523'], unserved('(?:smi-spec.io|gateway.networking.k8s.io)')],
+  [['XV-601'], unserved('monitoring.coreos.com')],
+  [['XV-704'], unserved('gateway.networking.k8s.io')],
+  [idleKeda, ['XV-413'], ['XV-605'], ['XV-606'], ['XV-607']],
+];
+
+/**
+ * The findings for people: one for each cause. A warning never hides a failure, so whatever stops a
+ * change is still among them.
+ */
+export function byCause(findings: readonly Finding[]): readonly Finding[] {
+  const isExplained = (finding: Finding) =>
+    causes.some(
+      ([cause, ...symptoms]) =>
+        symptoms.some((symptom) => matches(finding, symptom)) &&
+        findings.some(
+          (one) => matches(one, cause) && (one.status === 'fail' || finding.status === 'warn'),
+        ),
+    );
+  return findings.filter((finding) => !isExplained(finding));
+}
+
+function matches({ check, status, message, evidence = [] }: Finding, [id, text]: Match): boolean {
+  if (check !== id || (status !== 'fail' && status !== 'warn')) return false;
+  return text?.test([message, ...evidence].join('\n')) ?? true;
+}

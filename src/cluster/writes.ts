@@ -63,6 +63,9 @@ function objectAt(path: string, body?: unknown): string {
   return String(name).startsWith('sh.helm.release.') ? 'helm’s record' : `${resource}/${name}`;
 }
 
+/** helm's words when the new record is that of another helm. */
+const lostRace = /release: already exists|another operation .* is in progress/;
+
 /** The same helm, which notes each run unless it fails before its first write. */
 export function noteHelmWrites(
   helm: Helm,
@@ -81,7 +84,8 @@ export function noteHelmWrites(
       if (result.ok) return result;
       // helm first writes its record, with the time of this machine.
       const read = await releases.history({ namespace, name });
-      if (read.ok && !(Date.parse(read.value?.newest.updated ?? '') >= startedAt)) takeBack();
+      const isUntouched = read.ok && !(Date.parse(read.value?.newest.updated ?? '') >= startedAt);
+      if (isUntouched || lostRace.test(result.failure.detail)) takeBack();
       return result;
     };
   return {

@@ -13,7 +13,7 @@ import { chooseSteps } from './choose-steps.ts';
 import { planData } from './compare/data.ts';
 import { estimateDisruption } from './compare/disruption.ts';
 import { keepReplicas, type LiveObject, planObjects } from './compare/objects.ts';
-import { allPodsReady, readLiveObjects, workloadOf } from './compare/read-live.ts';
+import { readLiveObjects, workloadOf } from './compare/read-live.ts';
 import { podsToStop, readWorkloadChanges } from './compare/stopping-pods.ts';
 import { findChangeSinceReview } from './compare/unchanged-since.ts';
 import type { ObjectDryRun } from './dry-run.ts';
@@ -28,8 +28,7 @@ export interface CompareInput {
 
 /**
  * Compares the new manifest with the live objects. Writes nothing.
- * @returns the preview, the steps, the live objects, and whether all pods of the live release are
- *   ready
+ * @returns the preview, the steps and the live objects
  */
 export async function compareWithLive(
   access: XervAccess,
@@ -39,7 +38,6 @@ export async function compareWithLive(
   readonly preview: Preview;
   readonly steps: readonly Step[];
   readonly live: ReadonlyMap<string, LiveObject>;
-  readonly allPodsReady: boolean;
 }> {
   const { api } = access;
   const { action, target, claimsToKeep } = plan;
@@ -85,7 +83,6 @@ export async function compareWithLive(
   return {
     live,
     steps,
-    allPodsReady: allPodsReady(former, live),
     preview: {
       action,
       target,

@@ -74,6 +74,8 @@ export type Plan = SteppedPlan & {
   readonly totals?: readonly string[];
   /** What XERV cannot do yet; only before a first install. */
   readonly limits?: string;
+  /** What changed behind its name after the pods started. Also among the notices. */
+  readonly outdated?: readonly string[];
   /** With skipped failures marked. */
   readonly findings: readonly Finding[];
   /** Differences from the live values, without secrets. */
@@ -163,6 +165,7 @@ export async function makePlan(
     liveObjects: compared.live,
     choices: choicesOf(draft),
     otherValues: otherValues(draft),
+    ...(outdated?.isOutdated && { outdated: outdated.notices }),
     totals: await describeTotals(plan.manifest.objects, judgement.cluster),
     ...(!live &&
       draft.chart.bundled && {

@@ -12,7 +12,7 @@ export interface Line {
 }
 
 /** Width of the column for labels. */
-const labelWidth = 13;
+const labelWidth = 15;
 
 /** A label that fills the column pushes its text to the right. */
 export const widthOf = (label: string): number =>

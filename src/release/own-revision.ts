@@ -1,5 +1,4 @@
 import { workloadsOf } from '../cluster/manifest.ts';
-import type { Release } from '../cluster/types.ts';
 import { ownCommand } from '../command-text.ts';
 import type { ReleaseEvent } from './events.ts';
 import { concludeFailed, type Outcome } from './outcome.ts';
@@ -7,14 +6,8 @@ import { hasManualImage, templateKey } from './pod-template.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Change } from './steps/step.ts';
 
-/** The time tells a revision from one with the same number after a reinstall. */
-type OwnRevision = Pick<Release, 'revision'> & { readonly updated?: string };
-
-/** A change that knows which revision its helm has made. */
-export type RevisionChange = Change & { readonly done: { made?: OwnRevision } };
-
 /** The revision whose pods decide about a change: the one that it made, or else the one that it found. */
-export function ownRevision({ plan, done }: RevisionChange): OwnRevision | undefined {
+export function ownRevision({ plan, done }: Change): Change['done']['made'] {
   return done.made ?? (done.startedHelm ? undefined : plan.live);
 }
 

@@ -97,7 +97,7 @@ export const networkChecks: readonly Check[] = [
           remedies: [
             {
               text: 'Give XERV a NetworkPolicy of its own, which allows what it needs, and name the namespaces of its clients.',
-              flags: '--api-clients NAMESPACE',
+              flags: '--network-policy --api-clients NAMESPACE',
               changes: [{ path: ['networkPolicy', 'enabled'], value: true }],
             },
           ],

@@ -1,11 +1,10 @@
 import * as z from 'zod/mini';
-import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
+import { keyOf, type ManifestObject } from '../../cluster/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects.ts';
 import { resourcePath } from '../../cluster/resources.ts';
 import { shareReads } from '../../cluster/share-reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { readKind } from '../../release/read-kind.ts';
-import { isObserved } from '../../release/snapshot.ts';
 import type { Tree } from '../../values/tree.ts';
 import type { LiveObject } from './objects.ts';
 
@@ -40,32 +39,6 @@ export async function readLiveObjects(
     }),
   );
   return new Map(found);
-}
-
-/**
- * Whether all pods of a release are ready and up to date.
- * @param live the live objects by `Kind/name`
- */
-export function allPodsReady(
-  release: readonly ManifestObject[],
-  live: ReadonlyMap<string, LiveObject>,
-): boolean {
-  const workloads = workloadsOf(release);
-  return (
-    workloads.length > 0 &&
-    workloads.every(({ kind, name }) => {
-      const found = workloadOf(live.get(`${kind}/${name}`));
-      if (!found || !isObserved(found)) return false;
-      const { spec, status } = found;
-      const wanted = spec.replicas ?? 1;
-      // Without pods, nobody knows whether the revision works.
-      return (
-        wanted > 0 &&
-        (status?.readyReplicas ?? 0) >= wanted &&
-        (status?.updatedReplicas ?? 0) >= wanted
-      );
-    })
-  );
 }
 
 /** Undefined if it is absent, or could not be read. */

@@ -1,5 +1,4 @@
 import { helmJson } from '../../values/yaml.ts';
-import type { RevisionChange } from '../own-revision.ts';
 import type { ApplyPlan } from '../types.ts';
 import type { Change, StepEnd } from './step.ts';
 
@@ -17,7 +16,7 @@ export async function applyWithHelm({
   plan,
   signal,
   done,
-}: RevisionChange): Promise<StepEnd | undefined> {
+}: Change): Promise<StepEnd | undefined> {
   const { release, namespace } = plan.target;
   const common = { release, namespace, forceConflicts: plan.forceConflicts, signal };
   const upgrade = ({ chart, values, description }: HelmInput) =>

@@ -19,6 +19,8 @@ export interface Done {
   startedHelm: boolean;
   /** The revision that changed the running pods before others join: see `podsToChangeFirst`. */
   halfway?: number;
+  /** The revision that helm has made. Its time tells it from a namesake after a reinstall. */
+  made?: { readonly revision: number; readonly updated?: string };
   /** Set once the pods are ready. */
   rollout?: RolloutState;
   /** What XERV in each ready pod says. */

@@ -1,4 +1,5 @@
 import { type CommandTarget, kubectlCommand } from './command-text.ts';
+import { passwordKey } from './values/bundled-server.ts';
 
 /** A command that creates the Secret of a URL, without the URL in an argument. */
 export interface SecretCommand {
@@ -28,6 +29,14 @@ export function secretCommand(
     text: `read -rs URL; printf %s "$URL" | ${createFromPipe(target, secret)}`,
     how: 'The command waits until you type the URL, which stays hidden.',
   };
+}
+
+/** Creates the Secret of a bundled server, with a random password. */
+export function passwordCommand(target: CommandTarget, name: string): string {
+  const secret = { name, key: passwordKey };
+  return process.platform === 'win32'
+    ? createFrom('FILE', target, secret)
+    : `printf %s "$(openssl rand -hex 24)" | ${createFromPipe(target, secret)}`;
 }
 
 /** Creates a Secret with what comes through a pipe. */

@@ -68,6 +68,23 @@ dispatch:
     existingSecret: ""
     # Key of that Secret that holds the URL.
     existingSecretKey: url
+    # A Redis for trying out: one pod without a volume.
+    bundled:
+      # Run Redis in the release; replaces url and existingSecret.
+      enabled: false
+      # Secret with its password under the key password. Empty: RELEASE-bundled-redis, which the
+      # installer creates. With plain helm, create it yourself.
+      existingSecret: ""
+      # Its image; must contain sh, cat and redis-server.
+      image: docker.io/library/redis:7.2.11-alpine
+      # Its requests and limits.
+      resources:
+        requests:
+          cpu: 50m
+          memory: 64Mi
+        limits:
+          cpu: 500m
+          memory: 256Mi
     # Use Redis Streams. Not read by XERV 0.1.0.
     useStreams: true
     # Connections that each replica keeps open. Not read by XERV 0.1.0.
@@ -86,6 +103,23 @@ dispatch:
     existingSecret: ""
     # Key of that Secret that holds the URL.
     existingSecretKey: url
+    # A NATS for trying out: one pod without a volume.
+    bundled:
+      # Run NATS in the release; replaces url and existingSecret.
+      enabled: false
+      # Secret with its password under the key password. Empty: RELEASE-bundled-nats, which the
+      # installer creates. With plain helm, create it yourself.
+      existingSecret: ""
+      # Its image; must contain sh, cat and nats-server.
+      image: docker.io/library/nats:2.12.2-alpine
+      # Its requests and limits.
+      resources:
+        requests:
+          cpu: 50m
+          memory: 64Mi
+        limits:
+          cpu: 500m
+          memory: 256Mi
     # Use JetStream. Not read by XERV 0.1.0.
     useJetstream: true
     # JetStream stream that holds the work. Not read by XERV 0.1.0.
@@ -921,7 +955,8 @@ networkPolicy:
       - monitoring
     # Labels of the pods in these namespaces. Empty: all pods.
     podLabels: {}
-  # KEDA. Allowed if one of keda.extraTriggers queries XERV directly (metrics-api).
+  # KEDA. Allowed if one of keda.extraTriggers queries XERV directly (metrics-api). It may also
+  # reach a bundled Redis or NATS.
   keda:
     # Namespaces of KEDA.
     namespaces:

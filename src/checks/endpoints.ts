@@ -20,7 +20,9 @@ export function externalEndpoints(values: Values): readonly Endpoint[] {
 /** Name of the Secret with the backend's URL, which the checks cannot read. */
 export function backendUrlSecret({ dispatch }: Values): string | undefined {
   const server = serverOf(dispatch.backend);
-  return (server && dispatch[server].existingSecret) || undefined;
+  return (
+    (server && !dispatch[server].bundled.enabled && dispatch[server].existingSecret) || undefined
+  );
 }
 
 /** All hosts in the values that XERV connects to. */
@@ -28,7 +30,7 @@ export function endpointsOf(values: Values): readonly Endpoint[] {
   const { dispatch, monitoring } = values;
   const server = serverOf(dispatch.backend);
   const urls: [string, string][] = [];
-  if (server && !backendUrlSecret(values))
+  if (server && !dispatch[server].bundled.enabled && !backendUrlSecret(values))
     urls.push([`dispatch.${server}.url`, dispatch[server].url]);
   if (monitoring.tracing.enabled)
     urls.push(['monitoring.tracing.endpoint', monitoring.tracing.endpoint]);

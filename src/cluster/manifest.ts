@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import { readYaml } from '../values/yaml.ts';
 import { mapOf, text } from './objects/parts.ts';
 import {
@@ -66,8 +67,17 @@ export interface ManifestWorkload {
   readonly object: Workload;
 }
 
-/** The one that runs XERV comes first. A canary beside it has a longer name. */
+/** The workloads that run XERV, the main one first: a canary beside it has a longer name. */
 export function workloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return parseWorkloads(objects.filter((object) => !bundledServerOf(object)));
+}
+
+/** XERV's workloads, then that of a bundled Redis or NATS. */
+export function allWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return [...workloadsOf(objects), ...parseWorkloads(objects.filter(bundledServerOf))];
+}
+
+function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] {
   return objects
     .flatMap((object): ManifestWorkload[] => {
       if (object.kind !== 'StatefulSet' && object.kind !== 'Deployment') return [];

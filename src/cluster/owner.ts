@@ -1,4 +1,5 @@
 import { addClusterFlags, type CommandTarget } from '../command-text.ts';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import { identityLabels, type ManifestObject, workloadsOf } from './manifest.ts';
 import { type Owner, ownerOf, sourceOf } from './object-owner.ts';
 import { type Metadata, workload } from './objects.ts';
@@ -65,6 +66,8 @@ export function mayTakeOver(
   const { labels, annotations } = metadata;
   if (ownerOf(metadata)) return false;
   const manager = annotations['meta.helm.sh/release-name'];
+  if (manager === undefined && bundledServerOf({ metadata }))
+    return labels['app.kubernetes.io/instance'] === release;
   if (manager === undefined)
     return Object.entries(identityLabels(release, undefined)).every(
       ([key, value]) => labels[key] === value,

@@ -8,12 +8,14 @@ import { sayWarnings } from '../deploy/values-input.ts';
 import { warnOfOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { secretCommand } from '../secret-command.ts';
+import { passwordCommand, secretCommand } from '../secret-command.ts';
+import { defaultPasswordSecret } from '../values/bundled-server.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/document.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import { extractSecrets } from '../values/secrets.ts';
+import { servers } from '../values/servers.ts';
 
 /**
  * `render`: prints the manifests as one YAML stream, headed by their values as a comment. Needs no
@@ -45,6 +47,11 @@ export async function render(context: CommandContext): Promise<ExitCode> {
       `Warning: the ${pending.backend} URL has a password and is not rendered. Create its Secret yourself. ${how}\n    ${text}\n`,
     );
   }
+  const password = defaultPasswordSecret(values, release);
+  if (password)
+    context.say(
+      `Warning: the password of ${servers[password.backend].product} is not rendered. Create its Secret yourself, once:\n    ${passwordCommand(commandTarget(context.invocation), password.name)}\n`,
+    );
   for (const { path } of findCredentials(values))
     context.say(
       `Warning: there is a password at ${printPath(path)}, and it is rendered. Keep the output out of version control, or put the password into a Secret and refer to it with valueFrom.secretKeyRef.\n`,

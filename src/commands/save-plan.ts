@@ -84,13 +84,16 @@ async function toPlanFile(
     ...(from === undefined || from === '-'
       ? {}
       : { valuesFrom: resolve(context.workingDirectory, from) }),
-    secrets: plan.secrets.map(({ name, exists, pending: { backend, key, material } }) => ({
-      backend,
-      name,
-      key,
-      exists,
-      url: maskUrl(material.reveal()),
-    })),
+    // The install generates its own password for a bundled server.
+    secrets: plan.secrets
+      .filter(({ pending }) => !pending.isGenerated)
+      .map(({ name, exists, pending: { backend, key, material } }) => ({
+        backend,
+        name,
+        key,
+        exists,
+        url: maskUrl(material.reveal()),
+      })),
     skips: Object.fromEntries(skips),
   };
 }

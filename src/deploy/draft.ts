@@ -21,6 +21,7 @@ import { parseDocument } from '../values/parse-document.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
 import { validateLayers } from '../values/validate.ts';
+import { planBundledPassword } from './bundled-password.ts';
 import { giveKedaAccess } from './keda-access.ts';
 import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
 import { type LiveValueOverrides, readLiveValueOverrides } from './live-values.ts';
@@ -125,6 +126,8 @@ export async function makeDraft(
     problems.push(...invalid);
   }
   refuseProblems(exitCodes.usage, problems);
+  const effective = coalesce(chartDefaults, values);
+  const generated = await planBundledPassword(api, session.target, effective, signal);
   return {
     session,
     api,
@@ -140,8 +143,8 @@ export async function makeDraft(
     layers: complete,
     values,
     chartDefaults,
-    effective: coalesce(chartDefaults, values),
-    secrets: [...secrets, ...pending],
+    effective,
+    secrets: [...secrets, ...pending, ...generated],
     taken: taken.taken,
     overrides,
   };

@@ -2,6 +2,7 @@ import { secret } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
 import { backendOf } from '../release/follow-rollout.ts';
+import { isBundled } from '../values/bundled-server.ts';
 import { connectionPaths } from '../values/secrets.ts';
 import { type ServerName, serverOf, servers, urlKey } from '../values/servers.ts';
 import { getNode } from '../values/tree.ts';
@@ -15,6 +16,8 @@ export async function describeFormerPassword(
 ): Promise<string[]> {
   const server = serverOf(backendOf(goal.manifest.objects));
   if (!server || server !== backendOf(live.manifest.objects)) return [];
+  // A bundled server returns together with its password.
+  if (isBundled(goal.values, server)) return [];
   const [current, former] = [sourceOf(live, server), sourceOf(goal, server)];
   if (JSON.stringify(current) === JSON.stringify(former)) return [];
   const [now, then] = await Promise.all(

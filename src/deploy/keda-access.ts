@@ -2,6 +2,7 @@ import { secret } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { ReleaseName } from '../release/target.ts';
+import { isBundled } from '../values/bundled-server.ts';
 import { databaseOf, kedaParameters } from '../values/keda-access.ts';
 import { type Layer, type Layers, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
@@ -40,6 +41,16 @@ export async function giveKedaAccess(
   const { path, address } = triggers[server];
   if (read(...path, 'enabled') === false) return drafted;
   const own = read(...path, 'authentication', 'existingSecret');
+  if (isBundled(values, server)) {
+    // The live values may still lead KEDA to the server from before.
+    if (typeof own !== 'string' || !isOurs(own, target, server)) return drafted;
+    const replaces = [
+      [...path, 'authentication'],
+      [...path, 'metadata', 'databaseIndex'],
+    ];
+    const cleared: Layer = { origin: { kind: 'secret', secret: own }, values: {}, replaces };
+    return { ...drafted, layers: [...drafted.layers, cleared] };
+  }
   const isSet =
     read(...path, address) !== '' ||
     getNode(values, [...path, 'authentication', 'authenticationRef', 'name']) !== undefined ||

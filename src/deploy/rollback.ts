@@ -27,6 +27,7 @@ import { diffTrees } from '../values/diff.ts';
 import { coalesce } from '../values/merge.ts';
 import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
+import { planBundledPassword } from './bundled-password.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft } from './draft.ts';
 import { describeFormerPassword } from './former-password.ts';
@@ -85,7 +86,8 @@ export async function makeRollbackPlan(
       ? await keepInRevision(context, toDraft(read, whole), whole)
       : undefined;
   const goal = kept ?? whole;
-  const draft = toDraft(read, goal);
+  const secrets = await planBundledPassword(api, target, goal.values as Tree, signal);
+  const draft = { ...toDraft(read, goal), secrets };
   const { objects } = goal.manifest;
   const { tried, serverSide, ...judgement } = await judge(context, draft, 'rollback', {
     checks: rollbackChecks,
@@ -108,7 +110,7 @@ export async function makeRollbackPlan(
     }),
     target,
     createNamespace: false,
-    secrets: [],
+    secrets,
     live,
     ranBefore: lastWorkingRevision(history),
     manifest: goal.manifest,

@@ -11,6 +11,7 @@ import { type Layer, type Layers, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
+import { serverNames, servers } from '../values/servers.ts';
 import { parseValuesFile, type Shell } from '../values/values-file.ts';
 import { readPreset, readPresets, unknownPreset } from './preset-files.ts';
 import { collect } from './refuse.ts';
@@ -118,10 +119,35 @@ function shellFor({ invocation, env }: CommandContext, path: string): Shell {
   };
 }
 
-function readQuestionFlags({ flags }: CommandContext, problems: Problem[]): readonly Layer[] {
+/**
+ * Decides between the bundled server and an address: an argument wins over a variable.
+ * @returns the flags to ignore
+ */
+function findOverruled({ flags, invocation }: CommandContext, problems: Problem[]): string[] {
+  return serverNames.flatMap((server) => {
+    const bundled = `${server}-bundled`;
+    if (flags.answer(bundled) !== 'true') return [];
+    return [`${server}-url`, `${server}-secret`]
+      .filter((address) => flags.answer(address))
+      .flatMap((address) => {
+        const variables = [bundled, address].filter((flag) => invocation.fromEnvironment.has(flag));
+        if (variables.length !== 1)
+          problems.push({
+            message: `--${bundled} runs a new ${servers[server].product}, but --${address} names yours.`,
+            next: 'Leave out one of them.',
+            where: `--${bundled}`,
+          });
+        return variables;
+      });
+  });
+}
+
+function readQuestionFlags(context: CommandContext, problems: Problem[]): readonly Layer[] {
+  const { flags } = context;
+  const overruled = findOverruled(context, problems);
   return questions.flatMap((question): Layer[] => {
     const text = flags.answer(question.flag);
-    if (text === undefined) return [];
+    if (text === undefined || overruled.includes(question.flag)) return [];
     const flag = flagOf(question, text);
     const answer = question.write(text);
     if (answer.ok) {

@@ -2,10 +2,27 @@ import type { Values } from '../values/schema/index.ts';
 import { encodeCredentials, urlProblem } from '../values/server-url.ts';
 import { type ServerName, serverNames, servers, urlKey } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
-import { textQuestion } from './kinds.ts';
+import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { knownFact, plainOption } from './options.ts';
 import { parseSecretReference } from './parse.ts';
 import { accept, type Option, type Question, type QuestionContext, reject } from './question.ts';
+
+/** Merging the layers clears an earlier address: see `withoutReplacedServer`. */
+function bundledQuestion(backend: ServerName): Question {
+  const { product } = servers[backend];
+  return yesNoQuestion({
+    id: `${backend}-bundled`,
+    short: 'run for you',
+    section: 'connection',
+    title: `Run a ${product} for you?`,
+    when: ({ dispatch }) => dispatch.backend === backend,
+    help: `run a ${product} for trying out: one pod without a volume`,
+    yes: 'for trying out: one pod without a volume',
+    no: `use your own ${product}`,
+    read: ({ dispatch }) => dispatch[backend].bundled.enabled,
+    write: (enabled) => connection(backend, { bundled: { enabled } }),
+  });
+}
 
 function secretQuestion(backend: ServerName): Question {
   const { product } = servers[backend];
@@ -92,6 +109,7 @@ function connection(backend: ServerName, values: Tree): Tree {
 }
 
 export const connectionQuestions: readonly Question[] = serverNames.flatMap((name) => [
+  bundledQuestion(name),
   secretQuestion(name),
   urlQuestion(name),
 ]);

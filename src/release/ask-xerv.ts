@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { parseAnswer } from '../cluster/api-answer.ts';
 import { inParallel } from '../cluster/in-parallel.ts';
 import type { Pod } from '../cluster/objects.ts';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import { readFromXerv, serverOf, type XervAccess } from './request-xerv.ts';
 
 /** What XERV in one pod says about itself, or why it was not asked. */
@@ -73,6 +74,7 @@ export function askXervPatiently(
 function runsXerv(pod: Pod): boolean {
   const server = serverOf(pod)?.name;
   return (
+    !bundledServerOf(pod) &&
     !pod.metadata.deletionTimestamp &&
     pod.status.containerStatuses.some(({ name, state }) => name === server && state.running)
   );

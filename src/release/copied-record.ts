@@ -1,4 +1,4 @@
-import { keyOf, type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
+import { allWorkloadsOf, keyOf, type ManifestObject } from '../cluster/manifest.ts';
 import type { StoredRelease } from '../cluster/types.ts';
 import { type CommandTarget, ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
@@ -12,7 +12,7 @@ export function copiedFrom(release: StoredRelease): string | undefined {
   const { copiedFrom, chartName, namespace, manifest } = release;
   if (copiedFrom !== undefined || chartName !== 'xerv') return copiedFrom;
   // Someone may have corrected the record, but not its manifest, by which helm finds the objects.
-  return workloadsOf(manifest.objects)
+  return allWorkloadsOf(manifest.objects)
     .map(({ object }) => object.metadata.namespace)
     .find((named) => named !== undefined && named !== namespace);
 }
@@ -34,7 +34,7 @@ export function abandonedProblems(
   wanted: readonly ManifestObject[],
 ): Problem[] {
   const kept = new Set(wanted.map(keyOf));
-  const abandoned = workloadsOf(copy.manifest.objects).filter(
+  const abandoned = allWorkloadsOf(copy.manifest.objects).filter(
     ({ kind, name }) => !kept.has(`${kind}/${name}`),
   );
   return abandoned.map(({ kind, name }) => ({

@@ -1,4 +1,4 @@
-import { type ManifestObject, type ManifestWorkload, workloadsOf } from '../cluster/manifest.ts';
+import { allWorkloadsOf, type ManifestObject, type ManifestWorkload } from '../cluster/manifest.ts';
 import type { Workload } from '../cluster/objects.ts';
 
 /** First pull of an image of a few hundred MB over a slow connection. */
@@ -16,7 +16,7 @@ const deploymentBatches = 4;
  * @param replaces whether running pods are replaced, as in an upgrade
  */
 export function expectedSeconds(objects: readonly ManifestObject[], replaces: boolean): number {
-  const rollouts = workloadsOf(objects).map((workload) => workloadSeconds(workload, replaces));
+  const rollouts = allWorkloadsOf(objects).map((workload) => workloadSeconds(workload, replaces));
   return Math.max(120, imagePullSeconds + Math.max(0, ...rollouts));
 }
 

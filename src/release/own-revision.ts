@@ -1,4 +1,4 @@
-import { workloadsOf } from '../cluster/manifest.ts';
+import { allWorkloadsOf } from '../cluster/manifest.ts';
 import { ownCommand } from '../command-text.ts';
 import type { ReleaseEvent } from './events.ts';
 import { concludeFailed, type Outcome } from './outcome.ts';
@@ -34,7 +34,7 @@ const recordPause = 2000;
 /** Makes the function that says, for each snapshot of a watch, why its pods are no longer this change's. */
 export function guardRevision(change: Change): (snapshot: Snapshot) => Promise<string | undefined> {
   const { deps, plan } = change;
-  const wanted = workloadsOf(plan.manifest.objects);
+  const wanted = allWorkloadsOf(plan.manifest.objects);
   const templates = new Map<string, string>();
   let readAt = deps.now();
   return async ({ workloads }) => {

@@ -1,6 +1,6 @@
 import { uninstallPermissionProblems } from '../checks/concerns/permissions.ts';
 import { describeApiFailure } from '../cluster/failure-problem.ts';
-import { isKeptOnUninstall, type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
+import { allWorkloadsOf, isKeptOnUninstall, type ManifestObject } from '../cluster/manifest.ts';
 import type { Pod } from '../cluster/objects.ts';
 import { describeOwner, findOwner } from '../cluster/owner.ts';
 import type { Release } from '../cluster/types.ts';
@@ -85,7 +85,7 @@ export async function planUninstall(
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
   if (problems.length > 0) return { ...nothing, problems };
   const running = await Promise.all(
-    workloadsOf(manifest).map((one) => readRunningPods(api, target.namespace, one, signal)),
+    allWorkloadsOf(manifest).map((one) => readRunningPods(api, target.namespace, one, signal)),
   );
   const pods = running.every((one) => one !== undefined) ? running.flat() : undefined;
   const [claims, secrets, owner, forgotten, forbidden] = await Promise.all([

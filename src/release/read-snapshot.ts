@@ -1,10 +1,10 @@
 import { optional } from '../cluster/api-result.ts';
 import {
+  allWorkloadsOf,
   claimsOf,
   foreignClaimNames,
   type ManifestObject,
   type ManifestWorkload,
-  workloadsOf,
 } from '../cluster/manifest.ts';
 import {
   type Event,
@@ -20,6 +20,7 @@ import {
 import { labelQuery, paths } from '../cluster/paths.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../cluster/types.ts';
 import { ordinalOf } from '../stateful-set-claims.ts';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import { oneLine } from './causes/suspicion.ts';
 import { containersOf, describePod } from './pod-state.ts';
 import { readLostVolumes } from './read-lost-volumes.ts';
@@ -47,7 +48,7 @@ export interface ReleaseShape {
 
 export function releaseShape(objects: readonly ManifestObject[]): ReleaseShape {
   return {
-    workloads: workloadsOf(objects),
+    workloads: allWorkloadsOf(objects),
     namedClaims: [
       ...claimsOf(objects).map(({ metadata }) => metadata.name),
       ...foreignClaimNames(objects),
@@ -118,7 +119,14 @@ async function readWorkload(
   return {
     ok: true,
     value: {
-      snapshot: { kind, name, live: live.value, replicas, ...owned },
+      snapshot: {
+        kind,
+        name,
+        server: bundledServerOf(object),
+        live: live.value,
+        replicas,
+        ...owned,
+      },
       claims: claims.value.filter(({ metadata }) =>
         templates.some(
           (template) => (ordinalOf(metadata.name, template, name) ?? replicas) < replicas,

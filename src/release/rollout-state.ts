@@ -10,6 +10,7 @@ import {
   isPodReady,
   type Snapshot,
   type WorkloadSnapshot,
+  xervWorkloads,
 } from './snapshot.ts';
 
 /** Progress of a rollout in one snapshot. */
@@ -30,11 +31,13 @@ export interface RolloutState {
 /** `now` is milliseconds since the epoch. */
 export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
   const waitingFor = snapshot.workloads.flatMap((workload) => pendingWork(workload, now));
+  // The rollout waits for a bundled server, too, but the numbers are about XERV.
+  const counted = xervWorkloads(snapshot);
   return {
-    ready: sum(snapshot.workloads, (workload) => currentPods(workload).filter(isPodReady).length),
-    wanted: sum(snapshot.workloads, ({ replicas }) => replicas),
+    ready: sum(counted, (workload) => currentPods(workload).filter(isPodReady).length),
+    wanted: sum(counted, ({ replicas }) => replicas),
     earlierReady: sum(
-      snapshot.workloads,
+      counted,
       (workload) =>
         workload.pods.filter((pod) => isKnownOld(workload, pod) && isServing(pod)).length,
     ),

@@ -102,7 +102,8 @@ export async function createSecrets(
 }
 
 /** The URL, and its parts for KEDA, which does not accept a URL. */
-function contentOf({ backend, key, material }: PendingSecret, namespace: string) {
+function contentOf({ backend, key, material, isGenerated }: PendingSecret, namespace: string) {
+  if (isGenerated) return { [key]: material.reveal() };
   const url = material.reveal();
   return { ...kedaParameters(backend, url, namespace), [key]: url };
 }

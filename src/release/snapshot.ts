@@ -1,11 +1,14 @@
 import type { LostVolume } from '../checks/lost-volumes.ts';
 import type { WorkloadKind } from '../cluster/manifest.ts';
 import type { Event, PersistentVolumeClaim, Pod, Workload } from '../cluster/objects.ts';
+import type { ServerName } from '../values/servers.ts';
 
 /** A workload of the release with its ReplicaSets and pods, read at one moment. */
 export interface WorkloadSnapshot {
   readonly kind: WorkloadKind;
   readonly name: string;
+  /** Set if it runs a bundled Redis or NATS instead of XERV. */
+  readonly server?: ServerName | undefined;
   /** undefined if it does not exist. */
   readonly live: Workload | undefined;
   /** How many pods it should have, according to the live object or else helm's record. */
@@ -27,6 +30,10 @@ export interface Snapshot {
   readonly storageClasses?: readonly string[];
   /** Volumes of pending pods that no node can use. */
   readonly lostVolumes?: readonly LostVolume[];
+}
+
+export function xervWorkloads({ workloads }: Snapshot): WorkloadSnapshot[] {
+  return workloads.filter(({ server }) => !server);
 }
 
 export function logKey(pod: string, container: string): string {

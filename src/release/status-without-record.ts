@@ -1,6 +1,7 @@
 import { identityLabels, type ManifestWorkload, type WorkloadKind } from '../cluster/manifest.ts';
-import { workload } from '../cluster/objects.ts';
+import { type Workload, workload } from '../cluster/objects.ts';
 import { labelQuery, paths } from '../cluster/paths.ts';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import { diagnose } from './diagnose.ts';
 import type { ClaimState, Diagnosis, PodState } from './events.ts';
 import { addDetails, looksWrong, readSnapshot } from './read-snapshot.ts';
@@ -31,11 +32,16 @@ export async function readWithoutRecord(
 ): Promise<StatusWithoutRecord | undefined> {
   const { api } = deps;
   const { namespace, release } = target;
-  const query = labelQuery(identityLabels(release, undefined));
+  const identity = identityLabels(release, undefined);
+  const query = labelQuery({ 'app.kubernetes.io/instance': release });
+  const isOurs = ({ metadata }: Workload) =>
+    bundledServerOf({ metadata }) ||
+    Object.entries(identity).every(([key, value]) => metadata.labels[key] === value);
   const find = async (kind: WorkloadKind, path: string): Promise<ManifestWorkload[]> => {
     const read = await api.list(`${path}${query}`, workload, signal);
     const found = read.ok ? read.value : [];
     return found
+      .filter(isOurs)
       .filter(({ metadata }) => metadata.annotations['meta.helm.sh/release-name'] === release)
       .map((object) => ({ kind, name: object.metadata.name, object }));
   };

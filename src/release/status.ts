@@ -22,7 +22,7 @@ import { readAddresses } from './read-addresses.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from './read-snapshot.ts';
 import { isInstalled, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { countPods, type RolloutState, rolloutState } from './rollout-state.ts';
-import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+import { isPodReady, type Snapshot, type WorkloadSnapshot, xervWorkloads } from './snapshot.ts';
 import { findOutdated } from './start-inputs/outdated.ts';
 import { judgeRevision, type RevisionStatus } from './status-revision.ts';
 import { readWithoutRecord } from './status-without-record.ts';
@@ -278,7 +278,7 @@ function describeRollout(rollout: RolloutState, { waitedSeconds }: ReleaseHealth
   return `${pods}; waiting for ${waitingFor.join('; ')}${time ?? ''}`;
 }
 
-const podsOf = ({ workloads }: Snapshot) => workloads.flatMap(({ pods }) => pods);
+const podsOf = (snapshot: Snapshot) => xervWorkloads(snapshot).flatMap(({ pods }) => pods);
 
 function toWorkloadStatus({ kind, name, live, replicas }: WorkloadSnapshot): WorkloadStatus {
   return {

@@ -1,10 +1,16 @@
 import { inParallel } from '../cluster/in-parallel.ts';
-import { workloadsOf } from '../cluster/manifest.ts';
+import { allWorkloadsOf } from '../cluster/manifest.ts';
 import type { Pod } from '../cluster/objects.ts';
 import type { Release, ReleaseHistory } from '../cluster/types.ts';
 import { followsTemplate } from './pod-template.ts';
 import { readSnapshot, releaseShape } from './read-snapshot.ts';
-import { isCurrentPod, isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+import {
+  isCurrentPod,
+  isPodReady,
+  type Snapshot,
+  type WorkloadSnapshot,
+  xervWorkloads,
+} from './snapshot.ts';
 import type { ReleaseReader } from './types.ts';
 
 /** helm's history, completed by what the pods show now. */
@@ -38,7 +44,7 @@ export async function readRevisions(
     ? { ok: true as const, value: known }
     : await readSnapshot(deps.api, newest.namespace, releaseShape(newest.manifest.objects), signal);
   // Without pods, nobody knows whether a revision works.
-  if (!read.ok || read.value.workloads.every(({ replicas }) => replicas === 0)) return history;
+  if (!read.ok || xervWorkloads(read.value).every(({ replicas }) => replicas === 0)) return history;
   const { workloads } = read.value;
   const isUnfinished = !workloads.every(isRolledOut);
   // Pods that run only since a fix with kubectl say nothing about the revision.
@@ -65,8 +71,8 @@ function withRan(history: ReleaseHistory, revision: number): ReleaseHistory {
 }
 
 function templateOf({ manifest }: Release, { kind, name }: WorkloadSnapshot) {
-  return workloadsOf(manifest.objects).find((one) => one.kind === kind && one.name === name)?.object
-    .spec.template;
+  return allWorkloadsOf(manifest.objects).find((one) => one.kind === kind && one.name === name)
+    ?.object.spec.template;
 }
 
 /** The revision that made the ready pods, and whether all of the remaining pods are its own and ready. */

@@ -1,3 +1,4 @@
+import { withoutReplacedServer } from './bundled-server.ts';
 import { maskExpression } from './mask.ts';
 import { mergeTrees } from './merge.ts';
 import { deleteNode, getNode, isTree, type Path, type Tree } from './tree.ts';
@@ -26,7 +27,7 @@ export type Layers = readonly Layer[];
 export function userValues(layers: Layers): Tree {
   return layers.reduce<Tree>((below, { values, replaces = [] }) => {
     const cleared = replaces.reduce<Tree>(deleteNode, below);
-    return mergeTrees(cleared, values);
+    return mergeTrees(withoutReplacedServer(cleared, values), values);
   }, {});
 }
 

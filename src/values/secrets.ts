@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { isBundled } from './bundled-server.ts';
 import { type Layer, type Layers, type Origin, userValues } from './layers.ts';
 import { hasPassword } from './mask.ts';
 import { SecretMaterial } from './secret-material.ts';
@@ -12,6 +13,8 @@ export interface PendingSecret {
   readonly name: string;
   readonly key: string;
   readonly material: SecretMaterial;
+  /** Set for the password of a bundled server. Otherwise the material is a URL. */
+  readonly isGenerated?: true;
 }
 
 /** A password that left the values, and that the user should know about. */
@@ -76,9 +79,13 @@ function extractFrom(
   const taken = [...before.taken, ...told.map(({ origin }) => ({ backend, origin }))];
   if (effective === undefined) return { ...before, layers: cleaned, taken };
   const key = urlKey;
+  // Moving a URL does not make it a later choice than the bundled server.
+  const kept = isBundled(userValues(before.layers), backend) && { bundled: { enabled: true } };
   const reference: Layer = {
     origin: { kind: 'secret', secret: name },
-    values: { dispatch: { [backend]: { url: '', existingSecret: name, existingSecretKey: key } } },
+    values: {
+      dispatch: { [backend]: { url: '', existingSecret: name, existingSecretKey: key, ...kept } },
+    },
   };
   const material = new SecretMaterial(encodeCredentials(effective.url));
   return {

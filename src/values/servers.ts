@@ -8,9 +8,11 @@ interface Server {
   readonly example: string;
   /** Whether the URL may contain a token instead of a user name. */
   readonly takesToken: boolean;
+  /** The official image, for the bundled server. Its start script needs the shell of Alpine. */
+  readonly image: string;
 }
 
-/** Backends that need a server of the user's. Flags and values use the same names. */
+/** Backends that need a server. Flags and values use the same names. */
 export const serverNames = ['redis', 'nats'] as const;
 export type ServerName = (typeof serverNames)[number];
 
@@ -25,6 +27,8 @@ export const servers: Readonly<Record<ServerName, Server>> = {
     encrypted: ['rediss'],
     example: 'redis://redis:6379',
     takesToken: false,
+    // 7.2 is the last series under the BSD licence.
+    image: 'docker.io/library/redis:7.2.11-alpine',
   },
   // https://docs.nats.io/using-nats/developer/connecting/token
   nats: {
@@ -33,6 +37,7 @@ export const servers: Readonly<Record<ServerName, Server>> = {
     encrypted: ['tls', 'wss'],
     example: 'nats://nats:4222',
     takesToken: true,
+    image: 'docker.io/library/nats:2.12.2-alpine',
   },
 };
 

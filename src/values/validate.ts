@@ -1,6 +1,7 @@
 import type * as z from 'zod/mini';
 import type { Problem } from '../errors.ts';
 import { suggest } from '../suggest.ts';
+import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';
@@ -34,14 +35,12 @@ export function validateLayers(layers: Layers): Problem[] {
 /** Reports a backend that needs a server if the values have no address for it. */
 export function findMissingServer(values: Tree): Problem | undefined {
   const name = serverOf(getNode(values, ['dispatch', 'backend']));
-  const isNamed = ['url', 'existingSecret'].some((key) =>
-    getNode(values, ['dispatch', name ?? '', key]),
-  );
-  if (name === undefined || isNamed) return undefined;
+  if (name === undefined || isBundled(values, name) || addressPaths(values, name).length > 0)
+    return undefined;
   const { product, example } = servers[name];
   return {
     message: `The backend ${name} needs the address of ${product}.`,
-    next: `Add --${name}-url ${example}, or --${name}-secret NAME for a Secret that holds the URL.`,
+    next: `Add --${name}-url ${example}, or --${name}-secret NAME for a Secret that holds the URL. If you have none, --${name}-bundled runs one for trying out.`,
     where: `dispatch.${name}.url`,
   };
 }

@@ -43,13 +43,18 @@ are set. XERV 0.1.0 reads only the backend, the URLs and the node id.
 
 {{/*
 The backend's server as a JSON map: its values (url, existingSecret, …) and its entry in
-files/servers.json (product, schemes, …). Empty if the backend needs none.
+files/servers.json (product, schemes, …). Empty if the backend needs none. The URL of a bundled
+server lacks its password.
 */}}
 {{- define "xerv.server" -}}
 {{- $backend := include "xerv.backend" . -}}
 {{- with get (.Files.Get "files/servers.json" | fromJson) $backend -}}
 {{- $given := get ($.Values.dispatch | default dict) $backend | default dict -}}
 {{- $url := include "xerv.encodePasswords" ($given.url | default "") -}}
+{{- if include "xerv.bundled" $ -}}
+{{- $url = printf "%s://%s:%v" $backend (include "xerv.bundled.name" $) (get .schemes $backend) -}}
+{{- $given = omit $given "existingSecret" -}}
+{{- end -}}
 {{- merge (dict "name" $backend "url" $url) $given . | toJson -}}
 {{- end -}}
 {{- end -}}
@@ -78,6 +83,9 @@ already stays as it is.
 {{- define "xerv.dispatchUrlEnv" -}}
 {{- $server := include "xerv.server" . | fromYaml -}}
 {{- $ownSecret := include "xerv.dispatchSecretUrl" . -}}
+{{- if include "xerv.bundled" . -}}
+{{ include "xerv.bundled.urlEnv" . }}
+{{- else -}}
 - name: XERV_DISPATCH_{{ upper $server.name }}_URL
   {{- if or $server.existingSecret $ownSecret }}
   valueFrom:
@@ -87,6 +95,7 @@ already stays as it is.
   {{- else }}
   value: {{ $server.url | quote }}
   {{- end }}
+{{- end -}}
 {{- end -}}
 
 {{- define "xerv.dispatchSecretName" -}}

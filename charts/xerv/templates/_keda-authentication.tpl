@@ -26,6 +26,8 @@ authenticationRef:
 {{- if ($given.authenticationRef).name -}}
 {{- else if $given.existingSecret -}}
 {{- $given.secretKeys | default (get $usual (index . 1)) | toYaml -}}
+{{- else if and (eq (index . 1) "redis") (include "xerv.bundled" (index . 0)) -}}
+{{- toYaml $usual.redis -}}
 {{- else if and (eq (index . 1) "redis") (include "xerv.keda.credentials" (index . 0)) -}}
 {{- $keys := dict -}}
 {{- range $key, $_ := include "xerv.keda.credentials" (index . 0) | fromYaml }}{{ $_ := set $keys $key $key }}{{ end -}}
@@ -58,8 +60,10 @@ keys.
 {{- range $source, $authentication := $sources }}
 {{- $keys := include "xerv.keda.secretKeys" (list $ $source $authentication) }}
 {{- if and $keys (regexMatch (printf "(?m)^- type: %s" $source) $used) }}
+{{- $own := include "xerv.keda.authenticationName" (list $ $source) }}
+{{- if eq $source (include "xerv.bundled" $) }}{{ $own = include "xerv.bundled.secretName" $ }}{{ end }}
 - source: {{ $source }}
-  secret: {{ ($authentication | default dict).existingSecret | default (include "xerv.keda.authenticationName" (list $ $source)) | quote }}
+  secret: {{ ($authentication | default dict).existingSecret | default $own | quote }}
   keys:
     {{- $keys | nindent 4 }}
 {{- end }}

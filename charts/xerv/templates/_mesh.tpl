@@ -64,7 +64,7 @@ a proxy that waits for the client's first bytes would stall.
 {{- define "xerv.mesh.bypassedPorts" -}}
 {{- $injection := (get .Values.serviceMesh (include "xerv.mesh.provider" .)).injection -}}
 {{- if and (eq (include "xerv.backend" .) "nats") $injection.bypassNats -}}
-{{- $nats := .Values.dispatch.nats | default dict -}}
+{{- $nats := include "xerv.server" . | fromYaml -}}
 {{- $ports := list -}}
 {{- if not $nats.existingSecret -}}
 {{- range splitList "," ($nats.url | default "") -}}

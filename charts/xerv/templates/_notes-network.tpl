@@ -72,7 +72,7 @@ the namespace of the ingress controller of class {{ .Values.ingress.className }}
 {{- define "xerv.notes.networkPolicy" -}}
 {{- $policy := .Values.networkPolicy | default dict -}}
 {{- if $policy.enabled }}
-{{- $server := get (.Values.dispatch | default dict) (include "xerv.backend" .) | default dict -}}
+{{- $server := include "xerv.server" . | fromYaml -}}
 {{- $own := $policy.backendServers | default dict }}
 
 NetworkPolicy: only what networkPolicy names gets in or out, if the cluster's network plugin enforces policies.

@@ -7,7 +7,7 @@ import {
   sizeField,
   workloadDifferences,
 } from '../../cluster/immutable-fields.ts';
-import { claimsOf, workloadsOf } from '../../cluster/manifest.ts';
+import { allWorkloadsOf, claimsOf } from '../../cluster/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects.ts';
 import { collectionOf, paths } from '../../cluster/paths.ts';
 import { claims } from '../../cluster/reads/claims.ts';
@@ -31,7 +31,7 @@ async function findProblems(input: Deployment, api: ReadApi, cluster: Cluster): 
   const { namespace } = target;
   const [workloads, claims] = await Promise.all([
     Promise.all(
-      workloadsOf(objects).map(async ({ kind, name, object }) => {
+      allWorkloadsOf(objects).map(async ({ kind, name, object }) => {
         const path = `${collectionOf(kind, namespace)}/${name}`;
         const live = await optional(api.get(path, workload));
         const differences =

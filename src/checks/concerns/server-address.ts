@@ -6,6 +6,7 @@ import { paths } from '../../cluster/paths.ts';
 import { unwrapOptional } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { servicesOf } from '../../values/addresses.ts';
+import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { isPasswordMisread, urlProblem } from '../../values/server-url.ts';
 import { type ServerName, serverOf, servers, urlKey } from '../../values/servers.ts';
@@ -42,6 +43,14 @@ const spokenInstead: Readonly<Record<ServerName, string>> = {
 export async function serverAddressProblems(input: Input, api: ReadApi): Promise<Verdict[]> {
   const { target, effective, objects } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
+  if (server && isBundled(effective, server))
+    return addressPaths(effective, server).map((path) =>
+      warn(`${path.join('.')} is not used: the release runs its own ${servers[server].product}.`, {
+        remedies: [
+          { text: `Use your ${servers[server].product} instead.`, flags: `--no-${server}-bundled` },
+        ],
+      }),
+    );
   const url = server && (await findUrl(api, server, input));
   if (!url) return [];
   const { text, name, isSecret, source } = url;
@@ -77,12 +86,12 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
           }),
         ]),
     ...(isSecret ? missing.slice(0, 1) : missing).map((service) =>
-      isSecret
-        ? warn(`${name} names a Service that does not exist.`, unreachable(server))
-        : fail(
-            `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`,
-            unreachable(server),
-          ),
+      fail(
+        isSecret
+          ? `${name} names a Service that does not exist.`
+          : `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`,
+        unreachable(server),
+      ),
     ),
     // The server's answer would quote a part of the URL.
     ...unseen.map((verdict) => (isSecret ? unknown(verdict.message) : verdict)),
@@ -123,13 +132,17 @@ const namesOf = (wanted: string, objects: readonly ManifestObject[]) =>
   objects.filter(({ kind }) => kind === wanted).map(({ metadata }) => metadata.name);
 
 function unreachable(server: ServerName): Pick<Verdict, 'evidence' | 'remedies'> {
-  const { product, example } = servers[server];
+  const { product } = servers[server];
   return {
     evidence: [`No pod could reach ${product}.`],
     remedies: [
       {
         text: `Give the address of your ${product}, or a Secret that holds it.`,
-        flags: `--${server}-url ${example}, or --${server}-secret NAME`,
+        flags: `--${server}-url URL, or --${server}-secret NAME`,
+      },
+      {
+        text: `Or let the release run a ${product}, for trying out.`,
+        flags: `--${server}-bundled`,
       },
     ],
   };
@@ -177,7 +190,7 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If you have no server, --redis-bundled or --nats-bundled runs one for trying out.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
   anyChart: true,

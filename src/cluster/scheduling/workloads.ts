@@ -1,10 +1,12 @@
 import * as z from 'zod/mini';
 import { claimName } from '../../stateful-set-claims.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import type { ServerName } from '../../values/servers.ts';
 import {
+  allWorkloadsOf,
   type ManifestObject,
   type ManifestWorkload,
   type WorkloadKind,
-  workloadsOf,
 } from '../manifest.ts';
 import { optionalNumber, text } from '../objects/parts.ts';
 import type { Workload } from '../objects.ts';
@@ -14,6 +16,8 @@ import { type Labels, type PodSpec, podSpec } from './pods.ts';
 export interface ScheduledWorkload {
   readonly kind: WorkloadKind;
   readonly name: string;
+  /** Set if it runs a bundled Redis or NATS instead of XERV. */
+  readonly server?: ServerName | undefined;
   /**
    * With an autoscaler its minimum, but at least 1: a workload scaled to zero must be able to
    * start.
@@ -47,7 +51,7 @@ export function scheduledWorkloads(
   objects: readonly ManifestObject[],
 ): readonly ScheduledWorkload[] {
   const scalers = objects.flatMap((object) => z.safeParse(scaler, object).data?.spec ?? []);
-  return workloadsOf(objects).flatMap((one) => {
+  return allWorkloadsOf(objects).flatMap((one) => {
     const pod = z.safeParse(podSpec, one.object.spec.template?.spec).data;
     const scaled = scalers.find(({ scaleTargetRef }) => scaleTargetRef.name === one.name);
     return pod ? [toScheduled(one, pod, scaled)] : [];
@@ -55,7 +59,7 @@ export function scheduledWorkloads(
 }
 
 function toScheduled(
-  { kind, name, object: { spec } }: ManifestWorkload,
+  { kind, name, object: { metadata, spec } }: ManifestWorkload,
   pod: PodSpec,
   scaled: z.infer<typeof scaler>['spec'] | undefined,
 ): ScheduledWorkload {
@@ -68,6 +72,7 @@ function toScheduled(
   return {
     kind,
     name,
+    server: bundledServerOf({ metadata }),
     replicas,
     maxReplicas: Math.max(replicas, scaled?.maxReplicas ?? scaled?.maxReplicaCount ?? 0),
     startsFirst: (count) => kind === 'Deployment' && count > 0 && startsFirst(spec.strategy, count),

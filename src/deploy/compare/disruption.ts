@@ -1,6 +1,8 @@
 import * as z from 'zod/mini';
 import { type Workload, workload } from '../../cluster/objects.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { servers } from '../../values/servers.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
@@ -48,7 +50,7 @@ function isHalfway({ spec, status }: Workload): boolean {
 
 function rolling(
   object: string,
-  { spec }: Workload,
+  { metadata, spec }: Workload,
   count: number,
   isEstimate: boolean,
 ): Disruption {
@@ -75,6 +77,9 @@ function rolling(
       `${most}${pods(touched)} to restart, ${atOnce} at a time, highest first`,
     );
   }
+  const server = bundledServerOf({ metadata });
+  if (server)
+    return restart(count, count, `${servers[server].product} restarts and loses its data`);
   if (spec.strategy?.type === 'Recreate')
     return restart(
       count,

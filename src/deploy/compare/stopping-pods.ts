@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/manifest.ts';
 import type { Pod } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -30,7 +30,7 @@ export function readWorkloadChanges(
   input: ObjectsInput,
   signal?: AbortSignal,
 ): Promise<WorkloadChange[]> {
-  const all = workloadsOf([...input.wanted, ...input.former]);
+  const all = allWorkloadsOf([...input.wanted, ...input.former]);
   const workloads = new Map(all.map((one) => [`${one.kind}/${one.name}`, one]));
   return Promise.all(
     [...workloads].map(async ([object, workload]): Promise<WorkloadChange> => {

@@ -1,5 +1,6 @@
 import type { ContainerStatus, Pod } from '../../cluster/objects.ts';
 import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { bundledServerOf, resourcesPath } from '../../values/bundled-server.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
@@ -76,7 +77,7 @@ function memoryCause(
       object: `Pod ${pod.metadata.name}`,
       message: `${pod.metadata.name} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       evidence: endEvidence(pod, status, context),
-      next: `Allow it more memory: ${ownCommand(context.target, 'upgrade', '--set', 'resources.limits.memory=SIZE')}`,
+      next: `Allow it more memory: ${ownCommand(context.target, 'upgrade', '--set', `${resourcesPath(bundledServerOf(pod)).join('.')}.limits.memory=SIZE`)}`,
     },
   };
 }

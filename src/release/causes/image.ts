@@ -1,5 +1,6 @@
 import type { Pod } from '../../cluster/objects.ts';
 import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { containersOf } from '../pod-state.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 
@@ -82,13 +83,16 @@ interface ImageFailure {
   readonly next: (context: CauseContext, pod: string) => string;
 }
 
-const chooseImage = ({ target }: CauseContext) =>
-  `Choose an image that exists: ${ownCommand(target, 'upgrade', '--image', 'REPOSITORY:TAG')}`;
-
 /** Who prevents it: the node, its network, or the registry. */
-function classify(said: string, { spec }: Pod, registry: string): ImageFailure {
+function classify(said: string, { metadata, spec }: Pod, registry: string): ImageFailure {
+  const server = bundledServerOf({ metadata });
+  const otherImage = server
+    ? ['--set', `dispatch.${server}.bundled.image=REPOSITORY:TAG`]
+    : ['--image', 'REPOSITORY:TAG'];
+  const chooseImage = ({ target }: CauseContext) =>
+    `Choose an image that exists: ${ownCommand(target, 'upgrade', ...otherImage)}`;
   const otherRegistry = ({ target }: CauseContext) =>
-    `Or use a copy in a registry that the nodes reach: ${ownCommand(target, 'upgrade', '--image', 'REPOSITORY:TAG')}`;
+    `Or use a copy in a registry that the nodes reach: ${ownCommand(target, 'upgrade', ...otherImage)}`;
   if (rateLimit.test(said))
     return {
       final: false,

@@ -2,13 +2,13 @@ import * as z from 'zod/mini';
 import { xervFeatures } from '../../xerv-features.ts';
 import { type ServerName, serverNames, servers, urlKey } from '../servers.ts';
 import { section, value } from './documented.ts';
-import { optionalName, whole } from './formats.ts';
+import { object, optionalImage, optionalName, whole } from './formats.ts';
 
 export const backends = ['memory', 'raft', ...serverNames] as const;
 
 const secretKey = z.string().check(z.regex(/^[-._a-zA-Z0-9]+$/));
 
-/** The server's address: a URL, or a Secret that holds one. */
+/** The server's address: a URL, a Secret that holds one, or the bundled server. */
 const addressOf = (name: ServerName) => ({
   url: value(
     z.string(),
@@ -26,6 +26,28 @@ const addressOf = (name: ServerName) => ({
     `Name of a Secret in the release's namespace that holds the ${servers[name].product} URL; replaces url. Use it if the URL has a password.`,
   ),
   existingSecretKey: value(secretKey, urlKey, 'Key of that Secret that holds the URL.'),
+  bundled: section(`A ${servers[name].product} for trying out: one pod without a volume.`, {
+    enabled: value(
+      z.boolean(),
+      false,
+      `Run ${servers[name].product} in the release; replaces url and existingSecret.`,
+    ),
+    existingSecret: value(
+      optionalName,
+      '',
+      `Secret with its password under the key password. Empty: RELEASE-bundled-${name}, which the installer creates. With plain helm, create it yourself.`,
+    ),
+    image: value(
+      optionalImage,
+      servers[name].image,
+      `Its image; must contain sh, cat and ${name}-server.`,
+    ),
+    resources: value(
+      object,
+      { requests: { cpu: '50m', memory: '64Mi' }, limits: { cpu: '500m', memory: '256Mi' } },
+      'Its requests and limits.',
+    ),
+  }),
 });
 
 export const dispatch = {

@@ -66,7 +66,7 @@ export const networkPolicy = {
         podLabels,
       }),
       keda: section(
-        'KEDA. Allowed if one of keda.extraTriggers queries XERV directly (metrics-api).',
+        'KEDA. Allowed if one of keda.extraTriggers queries XERV directly (metrics-api). It may also reach a bundled Redis or NATS.',
         {
           namespaces: value(namespaces, ['keda'], 'Namespaces of KEDA.'),
           podLabels,

@@ -1,0 +1,63 @@
+import { type ServerName, serverNames, serverOf } from './servers.ts';
+import { getNode, type Path, setNode, type Tree } from './tree.ts';
+
+/** The key of a bundled server's password in its Secret. */
+export const passwordKey = 'password';
+
+export const bundledPath = (server: ServerName, ...keys: Path): Path => [
+  'dispatch',
+  server,
+  'bundled',
+  ...keys,
+];
+
+export const isBundled = (values: unknown, server: ServerName): boolean =>
+  getNode(values, bundledPath(server, 'enabled')) === true;
+
+/** The server that the chart runs with these values. */
+export function bundledServerIn(values: unknown): ServerName | undefined {
+  const server = serverOf(getNode(values, ['dispatch', 'backend']));
+  return server && isBundled(values, server) ? server : undefined;
+}
+
+/** The bundled server that an object or a pod belongs to; undefined for XERV's own. */
+export function bundledServerOf(
+  object: { readonly metadata: object } | undefined,
+): ServerName | undefined {
+  return serverOf(getNode(object, ['metadata', 'labels', 'xerv.io/bundled']));
+}
+
+/** The Secret where the chart expects the bundled server's password, unless the values name one. */
+export function defaultPasswordSecret(
+  values: Tree,
+  release: string,
+): { readonly backend: ServerName; readonly name: string } | undefined {
+  const backend = bundledServerIn(values);
+  if (!backend || getNode(values, bundledPath(backend, 'existingSecret'))) return undefined;
+  return { backend, name: `${release}-bundled-${backend}` };
+}
+
+/** The paths at which values name a server of the user's. */
+export function addressPaths(values: Tree, server: ServerName): Path[] {
+  return ['url', 'existingSecret']
+    .map((key) => ['dispatch', server, key])
+    .filter((path) => getNode(values, path));
+}
+
+/** The later choice wins: an address turns the bundled server off, and the reverse. */
+export function withoutReplacedServer(below: Tree, later: Tree): Tree {
+  return serverNames.reduce((values, server) => {
+    if (isBundled(later, server))
+      return addressPaths(values, server).reduce<Tree>(
+        (rest, path) => setNode(rest, path, ''),
+        values,
+      );
+    return isBundled(values, server) && addressPaths(later, server).length > 0
+      ? setNode(values, bundledPath(server, 'enabled'), false)
+      : values;
+  }, below);
+}
+
+/** Where the values set the resources of a bundled server or, without one, of XERV. */
+export const resourcesPath = (server: ServerName | undefined): Path =>
+  server ? bundledPath(server, 'resources') : ['resources'];

@@ -2,7 +2,7 @@ import type { Deployment } from '../cluster/deployment.ts';
 import type { Node } from '../cluster/scheduling/nodes.ts';
 import { requestOf, type Unplaced } from '../cluster/scheduling/place.ts';
 import { nodeResources, type PodSpec } from '../cluster/scheduling/pods.ts';
-import type { ScheduledWorkload } from '../cluster/scheduling/workloads.ts';
+import { type ScheduledWorkload, scheduledWorkloads } from '../cluster/scheduling/workloads.ts';
 import { stopFirst } from './rollouts.ts';
 import { isForWorkloads } from './taints.ts';
 import type { Remedy, ValueChange } from './types.ts';
@@ -27,10 +27,13 @@ const steps = { cpu: 0.01, memory: 16 * 2 ** 20, 'ephemeral-storage': 16 * 2 ** 
  */
 export function capacityFixes(
   input: Deployment,
-  { workload }: Unplaced,
+  unplaced: Unplaced,
   nodes: readonly Node[],
   fits: (change: Change) => boolean,
 ): readonly Remedy[] {
+  // A bundled server gets the room that XERV leaves, so XERV has to give way.
+  const [main] = scheduledWorkloads(input.objects);
+  const workload = unplaced.workload.server && main ? main : unplaced.workload;
   const first = (attempts: readonly Attempt[]) =>
     [...attempts, ...attempts.map(andStopFirst)].find(({ change }) => fits(change));
   return [
@@ -110,13 +113,15 @@ function withSmallerRequests(
     .sort((one, other) => remainingFraction(other) - remainingFraction(one))
     .map((share) => {
       const change: Change = (one) =>
-        withResources(one, ({ requests, limits }) => ({
-          requests: {
-            ...requests,
-            ...Object.fromEntries(share.filter(([, amount]) => amount > 0)),
-          },
-          limits,
-        }));
+        one.server
+          ? one
+          : withResources(one, ({ requests, limits }) => ({
+              requests: {
+                ...requests,
+                ...Object.fromEntries(share.filter(([, amount]) => amount > 0)),
+              },
+              limits,
+            }));
       const changes = resourceChanges(workload, change(workload));
       const words = changes.map(({ path, value }) => `${path.at(-1)} ${value}`).join(' and ');
       return { text: `Request less for each replica: ${words}.`, changes, change };

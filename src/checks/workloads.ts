@@ -10,6 +10,7 @@ import {
   type Labels,
 } from '../cluster/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../cluster/scheduling/workloads.ts';
+import { resourcesPath } from '../values/bundled-server.ts';
 import { scalerOf } from '../values/scale.ts';
 import { amountText } from './amounts.ts';
 import type { Remedy, ValueChange } from './types.ts';
@@ -97,10 +98,13 @@ function proxiesOf(
 
 export type Resources = Pick<Container, 'requests' | 'limits'>;
 
-export const serverResources = ({ pod }: ScheduledWorkload): Resources =>
-  pod.containers.find(({ name }) => name === serverContainer) ?? { requests: {}, limits: {} };
+export const serverResources = ({ pod, server }: ScheduledWorkload): Resources =>
+  pod.containers.find(({ name }) => name === (server ?? serverContainer)) ?? {
+    requests: {},
+    limits: {},
+  };
 
-/** Changes the resources of XERV's container. */
+/** Changes the resources of the container of XERV, or of a bundled server. */
 export const withResources = (
   workload: ScheduledWorkload,
   change: (now: Resources) => Resources,
@@ -109,12 +113,12 @@ export const withResources = (
   pod: {
     ...workload.pod,
     containers: workload.pod.containers.map((one) =>
-      one.name === serverContainer ? { ...one, ...change(one) } : one,
+      one.name === (workload.server ?? serverContainer) ? { ...one, ...change(one) } : one,
     ),
   },
 });
 
-/** Changes of the values that turn the resources of XERV's container from `before` into `after`. */
+/** Changes of the values that turn the resources of that container from `before` into `after`. */
 export function resourceChanges(
   before: ScheduledWorkload,
   after: ScheduledWorkload,
@@ -123,7 +127,12 @@ export function resourceChanges(
     Object.entries(serverResources(after)[what]).flatMap(([resource, amount]) =>
       serverResources(before)[what][resource] === amount
         ? []
-        : [{ path: ['resources', what, resource], value: amountText(resource, amount) }],
+        : [
+            {
+              path: [...resourcesPath(before.server), what, resource],
+              value: amountText(resource, amount),
+            },
+          ],
     ),
   );
 }

@@ -2,9 +2,11 @@ import { maskField } from '../checks/concerns/manual-changes.ts';
 import { managedVariables } from '../checks/managed-environment.ts';
 import type { ManualChange } from '../cluster/reads/change.ts';
 import { questions } from '../questions/catalogue.ts';
+import { bundledPath, bundledServerIn } from '../values/bundled-server.ts';
 import { typedValues } from '../values/chart-values.ts';
 import { type Layers, originOf } from '../values/layers.ts';
 import { mergeTrees } from '../values/merge.ts';
+import type { ServerName } from '../values/servers.ts';
 import {
   areEqual,
   getNode,
@@ -52,6 +54,8 @@ const container = 'spec.template.spec.containers[xerv].';
  * values. The plan shows whether it worked.
  */
 function valuesFor({ object, path, live = null }: ManualChange, effective: Tree): Tree | undefined {
+  const server = bundledServerIn(effective);
+  if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
   if (path === 'spec.replicas') return { replicaCount: live };
   if (path === `${container}image`) {
     const image = questions.find(({ id }) => id === 'image')?.write(String(live));
@@ -66,6 +70,14 @@ function valuesFor({ object, path, live = null }: ManualChange, effective: Tree)
   const section = object.charAt(0).toLowerCase() + object.slice(1, object.indexOf('/'));
   const place = [keys, [section, ...keys]].find((one) => hasNode(effective, one));
   return place && setNode({}, place, live);
+}
+
+/** A bundled server has values only for its image and its resources. */
+function valuesForServer(server: ServerName, path: string, live: Node): Tree | undefined {
+  const [, field = ''] = path.split(`.containers[${server}].`);
+  return /^(?:image|resources(?:\.[\w-]+)*)$/.test(field)
+    ? setNode({}, bundledPath(server, ...field.split('.')), live)
+    : undefined;
 }
 
 /** @param live the value, or the whole entry of the list `env`; null if it was removed */

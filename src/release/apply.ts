@@ -246,6 +246,7 @@ function describeChange({ deps, plan, done }: Change, left: UndoResult): string 
           `${valuesFile.shown} contains the new values, but they are not applied.`,
           // The file refers to a Secret that we have deleted again.
           ...plan.secrets
+            .filter(({ pending }) => !pending.isGenerated)
             .filter(({ name }) => done.secrets.includes(name) && !left.secrets.includes(name))
             .map(
               ({ pending: { backend } }) =>

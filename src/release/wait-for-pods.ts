@@ -1,8 +1,10 @@
-import { identityLabels } from '../cluster/manifest.ts';
+import { allWorkloadsOf, identityLabels } from '../cluster/manifest.ts';
 import { type Pod, pod } from '../cluster/objects.ts';
 import { labelQuery, paths } from '../cluster/paths.ts';
+import type { ApiResult, ReadApi } from '../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { bundledServerOf } from '../values/bundled-server.ts';
 import type { ReleaseEvent } from './events.ts';
 import type { UninstallPlan } from './plan-uninstall.ts';
 import { describePod } from './pod-state.ts';
@@ -30,12 +32,16 @@ export async function* waitForPodsToStop(
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, PodsStopped> {
   const labels = identityLabels(target.release, release ? manifest : undefined);
-  const path = `${paths.pods(target.namespace)}${labelQuery(labels)}`;
+  const servers = allWorkloadsOf(manifest.filter(bundledServerOf));
+  const selectors = [
+    labels,
+    ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
+  ];
   const startedAt = now();
   let shown = '';
   let pods: readonly Pod[] = [];
   for (;;) {
-    const read = await api.list(path, pod, signal);
+    const read = await listPods(api, target.namespace, selectors, signal);
     if (signal.aborted) return { kind: 'stuck', pods };
     if (!read.ok && !isTransient(read.failure))
       return { kind: 'unknown', message: read.failure.message };
@@ -64,6 +70,21 @@ export async function* waitForPodsToStop(
       return read.ok ? { kind: 'stuck', pods } : { kind: 'unknown', message: read.failure.message };
     await sleep(pauseMilliseconds, signal);
   }
+}
+
+async function listPods(
+  api: ReadApi,
+  namespace: string,
+  selectors: readonly Readonly<Record<string, string>>[],
+  signal: AbortSignal,
+): Promise<ApiResult<Pod[]>> {
+  const reads = await Promise.all(
+    selectors.map((labels) =>
+      api.list(`${paths.pods(namespace)}${labelQuery(labels)}`, pod, signal),
+    ),
+  );
+  const value = reads.flatMap((read) => (read.ok ? read.value : []));
+  return reads.find(({ ok }) => !ok) ?? { ok: true, value };
 }
 
 /** Explains which pods do not stop, and what to do. */

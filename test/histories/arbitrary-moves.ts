@@ -26,6 +26,8 @@ const urls = (name: string, port: number) =>
 
 /** Flags for the questions whose own choices or example would get nowhere. */
 const answers: Readonly<Record<string, readonly string[]>> = {
+  'redis-bundled': ['--backend=redis --redis-bundled', '--no-redis-bundled'],
+  'nats-bundled': ['--backend=nats --nats-bundled', '--no-nats-bundled'],
   'redis-url': urls('redis', 6379),
   'nats-url': urls('nats', 4222),
   'redis-secret': ['--backend=redis --redis-secret=redis-credentials'],
@@ -40,7 +42,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
 
 function flagsFor(question: Question): readonly string[] {
   const { flag, choices, example } = question;
-  if (choices === yesNo) return choices.map((answer) => flagOf(question, answer));
+  if (choices === yesNo) return answers[flag] ?? choices.map((answer) => flagOf(question, answer));
   return answers[flag] ?? (choices ?? [example]).map((answer) => `--${flag}=${answer}`);
 }
 

@@ -1,6 +1,6 @@
 import { pipeline } from '../support/pipeline.ts';
 import { advance, type Model, onlyReads, runningRevision } from './model.ts';
-import { hasCondition, isFailingImage, observe, ofKind, workloadsOf } from './observe.ts';
+import { hasCondition, isFailingImage, isXerv, observe, ofKind, workloadsOf } from './observe.ts';
 import {
   adviceOf,
   asCommand,
@@ -53,7 +53,7 @@ const moves = {
   },
 
   async kubectl(scene: Scene, line: string) {
-    const [workload] = workloadsOf(scene.model.state.objects);
+    const [workload] = workloadsOf(scene.model.state.objects).filter(isXerv);
     if (workload)
       await byHand(
         scene,
@@ -66,7 +66,9 @@ const moves = {
     byHand(scene, 'helm', ['upgrade', 'xerv', chart, ...flags.split(' ')]),
 
   async deployPipeline({ world, model }: Scene) {
-    const pod = ofKind(model.state.objects, 'Pod').find((one) => hasCondition(one, 'Ready'));
+    const pod = ofKind(model.state.objects, 'Pod').find(
+      (one) => isXerv(one) && hasCondition(one, 'Ready'),
+    );
     if (!pod || !model.state.isRunning || model.pipelines.has(pod.uid)) return;
     const path = `/api/v1/namespaces/${world.namespace}/pods/${pod.name}:8080/proxy/api/v1/pipelines`;
     await world.cluster.request('POST', path, pipeline.replace('hello', 'orders'));

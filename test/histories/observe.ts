@@ -59,6 +59,12 @@ export const ofKind = (objects: readonly LiveObject[], ...wanted: Kind[]): LiveO
 export const workloadsOf = (objects: readonly LiveObject[]): LiveObject[] =>
   ofKind(objects, 'Deployment', 'StatefulSet');
 
+/** Redis or NATS, if the object belongs to a bundled server. */
+const serverOf = ({ metadata }: LiveObject): string | undefined =>
+  metadata.labels?.['xerv.io/bundled'];
+
+export const isXerv = (object: LiveObject): boolean => !serverOf(object);
+
 export const hasCondition = ({ status }: LiveObject, type: string): boolean =>
   (status.conditions ?? []).some((one: Fields) => one.type === type && one.status === 'True');
 
@@ -102,7 +108,7 @@ export async function observe(world: World, end = Date.now() + 300_000): Promise
       .map(decode)
       .sort((a, b) => b.number - a.number),
     isRunning:
-      workloads.length > 0 && workloads.every(isRolledOut) && !ofKind(all, 'Pod').some(isStuck),
+      workloads.some(isXerv) && workloads.every(isRolledOut) && !ofKind(all, 'Pod').some(isStuck),
   };
 }
 
@@ -110,18 +116,20 @@ function isAtRest(objects: readonly LiveObject[]): boolean {
   const pods = ofKind(objects, 'Pod');
   const workloads = workloadsOf(objects);
   const [scaler] = ofKind(objects, 'HorizontalPodAutoscaler');
-  const podsOf = ({ kind }: LiveObject) => pods.filter((pod) => ownerKind(pod) === kind);
+  const podsOf = (workload: LiveObject) =>
+    pods.filter((pod) => ownerKind(pod) === workload.kind && serverOf(pod) === serverOf(workload));
   // A stuck pod blocks a StatefulSet even after its template is repaired.
   const isBlocked = (workload: LiveObject) =>
     podsOf(workload).some(
       (pod) =>
         isStuck(pod) && (workload.kind === 'StatefulSet' || imageOf(pod) === imageOf(workload)),
     );
-  const willScale = ({ kind, spec }: LiveObject) =>
-    scaler?.spec.scaleTargetRef.kind === kind &&
+  const willScale = ({ kind, name, spec }: LiveObject) =>
+    scaler?.spec.scaleTargetRef.name === name &&
+    scaler.spec.scaleTargetRef.kind === kind &&
     (spec.replicas < scaler.spec.minReplicas || spec.replicas > scaler.spec.maxReplicas);
   const willGo = (pod: LiveObject) =>
-    ownerKind(pod) && !workloads.some(({ kind }) => kind === ownerKind(pod));
+    ownerKind(pod) && !workloads.some((one) => podsOf(one).includes(pod));
   return (
     [...pods, ...workloads].every(({ metadata }) => !metadata.deletionTimestamp) &&
     pods.every((pod) => !willGo(pod) && (hasCondition(pod, 'Ready') || isStuck(pod))) &&
@@ -158,7 +166,7 @@ function decode({ uid, data }: LiveObject): Revision {
     number: version,
     status: info.status,
     description: info.description,
-    image: /^ +image: "?([^"\s]+)/m.exec(manifest)?.[1] ?? '',
+    image: /^ +image: "?(?!"?docker\.io\/library)([^"\s]+)/m.exec(manifest)?.[1] ?? '',
     text: JSON.stringify([config, manifest, info]),
   };
 }

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Write } from './audited-cluster.ts';
 import { hasDeployed, type Model, onlyReads, runningRevision } from './model.ts';
-import { imageOf, isFailingImage, ofKind, type State, workloadsOf } from './observe.ts';
+import { imageOf, isFailingImage, isXerv, ofKind, type State, workloadsOf } from './observe.ts';
 import { type Run, runProgram, withoutConsent } from './program.ts';
 import { settings } from './settings.ts';
 import { gone, stoppedPods, unannouncedChanges, unannouncedStops } from './unannounced.ts';
@@ -61,12 +61,12 @@ const promises: Readonly<Record<number, Rule>> = {
         yield `No revision has ${image}.`;
       if (rivals.length > 0) return;
       if (!runningRevision(after)) yield 'The newest revision does not run.';
-      for (const pod of ofKind(after.objects, 'Pod'))
+      for (const pod of ofKind(after.objects, 'Pod').filter(isXerv))
         if (imageOf(pod) !== (image ?? after.revisions[0]?.image))
           yield `${pod.name} runs ${imageOf(pod)}.`;
       const isScaled = ofKind(after.objects, 'HorizontalPodAutoscaler').length > 0;
       const replicas = !isScaled && /--replicas[= ](\d+)/.exec(run.line)?.[1];
-      for (const { spec } of workloadsOf(after.objects))
+      for (const { spec } of workloadsOf(after.objects).filter(isXerv))
         if (replicas && spec.replicas !== Number(replicas)) yield `${spec.replicas} replicas run.`;
       // A second rollback would go further back.
       const repeat =

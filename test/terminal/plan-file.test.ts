@@ -5,7 +5,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
 const password = 'canary-s3cret';
-const url = `redis://user:${password}@redis:6379`;
+const url = `redis://user:${password}@redis.example:6379`;
 /** One pod, and no waiting for it. */
 const apply = ['--yes', '--timeout', '3s', '-o', 'json'];
 
@@ -96,7 +96,7 @@ describeCluster('a saved plan', (cluster) => {
     expect(without).toMatchObject({ code: 2 });
     expect(without.stderr).toContain('environment variable XERV_DEPLOY_REDIS_URL');
     const other = await run(install, {
-      env: { XERV_DEPLOY_REDIS_URL: url.replace('redis:6379', 'b') },
+      env: { XERV_DEPLOY_REDIS_URL: url.replace('redis.example:6379', 'b') },
     });
     expect(other).toMatchObject({ code: 2 });
 

@@ -128,7 +128,9 @@ export const disruptionChecks: readonly Check[] = [
     applies: ({ values, objects }) =>
       values.podDisruptionBudget.enabled && scheduledWorkloads(objects).length > 0,
     run: async ({ objects, target }, cluster) => {
-      const labels = scheduledWorkloads(objects).map((workload) => workload.labels);
+      const labels = scheduledWorkloads(objects)
+        .filter(({ server }) => !server)
+        .map((workload) => workload.labels);
       const own = objects
         .filter(({ kind }) => kind === 'PodDisruptionBudget')
         .map(({ metadata }) => metadata.name);

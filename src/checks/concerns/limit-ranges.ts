@@ -49,14 +49,15 @@ function judge(
   const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
   const claims = findForbiddenClaims(input, ranges);
   if (breaches.length + claims.length === 0) return pass('The pods are within them.');
-  const [main] = workloads;
+  // A canary has the resources of the main workload.
+  const settable = workloads.filter(({ server }, index) => index === 0 || server);
   const changes = [
-    ...(main ? resourceChanges(main, moveWithin(main, ranges)) : []),
+    ...settable.flatMap((one) => resourceChanges(one, moveWithin(one, ranges))),
     ...claims.flatMap(({ change }) => change),
   ];
   const words = changes.map(({ path, value }) => `${path.join('.')} ${value}`).join(', ');
   const others = new Set(breaches.flatMap(({ container }) => container ?? []));
-  others.delete(serverContainer);
+  for (const { server = serverContainer } of settable) others.delete(server);
   const remedies: Remedy[] = [
     ...(changes.length > 0 ? [{ text: `Stay within the LimitRange: ${words}.`, changes }] : []),
     ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),
@@ -131,13 +132,12 @@ function breachesOfOne(
   return found;
 }
 
-/** Moves the resources of XERV's container into the bounds, one violation at a time. */
+/** Moves the resources of a workload's own container into the bounds, one violation at a time. */
 function moveWithin(main: ScheduledWorkload, ranges: LimitRanges): ScheduledWorkload {
+  const own = main.server ?? serverContainer;
   let now = main;
   for (let round = 0; round < 10; round += 1) {
-    const breach = breachesOf(now, ranges).find(
-      ({ container = serverContainer }) => container === serverContainer,
-    );
+    const breach = breachesOf(now, ranges).find(({ container = own }) => container === own);
     if (!breach) return now;
     now = moveTo(now, breach);
   }

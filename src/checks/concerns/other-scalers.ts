@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { autoscalers } from '../../cluster/reads/autoscalers.ts';
 import { workload } from '../../cluster/reads/workload.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
@@ -69,6 +70,7 @@ function wasScaled(live: Tree): boolean {
 function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: Deployment) {
   const workloads = objects
     .filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet')
+    .filter((object) => !bundledServerOf(object))
     .map(({ kind, metadata }) => `${kind}/${metadata.name}`);
   if (workloads.length === 0) return skip('Nothing rendered can be scaled.');
   const ours = all.filter((one) => workloads.includes(one.target));

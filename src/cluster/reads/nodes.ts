@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { inParallel } from '../in-parallel.ts';
 import { objectMetadata } from '../objects/parts.ts';
 import { type Node as NodeObject, node as nodeObject } from '../objects.ts';
@@ -156,6 +157,11 @@ async function withRoom(api: ReadApi, node: Node, our: Subject & OurPods): Promi
   const used = roomOf(found.value);
   const { cpu, memory, pods, 'ephemeral-storage': disk = 0 } = node.allocatable;
   const repelling = found.value.flatMap((pod) => repelledBy(pod, our));
+  // A bundled server is placed again like XERV's pods, so its room must not count twice.
+  const isOwn = ({ metadata }: Pick<Pod, 'metadata'>) =>
+    node.ownPods.includes(metadata.name) ||
+    (bundledServerOf({ metadata }) &&
+      metadata.labels['app.kubernetes.io/instance'] === our.release);
   const ownRepelling = found.value.flatMap((pod) => repelledByOwn(pod, our));
   return {
     ...node,
@@ -167,8 +173,7 @@ async function withRoom(api: ReadApi, node: Node, our: Subject & OurPods): Promi
     },
     ownRoom: roomOf(
       found.value.filter(
-        ({ metadata }) =>
-          metadata.namespace === our.namespace && node.ownPods.includes(metadata.name),
+        ({ metadata }) => metadata.namespace === our.namespace && isOwn({ metadata }),
       ),
     ),
     ...(repelling.length > 0 ? { repelling } : {}),

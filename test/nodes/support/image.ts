@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { chown, mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { runOrThrow } from '../../../scripts/run.mjs';
+import { run, runOrThrow } from '../../../scripts/run.mjs';
+import { servers } from '../../../src/values/servers.ts';
+import { ensureDebianProgram } from '../../support/debian-programs.ts';
 
 /** Each pod has a container that does nothing but keep its network. */
 export const pauseImage = 'pause:1';
@@ -14,7 +16,12 @@ export const xervUser = 1000;
 /** Programs of this machine that the images get, too. XERV's image has all but `socat`. */
 const programs = 'sh cat chown curl head mkdir rm sed sleep socat tee test'.split(' ');
 
+/** Unpacked from Debian's packages, so that no service starts on this machine. */
+const serverPrograms = ['redis-server', 'nats-server'] as const;
+
 const images = [
+  // Like the official images, they start as root.
+  { tags: Object.values(servers).map(({ image }) => image), config: { Env: ['PATH=/bin'] } },
   { tags: [pauseImage], config: { Cmd: ['/bin/sleep', 'infinity'] } },
   {
     tags: xervImages,
@@ -29,7 +36,7 @@ const images = [
 ];
 
 /**
- * Packs the stand-in for XERV and the pause image for `ctr images import`, in the format of
+ * Packs the stand-in for XERV, Redis, NATS and the pause image for `ctr images import`, in the format of
  * `docker save`.
  * @param directory an empty one
  * @returns the archive's path
@@ -67,6 +74,7 @@ async function packLayer(directory: string, content: string): Promise<string> {
   for (const program of programs) await symlink(`/usr/bin/${program}`, join(bin, program));
   const ours = join(import.meta.dirname, '../image');
   for (const file of await readdir(ours)) await symlink(join(ours, file), join(bin, file));
+  for (const name of serverPrograms) await linkServerProgram(name, join(directory, 'root'));
   const data = join(directory, 'root/data');
   await mkdir(data);
   await chown(data, xervUser, xervUser);
@@ -80,4 +88,21 @@ async function packLayer(directory: string, content: string): Promise<string> {
   const fromRoot = ['-C', '/', ...new Set(paths.map((path) => path.slice(1)))];
   await runOrThrow('tar', ['-C', join(directory, 'root'), '-hcf', layer, '.', ...fromRoot]);
   return layer;
+}
+
+/** Its libraries may lie in the cache folder, so they go to /usr/lib, where the loader looks, too. */
+async function linkServerProgram(
+  name: (typeof serverPrograms)[number],
+  root: string,
+): Promise<void> {
+  const { path, env } = await ensureDebianProgram(name);
+  const file = (await runOrThrow('which', [path])).trim();
+  await symlink(file, join(root, 'bin', name));
+  await mkdir(join(root, 'usr/lib'), { recursive: true });
+  // ldd fails for a static program, which needs none.
+  const { stdout } = await run('ldd', [file], { capture: true, env: { ...process.env, ...env } });
+  for (const [library] of stdout.matchAll(/(?<==> )\/\S+/g)) {
+    const link = join(root, 'usr/lib', basename(library));
+    if (!existsSync(link)) await symlink(library, link);
+  }
 }

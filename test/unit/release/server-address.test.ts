@@ -51,7 +51,7 @@ test.each([
     problem === undefined ? [] : [expect.stringContaining(problem)],
   );
   expect(JSON.stringify(found)).not.toContain('hunter2');
-  const isWrong = /empty|no URL|has a/.test(problem ?? '');
+  const isWrong = /empty|no URL|has a|does not exist/.test(problem ?? '');
   expect(found.every(({ status }) => status === 'warn')).toBe(!isWrong);
 });
 

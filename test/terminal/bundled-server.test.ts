@@ -1,0 +1,60 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+
+const bundled = ['--backend=redis', '--redis-bundled'];
+
+describeCluster('a bundled server', (cluster) => {
+  test('keeps its password until the uninstall, and shows it nowhere', async () => {
+    const { run, kubectl, directory } = await openWorkplace(cluster, await makeNamespace(cluster));
+    const shown: string[] = [];
+    const succeed = async (...args: string[]) => {
+      const result = await run(args);
+      expect(result).toMatchObject({ code: 0 });
+      shown.push(result.stdout, result.stderr);
+      return result.stdout;
+    };
+    const readPassword = async () =>
+      atob(
+        (await kubectl('get', 'secret/xerv-bundled-redis', '-o=jsonpath={.data.password}')).stdout,
+      );
+    const fromFile = ['install', '-f', 'xerv-values.yaml', '--yes'];
+
+    await succeed('plan', ...bundled, '--out=plan.json');
+    expect(await succeed('install', '--plan=plan.json', '--yes')).toContain('1 of 1 ready');
+    const password = await readPassword();
+    expect(password).toHaveLength(48);
+    expect(await succeed(...fromFile)).toContain('Already up to date');
+
+    const image = 'dispatch.redis.bundled.image=';
+    const failed = await run(['upgrade', `--set=${image}redis:unpullable`, '--yes', '-o', 'json']);
+    expect(failed.stdout).toContain('Redis restarts and loses its data');
+    expect(outcomeOf(failed)).toMatchObject({
+      diagnoses: [{ cause: 'image-pull', next: expect.stringContaining(image) }],
+    });
+    await succeed('upgrade', '--redis-url=redis://redis.example', '--yes');
+    expect((await kubectl('get', 'deployments', '-o=name')).stdout).not.toContain('bundled');
+    expect(await succeed('rollback', '--yes')).toContain('Revision 1 is restored');
+    expect(await readPassword()).toBe(password);
+    for (const file of ['plan.json', 'xerv-values.yaml'])
+      shown.push(await readFile(join(directory, file), 'utf8'));
+    expect(shown.join()).not.toContain(password);
+
+    await succeed('uninstall', '--yes');
+    expect((await kubectl('get', 'pods,secrets', '-o=name')).stdout).toBe('');
+    await succeed(...fromFile);
+    expect(await readPassword()).toHaveLength(48);
+  }, 300_000);
+
+  test('cannot be combined with an address, unless that comes from a variable', async () => {
+    const { run } = await openWorkplace(cluster, 'team');
+    const both = await run(['render', ...bundled, '--redis-secret=mine']);
+    expect(both).toMatchObject({ code: 2, stderr: expect.stringContaining('Leave out one') });
+    const rendered = await run(['render', ...bundled], {
+      env: { XERV_DEPLOY_REDIS_URL: 'redis://cache' },
+    });
+    expect(rendered.stderr).toContain('create secret generic xerv-bundled-redis');
+  });
+});

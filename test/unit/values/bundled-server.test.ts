@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import type { ManualChange } from '../../../src/cluster/reads/change.ts';
+import { valuesToKeep } from '../../../src/deploy/manual-values.ts';
+import { type Layer, userValues } from '../../../src/values/layers.ts';
+import { extractSecrets } from '../../../src/values/secrets.ts';
+import type { Tree } from '../../../src/values/tree.ts';
+
+const on = { bundled: { enabled: true } };
+const off = { bundled: { enabled: false } };
+const url = 'redis://:hunter2@cache';
+const moved = { url: '', existingSecret: 'moved', existingSecretKey: 'url' };
+
+test.each<[Tree, Tree, Tree]>([
+  [on, { url: 'redis://cache' }, { ...off, url: 'redis://cache' }],
+  [on, { existingSecret: 'mine' }, { ...off, existingSecret: 'mine' }],
+  [on, { url }, { ...off, ...moved }],
+  [on, { url: '' }, { ...on, url: '' }],
+  [{ url }, on, on],
+  [{ existingSecret: 'mine' }, on, { ...on, existingSecret: '' }],
+  [{}, { ...on, url }, { ...on, ...moved }],
+])('the later choice of a server wins: %j, then %j', (first, second, merged) => {
+  const given = [first, second].map(
+    (redis): Layer => ({
+      origin: { kind: 'file', path: 'values.yaml' },
+      values: { dispatch: { redis } },
+    }),
+  );
+  const { layers } = extractSecrets(given, () => 'moved');
+  expect(userValues(layers)).toEqual({ dispatch: { redis: merged } });
+});
+
+test('manual changes of the bundled server never become values of XERV', () => {
+  const changes = [
+    ['spec.replicas', 0],
+    ['spec.template.spec.containers[redis].resources.limits.memory', '1Gi'],
+  ].map(
+    ([path, live]) => ({ object: 'Deployment/xerv-bundled-redis', path, live }) as ManualChange,
+  );
+  expect(valuesToKeep(changes, { dispatch: { backend: 'redis', redis: on } })).toEqual({
+    dispatch: { redis: { bundled: { resources: { limits: { memory: '1Gi' } } } } },
+  });
+});

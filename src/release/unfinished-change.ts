@@ -1,5 +1,5 @@
 import { type ManifestWorkload, workloadsOf } from '../cluster/manifest.ts';
-import { anyObject, type Workload } from '../cluster/objects.ts';
+import { anyObject, type Workload, workload } from '../cluster/objects.ts';
 import { collectionOf } from '../cluster/paths.ts';
 import type { Release } from '../cluster/types.ts';
 import { type CommandTarget, ownCommand } from '../command-text.ts';
@@ -47,6 +47,19 @@ export async function noteChange(
   const body = { metadata: { annotations: changeNote(wanted, revision) } };
   const noted = await api.patch(ownFields(path), body, anyObject);
   if (noted.ok) await giveUpFields(api, path);
+}
+
+/** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
+export async function dropEarlyNote({ deps, plan, done }: Change): Promise<void> {
+  const [main] = workloadsOf(plan.manifest.objects);
+  if (!main || !plan.live || done.halfway) return;
+  const { namespace, name, revision } = plan.live;
+  const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
+  const live = await deps.api.get(path, workload);
+  if (!live.ok || unfinishedChange(live.value, revision + 1).replicas === undefined) return;
+  const made = await deps.releases.revision({ namespace, name, revision: revision + 1 });
+  const body = { metadata: { annotations: { [annotations.replicas]: null } } };
+  if (made.ok && !made.value) await deps.api.patch(ownFields(path), body, anyObject);
 }
 
 /** Reads the note. `upgrade` finishes the change, and `status` shows it. */

@@ -140,10 +140,8 @@ export function ranBefore({ newest, ranRevisions }: ReleaseHistory): number | un
 
 /** Where `rollback` will go after one more change. */
 export function lastWorkingRevision(history: ReleaseHistory): number | undefined {
-  const { revision, status } = history.newest;
-  return status === 'deployed' && stateOf(history, revision) === 'ran'
-    ? revision
-    : ranBefore(history);
+  const { revision } = history.newest;
+  return stateOf(history, revision) === 'ran' ? revision : ranBefore(history);
 }
 
 /** A note for a release without a working earlier revision; undefined for a first install. */

@@ -25,6 +25,25 @@ const known: Readonly<Record<string, History>> = {
       ['run', 'upgrade --yes'],
     ],
   },
+  'a cancelled change of members, then members that were scaled away': {
+    helm: 'helm4',
+    moves: [
+      ['run', 'install --backend=raft --replicas=3 --yes'],
+      [
+        'interrupt',
+        'upgrade --image=ghcr.io/ml-rust/xerv:0.1.1 --replicas=5 --yes',
+        'Ctrl+C',
+        2,
+        '',
+      ],
+      ['run', 'upgrade --image=ghcr.io/ml-rust/xerv:0.1.2 --yes'],
+      ['kubectl', 'scale WORKLOAD --replicas=2'],
+      [
+        'run',
+        'upgrade --image=ghcr.io/ml-rust/xerv:0.1.4-unpullable --yes --manual-changes=overwrite',
+      ],
+    ],
+  },
   'a job that is killed while helm runs': {
     helm: 'helm4',
     moves: [

@@ -3,7 +3,7 @@ import type { Workload } from '../../cluster/objects.ts';
 import { getNode, setNode } from '../../values/tree.ts';
 import { backendOf } from '../follow-rollout.ts';
 import { changesPods, type PlannedObject } from '../preview.ts';
-import { noteChange } from '../unfinished-change.ts';
+import { dropEarlyNote, noteChange } from '../unfinished-change.ts';
 import { applyWithHelm } from './run-helm.ts';
 import type { Change, StepEnd } from './step.ts';
 
@@ -29,6 +29,9 @@ export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number 
   const running = live(name);
   const [before, after] = [running, main.object].map((one) => one?.spec.replicas ?? 0);
   if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
+  // Pods that somebody scaled away only come back. A revision without them would change more than the review says.
+  const [recorded] = workloadsOf(plan.live?.manifest.objects ?? []);
+  if (recorded?.object.spec.replicas === after) return undefined;
   return backendOf(wanted) === 'raft' || keepsOthersAway(running) ? before : undefined;
 }
 
@@ -56,6 +59,7 @@ export async function changePodsFirst(
   const values = setNode(plan.values, ['replicaCount'], replicas);
   const failed = await applyWithHelm({ ...change, plan: { ...plan, values } });
   await noteChange(change, { replicas: wanted }, revision);
-  if (!failed) done.halfway = revision;
+  if (failed) await dropEarlyNote(change);
+  else done.halfway = revision;
   return failed;
 }

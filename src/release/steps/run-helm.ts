@@ -1,5 +1,6 @@
 import { helmJson } from '../../values/yaml.ts';
 import type { ApplyPlan } from '../types.ts';
+import { dropEarlyNote } from '../unfinished-change.ts';
 import type { Change, StepEnd } from './step.ts';
 
 type HelmInput = Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
@@ -7,6 +8,7 @@ type HelmInput = Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
 /** Runs helm, which applies the objects but does not wait for pods. */
 export async function runHelm(change: Change): Promise<StepEnd | undefined> {
   change.done.startedHelm = true;
+  await dropEarlyNote(change);
   return applyWithHelm(change);
 }
 

@@ -20,6 +20,7 @@ test.each([
   ['an earlier revision if the live one never ran', ['superseded', 'deployed'], [1], 1],
   ['nowhere if helm only says superseded', ['superseded', 'deployed'], [], undefined],
   ['an earlier revision if helm failed', ['superseded', 'failed'], [1], 1],
+  ['the live revision after an interrupted uninstall', ['superseded', 'failed'], [2, 1], 2],
   ['nowhere if the first install failed', ['failed'], [], undefined],
 ])('the way back leads to %s', (_, statuses, ran, revision) => {
   expect(lastWorkingRevision(history(statuses, ran))).toBe(revision);

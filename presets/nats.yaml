@@ -1,5 +1,5 @@
 # title: NATS JetStream
-# summary: Three pods, each with its own queue and pipelines, until a later XERV shares them over NATS.
+# summary: Three pods, with your NATS or a new one.
 # needs:
 #   - NATS with JetStream that the pods can reach, with its URL in dispatch.nats.url or in a Secret (--nats-secret)
 #   - room for three pods of 200m CPU and 512Mi of memory

@@ -1,5 +1,5 @@
 # title: Observability
-# summary: JSON logs, and an alert when XERV is down; metrics, a dashboard and traces come with a later XERV. Works with any other preset.
+# summary: JSON logs, metrics, alerts, a dashboard and traces. Works with any other preset.
 # needs:
 #   - the Prometheus Operator (ServiceMonitor, PrometheusRule) and Grafana with its dashboard sidecar
 #   - the labels that your Prometheus selects by, in metrics.serviceMonitor.labels and monitoring.alerts.labels

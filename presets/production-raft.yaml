@@ -1,5 +1,5 @@
 # title: Production Raft cluster
-# summary: Five pods on five nodes, each with its own volume, queue and pipelines, until a later XERV joins them.
+# summary: Five pods on five nodes, a volume each.
 # needs:
 #   - five schedulable nodes, each with 500m CPU and 1Gi of memory free
 #   - a default StorageClass that provisions ReadWriteOnce volumes (or one named with --storage-class)

@@ -1,5 +1,5 @@
 # title: High throughput with Redis
-# summary: Ten pods, each with its own queue and pipelines, until a later XERV shares them over Redis.
+# summary: Ten pods, with your Redis or a new one.
 # needs:
 #   - Redis that the pods can reach, with its URL in dispatch.redis.url or in a Secret (--redis-secret)
 #   - room for ten pods of 200m CPU and 512Mi of memory

@@ -2,6 +2,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { startControlPlane } from '../test/cluster/control-plane/start.mjs';
 import { openTerminal } from './pictures/terminal.mjs';
 import { root, say, setUp } from './setup.mjs';
@@ -41,29 +42,31 @@ try {
     say(`docs/pictures/${name}.svg`);
   };
 
-  const [enter, up, down] = ['\r', '\u001b[A', '\u001b[B'];
-  await terminal.picture(/How do you want to run XERV/, '');
-  terminal.write(down);
-  await terminal.picture(/❯ Production Raft/, '');
-  terminal.write(enter);
-  await terminal.picture(/❯ 5/, '');
-  terminal.write(down);
+  /** A screen takes keys a moment after it is drawn. @param {string} key */
+  const press = (key) => sleep(200).then(() => terminal.write(key));
+  const [enter, tab, down] = ['\r', '\t', '\u001b[B'];
+  await take(
+    'start',
+    'The first screen: presets, and the answers that they fill in',
+    /❯ Evaluation[\s\S]*esc quit/,
+  );
+  await press(down);
+  for (const screen of [/❯ Production Raft/, /◆ Backend/, /❯ 5 /, /Which StorageClass/, /❯ 50Gi/]) {
+    await terminal.picture(screen, '');
+    await press(enter);
+  }
   await take(
     'question',
-    'A question of the wizard, with what a check says of the choice',
-    /XV-801/,
+    'A question of the wizard, between the other topics and their answers',
+    /◆ Mesh[\s\S]*tab review/,
   );
-  terminal.write(up);
-  await terminal.picture(/❯ 5/, '');
-  terminal.write(enter);
-  await terminal.picture(/Which StorageClass/, '');
-  terminal.write(enter);
+  await press(tab);
   await take(
     'review',
     'The review: the choices, what will change, and the checks',
     /y install.*↓ more/,
   );
-  terminal.write('y');
+  await press('y');
   await take('rollout', 'The rollout, with every step and pod', /[1-4] of 5 pods are ready/);
   await terminal.picture(/XERV is running/, '');
   await terminal.ended;

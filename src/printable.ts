@@ -9,6 +9,8 @@ const asciiReplacements: Readonly<Record<string, string>> = {
   '✓': '+',
   '✗': 'x',
   '●': 'o',
+  '◆': '*',
+  '○': 'o',
   '❯': '>',
   '×': 'x',
   '“': '"',

@@ -4,9 +4,17 @@ const colour = /\u001b\[\d+m/g;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: as above.
 const indent = /^(?:\u001b\[\d+m)* */;
 
+/** How the commands begin that we print. */
+const beginnings = [
+  /kubectl (?:-|(?:annotate|apply|auth|config|create|delete|describe|edit|get|label|logs|patch|port-forward|rollout|scale|taint|uncordon) )/,
+  /helm (?:--kube|(?:get|history|repo|rollback|test|uninstall|upgrade) )/,
+  /(?:istioctl|linkerd|flux) (?:--|(?:install|install-cni|upgrade|suspend|waypoint) )/,
+  /(?:npx )?create-xerv-deploy [a-z]/,
+  /curl (?:-|http)|read -r|printf ['%]/,
+];
+
 /** What people paste; it ends where the line ends. */
-const command =
-  /(?:kubectl (?:-|(?:annotate|apply|auth|create|delete|describe|edit|get|label|logs|patch|port-forward|rollout|scale|uncordon) )|helm (?:-|get|history|rollback|test|uninstall|upgrade) |create-xerv-deploy [a-z]).*/;
+const command = new RegExp(`(?:${beginnings.map(({ source }) => source).join('|')}).*`);
 
 /** A label and a command: on a line of its own, the command would stand apart from the other rows. */
 const commandRow = new RegExp(`^ *\\S+(?: \\S+){0,3} {2,}${command.source}`);
@@ -31,15 +39,23 @@ export function fold(text: string, columns: number | undefined): string {
 /** A command with its variables. */
 const wholeCommand = new RegExp(`(?:\\w+=\\S+ )*${command.source}`);
 /** Words as a shell reads them; a flag and its value stay together. */
-const words = /(?:--?[\w-]+ (?!-))?(?:'[^']*'|\\.|[^\s'\\])+/g;
+const words = /(?:--?[\w-]+ (?!-))?(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+/g;
 
 /**
  * As `fold`, for a screen that is drawn row by row: there, long commands continue on the next row as a
  * shell reads it, so that they can be copied.
  */
 export function foldRows(text: string, columns: number): string {
+  return fold(breakCommands(text, columns), columns);
+}
+
+/** A sentence may name a command, but nobody pastes it. */
+const sentenceEnd = /(?:\w\.|\(XV-\d+\))$/;
+
+/** Continues long commands on the next row as a shell reads them, and leaves all other lines alone. */
+export function breakCommands(text: string, columns: number): string {
   const rows = text.split('\n').flatMap((line) => {
-    const found = line.length > columns && wholeCommand.exec(line);
+    const found = line.length > columns && !sentenceEnd.test(line) && wholeCommand.exec(line);
     if (!found) return [line];
     const before = line.slice(0, found.index);
     return [
@@ -47,7 +63,7 @@ export function foldRows(text: string, columns: number): string {
       ...breakCommand(found[0], columns),
     ];
   });
-  return fold(rows.join('\n'), columns);
+  return rows.join('\n');
 }
 
 /** The indent of a further row, and the backslash at its end. */
@@ -58,13 +74,35 @@ function breakCommand(text: string, columns: number): readonly string[] {
   const fitting = (text.match(words) ?? []).flatMap((word) =>
     word.length + margin > columns ? word.split(/(?<=^--?[\w-]+) /) : [word],
   );
-  for (const word of fitting) {
+  const variables: string[] = [];
+  for (const whole of fitting) {
+    const word = whole.length + margin > columns ? shorten(whole, columns, variables) : whole;
     const row = rows.at(-1) ?? '';
     if (row !== '' && row.length + word.length + ' \\ '.length > columns) rows.push(`  ${word}`);
     else rows[rows.length - 1] = row === '' ? word : `${row} ${word}`;
   }
   const continued = rows.map((row, index) => (index < rows.length - 1 ? `${row} \\` : row));
-  return continued.every((row) => row.length <= columns) ? continued : commentOut(text, columns);
+  return continued.every((row) => row.length <= columns)
+    ? [...variables, ...continued]
+    : commentOut(text, columns);
+}
+
+/**
+ * Puts a word that is wider than a row, such as a URL, together from shell variables. A backslash cannot
+ * continue it: the indent of the next row would split it.
+ * @param variables receives their assignments
+ */
+function shorten(word: string, columns: number, variables: string[]): string {
+  const isLiteral = /^(?:'[^']*'|[\w@%+=:,./-])+$/.test(word);
+  if (!isLiteral) return word;
+  const most = Math.max(2, columns - "part99=''".length);
+  const part = new RegExp(`.{1,${most}}$|.{${most >> 1},${most}}(?=/)|.{1,${most}}`, 'gu');
+  const names = (word.replaceAll("'", '').match(part) ?? []).map((text) => {
+    const name = `part${variables.length + 1}`;
+    variables.push(`${name}='${text}'`);
+    return `$${name}`;
+  });
+  return `"${names.join('')}"`;
 }
 
 /** Cut within a word, a pasted command would run as several, such as a bare `> file`. */

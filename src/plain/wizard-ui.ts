@@ -2,6 +2,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { explainWords } from '../wizard/glossary.ts';
 import {
   type ChoiceScreen,
+  describeStep,
   filterOptions,
   hasFilter,
   type KeyAction,
@@ -9,6 +10,8 @@ import {
   type Reply,
   type ReviewScreen,
   type TextScreen,
+  type Trail,
+  toggle,
   type Ui,
 } from '../wizard/ui.ts';
 import { AskCancelled } from './ask.ts';
@@ -34,6 +37,7 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
   const reader = openLineReader(stdin, write, interrupt);
   let place = '';
   let isFirst = true;
+  let lastStep: number | undefined;
   /** What was said since the last screen began. */
   let screen = '';
   const say = (text: string) => {
@@ -44,10 +48,26 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
   const print = (lines: readonly Line[]) => {
     for (const line of formatLines(lines, palette)) say(`${line}\n`);
   };
-  const open = (title: string, lines: readonly Line[] = []) => {
+  /** Lists the topics once for each step: a screen reader reads every line. */
+  const printTrail = (trail: Trail) => {
+    const { topics, current } = trail;
+    say(`\n${palette.strong(describeStep(trail))}`);
+    if (current === lastStep) return;
+    say('\n');
+    const width = Math.max(...topics.map(({ label }) => label.length)) + 2;
+    print(
+      topics.map(({ label, answer }, index) => ({
+        text: `${label.padEnd(width)}${index === current ? 'this step' : answer}`,
+        sign: index < current ? 'done' : index === current ? 'running' : 'waiting',
+      })),
+    );
+  };
+  const open = (title: string, lines: readonly Line[] = [], trail?: Trail) => {
     if (isFirst) say('Type ? where a word needs an explanation.\n');
     isFirst = false;
     screen = '';
+    if (trail) printTrail(trail);
+    lastStep = trail?.current;
     say(`\n${palette.strong(title)}\n`);
     print(lines);
   };
@@ -63,14 +83,38 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     }
   };
 
+  const tick = async (screen: ChoiceScreen): Promise<Reply> => {
+    const { title, lines, trail, options, footer = [] } = screen;
+    let { ticked = [] } = screen;
+    open(title, [...(lines ?? []), ...footer], trail);
+    for (;;) {
+      options.forEach((option, index) => {
+        say(
+          `  ${index + 1}. [${ticked.includes(option.value) ? 'x' : ' '}] ${describeOption(option)}\n`,
+        );
+      });
+      say(describeLetters(screen));
+      const typed = await read('Numbers to tick or untick, Enter to continue, or b to go back: ');
+      if (typed === '') return { kind: 'chosen', value: ticked.join() };
+      const reply = replyToLetter(screen, typed, ticked.join());
+      if (reply) return reply;
+      const named = typed.split(/[ ,]+/).map((number) => options[Number(number) - 1]?.value);
+      if (named.every((value) => value !== undefined)) ticked = named.reduce(toggle, ticked);
+      else say(`Type numbers from 1 to ${options.length}, such as 1 3.\n`);
+    }
+  };
+
   const choose = async (screen: ChoiceScreen): Promise<Reply> => {
+    if (screen.ticked) return tick(screen);
     const { title, lines, options, selected, advise, backLabel = 'go back' } = screen;
     const list = (shown: readonly Option[]) =>
       options.forEach((option, index) => {
         if (shown.includes(option)) say(`  ${index + 1}. ${describeOption(option)}\n`);
       });
-    open(title, lines);
+    open(title, lines, screen.trail);
     list(options);
+    print(screen.footer ?? []);
+    say(describeLetters(screen));
     const part = hasFilter(screen) ? ', part of a name,' : ',';
     const usual = Math.max(
       0,
@@ -78,7 +122,8 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     );
     for (;;) {
       const typed = await read(`Number${part} or b to ${backLabel} [${usual + 1}]: `);
-      if (typed === 'b') return { kind: 'back' };
+      const reply = replyToLetter(screen, typed, options[usual]?.value ?? '');
+      if (reply) return reply;
       const chosen = options[typed === '' ? usual : Number(typed) - 1];
       if (!chosen) {
         const found = filterOptions(options, typed);
@@ -98,8 +143,8 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     }
   };
 
-  const type = async ({ title, lines, value, placeholder, check, isSecret }: TextScreen) => {
-    open(title, lines);
+  const type = async ({ title, lines, value, placeholder, check, isSecret, trail }: TextScreen) => {
+    open(title, lines, trail);
     const usual = value
       ? ` [${isSecret ? 'the one before' : value}]`
       : placeholder
@@ -168,8 +213,26 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
   };
 }
 
+const reviewKey: KeyAction = { id: 'review', key: 'v', label: 'skip to the review' };
+
+function lettersOf({ actions = [], offersReview }: ChoiceScreen): readonly KeyAction[] {
+  return offersReview ? [...actions, reviewKey] : actions;
+}
+
+function describeLetters(screen: ChoiceScreen): string {
+  return describeActions(lettersOf(screen)).replace(/, $/, '\n');
+}
+
+/** @param value the answer that stands */
+function replyToLetter(screen: ChoiceScreen, typed: string, value: string): Reply | undefined {
+  if (typed === 'b') return { kind: 'back' };
+  const action = lettersOf(screen).find(({ key }) => key === typed);
+  if (action === reviewKey) return { kind: 'chosen', value, skipsToReview: true };
+  return action && { kind: 'action', id: action.id, value };
+}
+
 function describeOption({ label, hint, note, blocked }: Option): string {
-  const detail = blocked ? `cannot work here: ${blocked}` : hint;
+  const detail = blocked ? `unavailable, ${blocked}` : hint;
   return [label, note && `(${note})`, detail && `- ${detail}`].filter(Boolean).join(' ');
 }
 

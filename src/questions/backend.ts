@@ -1,15 +1,10 @@
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { serverNames } from '../values/servers.ts';
-import { hasFeature } from '../xerv-features.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
 import type { Option, Question } from './question.ts';
-
-/** What the backends do once XERV shares work between replicas. */
-const later = hasFeature('sharedQueue') ? '' : ' with a later XERV';
-const tolerates = hasFeature('sharedQueue') ? 'tolerates' : 'a later XERV tolerates';
 
 export const backendQuestions: readonly Question[] = [
   choiceQuestion({
@@ -21,22 +16,22 @@ export const backendQuestions: readonly Question[] = [
       {
         value: 'memory',
         label: 'Memory',
-        description: 'one pod',
+        description: 'for trying out: one pod',
       },
       {
         value: 'raft',
         label: 'Raft',
-        description: `pods with a volume each; one cluster${later}`,
+        description: 'for a cluster without another server: a volume per pod',
       },
       {
         value: 'redis',
         label: 'Redis',
-        description: `pods that share your Redis${later}`,
+        description: 'for high throughput: your Redis or a new one',
       },
       {
         value: 'nats',
         label: 'NATS',
-        description: `pods that share your NATS${later}`,
+        description: 'for streaming: your NATS or a new one',
       },
     ],
     followedBy: [
@@ -68,6 +63,13 @@ export const backendQuestions: readonly Question[] = [
       const isOpen = dispatch.backend === 'raft' && !isGiven(given, 'replicaCount');
       return isOpen && nodes >= 3 ? '3' : undefined;
     },
+    implied: {
+      by: 'backend',
+      answer: ({ dispatch: { backend }, replicaCount }) => {
+        if (backend === 'memory' && replicaCount > 1) return '1';
+        return backend === 'raft' && replicaCount % 2 === 0 ? '3' : undefined;
+      },
+    },
     read: ({ replicaCount }) => String(replicaCount),
     write: (answer) => parseCount(answer, (count) => ({ replicaCount: count })),
   }),
@@ -80,14 +82,14 @@ function counts({ dispatch }: Values): readonly Option[] {
     case 'raft':
       return [
         plainOption('1', 'for trying out: its volume is the only copy'),
-        plainOption('3', `${tolerates} the loss of one`),
-        plainOption('5', `${tolerates} the loss of two`),
-        plainOption('7', `${tolerates} the loss of three`),
+        plainOption('3', 'a majority stays up if one fails'),
+        plainOption('5', 'a majority stays up if two fail'),
+        plainOption('7', 'a majority stays up if three fail'),
       ];
     default:
       return [
         plainOption('1', 'down while it restarts'),
-        plainOption('3', `${tolerates} the loss of one`),
+        plainOption('3', 'two stay up while one restarts'),
         plainOption('10', 'high throughput'),
       ];
   }

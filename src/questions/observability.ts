@@ -151,6 +151,7 @@ export const observabilityQuestions: readonly Question[] = [
     short: 'traces to {}',
     section: 'observability',
     title: 'Where should traces be sent?',
+    ifEmpty: 'no tracing',
     placeholder: 'URL',
     help: 'OpenTelemetry collector for traces, gRPC, usually port 4317',
     needs: ['knownServices'],

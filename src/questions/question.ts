@@ -91,6 +91,11 @@ export interface Question {
    * value is preselected instead.
    */
   readonly suggest?: (context: SuggestionContext) => string | undefined;
+  /** The answer that follows when the user changes the question `by` and leaves this one open. */
+  readonly implied?: {
+    readonly by: string;
+    readonly answer: (values: Values, given: Tree) => string | undefined;
+  };
   /**
    * Reads the answer from the values; undefined if there is none, or if the options cannot express
    * it. An empty answer is valid: none, or the default of chart or cluster.

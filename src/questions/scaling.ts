@@ -1,9 +1,10 @@
-import { scalerOf } from '../values/scale.ts';
+import { replicaRange, scalerOf } from '../values/scale.ts';
 import { hasFeature } from '../xerv-features.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
 import { accept, type Question, reject } from './question.ts';
+import { startingMaximum, startingMinimum } from './starting-range.ts';
 import { triggerQuestions } from './triggers.ts';
 
 const modes = {
@@ -12,6 +13,14 @@ const modes = {
   recreate: 'Recreate',
   'in-place': 'InPlaceOrRecreate',
 } as const;
+
+const minimumHints = [
+  'none while there is no work',
+  'one is always up',
+  'one is up while the other restarts',
+];
+
+const ascending = (...counts: number[]) => [...new Set(counts)].sort((one, other) => one - other);
 
 export const scalingQuestions: readonly Question[] = [
   choiceQuestion({
@@ -24,16 +33,17 @@ export const scalingQuestions: readonly Question[] = [
       {
         value: 'hpa',
         label: 'HPA',
-        description: 'by CPU usage; needs metrics-server',
+        description: 'by CPU usage, with the autoscaler of Kubernetes',
       },
       {
         value: 'keda',
         label: 'KEDA',
         description: hasFeature('sharedQueue')
-          ? 'by queued work; needs KEDA'
-          : 'by CPU usage, and by queued work with a later XERV; needs KEDA',
+          ? 'by queued work'
+          : 'by CPU usage, or by other triggers that you add',
       },
     ],
+    followedBy: ['min-replicas', 'max-replicas'],
     judgedBy: ['XV-203', 'XV-401', 'XV-404', 'XV-405', 'XV-406', 'XV-409', 'XV-410'],
     read: ({ keda, autoscaling }) => (keda.enabled ? 'keda' : autoscaling.enabled ? 'hpa' : 'none'),
     write: (answer) => ({
@@ -50,10 +60,11 @@ export const scalingQuestions: readonly Question[] = [
     placeholder: 'N',
     help: 'minimum replicas with --autoscaling',
     when: (values) => scalerOf(values) !== undefined,
-    options: () => [
-      plainOption('1', 'one is always up'),
-      plainOption('2', 'one is up while the other restarts'),
-    ],
+    options: ({ values }) =>
+      ascending(1, 2, values.replicaCount || 1, replicaRange(values).least).map((count) =>
+        plainOption(String(count), minimumHints[count] ?? `${count} are always up`),
+      ),
+    implied: { by: 'autoscaling', answer: startingMinimum },
     judgedBy: ['XV-204', 'XV-403'],
     read: (values) =>
       String(values.keda.enabled ? values.keda.minReplicaCount : values.autoscaling.minReplicas),
@@ -79,7 +90,13 @@ export const scalingQuestions: readonly Question[] = [
     placeholder: 'N',
     help: 'maximum replicas with --autoscaling',
     when: (values) => scalerOf(values) !== undefined,
-    options: () => ['5', '10', '20'].map((count) => plainOption(count, '')),
+    options: ({ values }) => {
+      const { least, most } = replicaRange(values);
+      return ascending(5, 10, 20, most || 1)
+        .filter((count) => count >= least || count === most)
+        .map((count) => plainOption(String(count), ''));
+    },
+    implied: { by: 'autoscaling', answer: startingMaximum },
     judgedBy: ['XV-203', 'XV-403', 'XV-411'],
     read: (values) =>
       String(values.keda.enabled ? values.keda.maxReplicaCount : values.autoscaling.maxReplicas),

@@ -1,5 +1,5 @@
 import { Box, type DOMElement, type Key, useBoxMetrics } from 'ink';
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import {
   type Advice,
   type ChoiceScreen,
@@ -7,10 +7,12 @@ import {
   hasFilter,
   type Option,
   type Reply,
+  toggle,
 } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
+import { Topics, topicWidth } from './Trail.tsx';
 import { fieldWith, typeInto } from './text-field.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
@@ -24,9 +26,10 @@ interface ChoiceProps {
   readonly onReply: (reply: Reply) => void;
 }
 
-/** Choose one of several; below them, what the checks say about the highlighted one. */
+/** Choose one of several, or tick some; below them, what the checks say about the highlighted one. */
 export function Choice({ screen, onReply }: ChoiceProps) {
-  const { title, lines, selected, advise } = screen;
+  const { title, lines = [], selected, advise, trail, offersReview, preview, footer = [] } = screen;
+  const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
   const isTyping = hasFilter(screen);
   const [filter, newestFilter, setFilter] = useLiveState('');
   const options = filterOptions(screen.options, filter);
@@ -47,12 +50,17 @@ export function Choice({ screen, onReply }: ChoiceProps) {
     const shown = filterOptions(screen.options, typed);
     const value = shown[now]?.value;
     // Fixes belong to the option that is drawn, which the cursor may have left.
-    const action =
-      now === index && actions.find((one) => one.key === input && key.ctrl === isTyping);
+    const offered = now === index ? actions : screen.actions;
+    const action = offered?.find((one) => one.key === input && key.ctrl === isTyping);
     if (key.escape) return typed === '' ? onReply({ kind: 'back' }) : filterBy('');
     if (value !== undefined) {
-      if (key.return) return onReply({ kind: 'chosen', value });
-      if (action) return onReply({ kind: 'action', id: action.id, value });
+      const ticks = newestTicked();
+      const answer = ticks?.join() ?? value;
+      if (ticks && input === ' ') return setTicked(toggle(ticks, value));
+      if (key.return) return onReply({ kind: 'chosen', value: answer });
+      if (key.tab && !key.shift && offersReview)
+        return onReply({ kind: 'chosen', value: answer, skipsToReview: true });
+      if (action) return onReply({ kind: 'action', id: action.id, value: answer });
       const next = moveTo(isTyping ? '' : input, key, now, shown.length);
       if (next !== undefined) return setIndex(next);
     }
@@ -62,14 +70,33 @@ export function Choice({ screen, onReply }: ChoiceProps) {
     }
   });
 
-  const width = Math.max(...screen.options.map(({ label }) => label.length)) + 2;
+  // On the trail, hints line up with the answers.
+  const narrowest = trail ? topicWidth - '│ ❯ '.length : 0;
+  const width = Math.max(narrowest, ...screen.options.map(({ label }) => label.length + 2));
+  const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
     <Screen
       title={title}
-      keys={['↑↓ move', 'enter select']}
+      trail={trail}
+      // Lines hold commands: the bar of the whole trail would be copied with them.
+      neededRows={lines.length > 0 ? Infinity : screen.options.length + 2}
+      keys={[
+        ...(ticked ? ['space tick', 'enter continue'] : ['↑↓ move', 'enter select']),
+        ...(offersReview ? ['tab review'] : []),
+      ]}
+      below={
+        <>
+          {preview && <Preview preview={preview} value={options[index]?.value ?? ''} />}
+          {notes.length > 0 && (
+            <Box marginTop={1}>
+              <Lines lines={notes} />
+            </Box>
+          )}
+        </>
+      }
       actions={actions}
       backLabel={screen.backLabel ?? 'back'}
-      said={[...options, ...advice.lines].map((one) => Object.values(one).join(' ')).join('\n')}
+      said={[...options, ...notes].map((one) => Object.values(one).join(' ')).join('\n')}
       follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
       isTyping={isTyping}
       hasHelp
@@ -81,7 +108,7 @@ export function Choice({ screen, onReply }: ChoiceProps) {
         )
       }
     >
-      {lines && lines.length > 0 && (
+      {lines.length > 0 && (
         <Box marginBottom={1}>
           <Lines lines={lines} />
         </Box>
@@ -89,15 +116,28 @@ export function Choice({ screen, onReply }: ChoiceProps) {
       {options.length === 0 && <Text>Nothing has this in its name.</Text>}
       {options.map((option, place) => (
         <Box key={option.value} {...(place === index && { ref: highlighted })}>
-          <OptionRow option={option} isHighlighted={place === index} width={width} />
+          <OptionRow
+            option={option}
+            isHighlighted={place === index}
+            width={width}
+            isTicked={ticked?.includes(option.value)}
+          />
         </Box>
       ))}
-      {advice.lines.length > 0 && (
-        <Box marginTop={1}>
-          <Lines lines={advice.lines} />
-        </Box>
-      )}
     </Screen>
+  );
+}
+
+/** The answers that the highlighted option fills in. */
+function Preview({
+  preview,
+  value,
+}: Required<Pick<ChoiceScreen, 'preview'>> & { readonly value: string }) {
+  const rows = useMemo(() => preview(value), [preview, value]);
+  return (
+    <Box flexDirection="column" marginTop={1}>
+      <Topics rows={rows} />
+    </Box>
   );
 }
 
@@ -114,7 +154,9 @@ function OptionRow({
   option: { label, hint, note, blocked, onOneLine },
   isHighlighted,
   width,
+  isTicked,
 }: {
+  readonly isTicked: boolean | undefined;
   readonly option: Option;
   readonly isHighlighted: boolean;
   readonly width: number;
@@ -125,8 +167,13 @@ function OptionRow({
       <Box width={2} flexShrink={0}>
         <Text color="cyan">{isHighlighted ? '❯' : ' '}</Text>
       </Box>
+      {isTicked !== undefined && (
+        <Box width={4} flexShrink={0}>
+          {isTicked ? <Text color="green">[x]</Text> : <Text dimColor>[ ]</Text>}
+        </Box>
+      )}
       <Box width={width} flexShrink={0}>
-        <Text bold={isHighlighted} dimColor={blocked !== undefined}>
+        <Text bold={isHighlighted} dimColor={blocked !== undefined && !isHighlighted}>
           {label}
         </Text>
       </Box>

@@ -1,4 +1,5 @@
-import { Box } from 'ink';
+import { Box, useWindowSize } from 'ink';
+import { breakCommands } from '../plain/fold.ts';
 import { findDetails, type Line, type Sign, widthOf } from '../plain/line.ts';
 import { Text } from './Text.tsx';
 
@@ -14,11 +15,13 @@ const signs: Readonly<Record<Sign, readonly [string, string]>> = {
 /** Paragraphs and labelled rows; long text wraps within its column. */
 export function Lines({ lines }: { readonly lines: readonly Line[] }) {
   const isDetail = findDetails(lines);
+  // The frame keeps a column free on each side.
+  const room = useWindowSize().columns - 2;
   return (
     <Box flexDirection="column">
       {lines.map((line, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
-        <Row key={index} line={line} indent={isDetail[index] ? 2 : 0} />
+        <Row key={index} line={line} room={room} indent={isDetail[index] ? 2 : 0} />
       ))}
     </Box>
   );
@@ -27,11 +30,14 @@ export function Lines({ lines }: { readonly lines: readonly Line[] }) {
 function Row({
   line: { text, label, sign, tone },
   indent,
+  room,
 }: {
+  readonly room: number;
   readonly line: Line;
   readonly indent: number;
 }) {
   const [mark, color] = sign ? signs[sign] : [];
+  const taken = indent + (label === undefined ? 0 : widthOf(label)) + (sign ? 2 : 0);
   return (
     <Box paddingLeft={indent}>
       {label !== undefined && (
@@ -45,10 +51,12 @@ function Row({
         </Box>
       )}
       <Box flexDirection="column">
-        {text.split('\n').map((line, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
-          <Hanging key={index} line={line} tone={tone} />
-        ))}
+        {breakCommands(text, room - taken)
+          .split('\n')
+          .map((line, index) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
+            <Hanging key={index} line={line} tone={tone} />
+          ))}
       </Box>
     </Box>
   );

@@ -3,11 +3,12 @@ import { type ReactNode, useContext, useRef, useState } from 'react';
 import { smallestScreen } from '../cli/terminal.ts';
 import type { Line } from '../plain/line.ts';
 import { explainWords } from '../wizard/glossary.ts';
-import type { KeyAction } from '../wizard/ui.ts';
+import type { KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
 import { Lines } from './Lines.tsx';
 import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
+import { OnTrail, ShortTrail } from './Trail.tsx';
 import { useKeys } from './use-keys.ts';
 
 /** A row of the content, as Ink measures it. */
@@ -19,6 +20,11 @@ interface Row {
 interface ScreenProps {
   readonly title: string;
   readonly lines?: readonly Line[] | undefined;
+  readonly trail?: Trail | undefined;
+  /** How many rows the question needs. Where the whole trail does not fit beside them, it takes one row. */
+  readonly neededRows?: number;
+  /** Follows the question and the trail, at full width. */
+  readonly below?: ReactNode;
   /** Such as `enter select`. */
   readonly keys?: readonly string[];
   readonly actions?: readonly KeyAction[] | undefined;
@@ -89,7 +95,9 @@ function HelpFrame({ title, lines = [], actions = [], said = '' }: ScreenProps) 
 function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const { title, lines = [], keys = [], actions = [], follow, backLabel, isTyping = false } = props;
   const { bottom, children, hasHelp, isHelp = false } = props;
+  const { trail, neededRows = 6, below } = props;
   const { columns, rows } = useWindowSize();
+  const wholeTrail = trail && frameRows + trail.topics.length + neededRows <= rows && trail;
   const { place } = useContext(Look);
   const viewport = useRef<DOMElement>(null);
   const content = useRef<DOMElement>(null);
@@ -97,12 +105,20 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const { height } = useBoxMetrics(content);
   const last = Math.max(0, height - room);
   const [scroll, setScroll] = useState(0);
-  const offset = Math.min(last, follow && room > 0 ? keepInSight(scroll, follow, room) : scroll);
+  // After paging, the highlighted row may be out of sight until the cursor moves.
+  const [pagedAt, setPagedAt] = useState<number>();
+  if (pagedAt !== undefined && pagedAt !== follow?.top) setPagedAt(undefined);
+  const above = wholeTrail ? wholeTrail.current + 1 : 0;
+  const followed = follow &&
+    pagedAt === undefined &&
+    room > 0 && { ...follow, top: follow.top + above };
+  const offset = Math.min(last, followed ? keepInSight(scroll, followed, room) : scroll);
   if (follow && offset !== scroll) setScroll(offset);
 
   useKeys(
     (_, key) => {
-      if (follow) return;
+      if (follow && !key.pageDown && !key.pageUp) return;
+      setPagedAt(follow?.top);
       if (key.downArrow) setScroll(Math.min(last, offset + 1));
       if (key.upArrow) setScroll(Math.max(0, offset - 1));
       if (key.pageDown) setScroll(Math.min(last, offset + room));
@@ -118,11 +134,17 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         Please enlarge the terminal to {fewest} columns and {fewestRows} rows.
       </Text>
     );
-  const scrolls = last > 0 && !follow;
+  const [down, up] = follow ? ['pgdn', 'pgup'] : ['↓', '↑'];
+  const body = (
+    <>
+      <Lines lines={lines} />
+      {children}
+    </>
+  );
   const shown = [
     ...keys,
     ...actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`),
-    ...(scrolls ? [offset < last ? '↓ more' : '↑ more'] : []),
+    ...(last > 0 ? [`${offset < last ? down : up} more`] : []),
     ...(backLabel ? [`esc ${backLabel}`] : []),
     ...(hasHelp ? ['? help'] : []),
   ];
@@ -132,10 +154,13 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         <Text bold>XERV</Text>
         <Text wrap="truncate-start">{place}</Text>
       </Box>
+      {trail && !wholeTrail && <ShortTrail trail={trail} />}
       <Box flexShrink={0} marginBottom={1}>
-        <Text bold color="cyan">
-          {title}
-        </Text>
+        {!wholeTrail && (
+          <Text bold color="cyan">
+            {title}
+          </Text>
+        )}
       </Box>
       <Box
         ref={viewport}
@@ -146,8 +171,14 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         contentOffsetY={offset}
       >
         <Box ref={content} flexDirection="column" flexShrink={0}>
-          <Lines lines={lines} />
-          {children}
+          {wholeTrail ? (
+            <OnTrail trail={wholeTrail} title={title}>
+              {body}
+            </OnTrail>
+          ) : (
+            body
+          )}
+          {below}
         </Box>
       </Box>
       {bottom && <Box flexShrink={0}>{bottom}</Box>}
@@ -162,10 +193,14 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   );
 }
 
+/** The heading and the keys, with their margins. */
+const frameRows = 5;
+
 const keyHelp: readonly Line[] = [
   { label: '↑ ↓', text: 'move, or scroll a long text' },
   { label: 'pgup, pgdn', text: 'scroll by a page' },
   { label: 'enter', text: 'select' },
+  { label: 'tab', text: 'in the walk: select, keep the other answers and go to the review' },
   { label: 'esc', text: 'back to the screen before; your answers stay' },
   { label: 'ctrl+c', text: 'quit; during a change it stops helm first' },
   { text: '' },

@@ -1,7 +1,8 @@
 import { usePaste } from 'ink';
-import { hasPassword, maskTyped } from '../values/mask.ts';
+import { hasPassword } from '../values/mask.ts';
 import { Text } from './Text.tsx';
 import { type Field, fieldWith, typeInto } from './text-field.ts';
+import { showTyped } from './typed-url.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
 
@@ -28,7 +29,7 @@ export function TextInput(props: TextInputProps) {
   });
   usePaste((text) => change(typeInto(newest(), text, {})));
   const isKnown = field.text === value && !hasPassword(value);
-  const shown = isKnown ? value : maskTyped(field.text, isSecret);
+  const shown = isKnown ? value : showTyped(field.text, isSecret);
   return (
     <Text>
       <Text color="cyan">❯ </Text>

@@ -26,7 +26,14 @@ export function Typing({ screen, onReply }: TypingProps) {
     else onReply({ kind: 'chosen', value: text });
   };
   return (
-    <Screen title={title} lines={lines} keys={['enter continue']} backLabel="back" isTyping>
+    <Screen
+      trail={screen.trail}
+      title={title}
+      lines={lines}
+      keys={['enter continue']}
+      backLabel="back"
+      isTyping
+    >
       <TextInput
         value={value}
         isSecret={isSecret}

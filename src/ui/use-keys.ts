@@ -17,7 +17,8 @@ export function useKeys(
       if ([...input].length < 2) return onKey(input, key);
       for (const character of input) {
         const isReturn = character === '\r';
-        onKey(isReturn ? '' : character, { ...key, return: isReturn });
+        const tab = character === '\t';
+        onKey(isReturn || tab ? '' : character, { ...key, return: isReturn, tab });
       }
     },
     { isActive: isOpen === (place === 'help') },

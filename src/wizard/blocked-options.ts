@@ -1,59 +1,45 @@
 import { catalogue } from '../checks/catalogue.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Finding } from '../checks/types.ts';
-import type { Cluster } from '../cluster/reads.ts';
-import type { CommandTarget } from '../command-text.ts';
+import { savedCluster } from '../cluster/reads.ts';
 import { questions } from '../questions/catalogue.ts';
-import type { Choices } from './choices.ts';
 import type { DecisionOption } from './path.ts';
-import { type Known, valuesOf } from './values-of.ts';
+import { currentValues, knownOf, targetOf, type WizardState, withAnswers } from './state.ts';
 
-/**
- * Why each option cannot work on this cluster; undefined where it can. Uses only checks that need no
- * rendered manifest. A check that fails with every option is not about this choice.
- */
+/** The failed checks of each option. A check that fails with every option is not about this choice. */
 export async function whyBlocked(
+  state: WizardState,
   options: readonly DecisionOption[],
-  choices: Choices,
-  known: Known,
-  reads: Cluster,
-  target: CommandTarget,
-): Promise<readonly (string | undefined)[]> {
-  const judged = options.map(({ answers }) => {
-    const ids = questions
-      .filter(({ id }) => id in answers)
-      .flatMap(({ judgedBy = [] }) => judgedBy);
-    const next = { ...choices, answers: { ...choices.answers, ...answers } };
-    return judge(ids, next, known, reads, target);
-  });
-  const failures = await Promise.all(judged);
+): Promise<readonly (readonly Finding[])[]> {
+  const failures = await Promise.all(options.map(({ answers }) => failuresWith(state, answers)));
   const isAboutIt = ({ check }: Finding) =>
     options.length === 1 ||
     failures.some((findings) => findings.every((other) => other.check !== check));
-  return failures.map((findings) => findings.find(isAboutIt)?.message);
+  return failures.map((findings) => findings.filter(isAboutIt));
 }
 
-async function judge(
-  ids: readonly string[],
-  choices: Choices,
-  known: Known,
-  reads: Cluster,
-  target: CommandTarget,
+/** What rules out these answers on this cluster. Uses only checks that need no rendered manifest. */
+export async function failuresWith(
+  state: WizardState,
+  answers: DecisionOption['answers'],
 ): Promise<readonly Finding[]> {
-  const { values, effective, given } = valuesOf(choices, known);
+  const ids = questions.filter(({ id }) => id in answers).flatMap(({ judgedBy = [] }) => judgedBy);
+  if (ids.length === 0) return [];
+  const { values, effective, given } = currentValues(withAnswers(state, answers));
+  const { live } = knownOf(state);
   const findings = await runChecks(
-    catalogue.filter(({ id }) => ids.includes(id)),
+    catalogue.filter(({ id }) => ids.includes(id) && !(id in state.choices.skips)),
     {
-      target,
-      action: known.live ? 'upgrade' : 'install',
+      target: targetOf(state),
+      action: live ? 'upgrade' : 'install',
       values,
       effective,
       given,
-      live: known.live?.values,
+      live: live?.values,
       helm: '',
       objects: [],
     },
-    reads,
+    state.cluster?.reads ?? savedCluster({}),
   );
-  return findings.filter(({ status, check }) => status === 'fail' && !(check in choices.skips));
+  return findings.filter(({ status }) => status === 'fail');
 }

@@ -2,7 +2,9 @@ import { looksLikeProduction } from '../checks/production.ts';
 import { readFacts } from '../cluster/facts.ts';
 import { listContexts } from '../cluster/kubeconfig.ts';
 import { openCluster } from '../cluster/reads.ts';
+import { shareReads } from '../cluster/share-reads.ts';
 import { subjectOf } from '../cluster/subject.ts';
+import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readLiveState } from '../deploy/live-state.ts';
 import { openSession, type Session } from '../deploy/session.ts';
@@ -14,6 +16,7 @@ import { findInContextNamespace, needsContextNamespace } from '../release/contex
 import type { TargetState } from '../release/target-state.ts';
 import { contextFor } from './context-for.ts';
 import { type ConnectedCluster, type WizardState, withChoices } from './state.ts';
+import type { KeyAction } from './ui.ts';
 
 /**
  * Connects to the chosen cluster. Where that fails, the user tries again, chooses another
@@ -157,19 +160,28 @@ async function connectTo(
       return offer;
     }
     if (state.problems.length > 0) throw new DeployError(exitCodes.unfit, state.problems);
-    const { target } = session;
-    const reads = openCluster({
-      api,
-      subject: subjectOf({ target, objects: [], effective: {} }),
-      signal,
-    });
-    const needed = questions.flatMap(({ needs = [] }) => needs);
-    const facts = await readFacts(reads, ['server', ...needed]);
-    return { session, history: state.history, reads, facts };
+    return { session, history: state.history, ...(await readCluster(session, api, signal)) };
   } catch (error) {
     await session.close();
     throw error;
   }
+}
+
+async function readCluster({ target }: Session, api: ReadApi, signal: AbortSignal) {
+  const subject = subjectOf({ target, objects: [], effective: {} });
+  const reads = openCluster({ api, subject, signal });
+  const needed = questions.flatMap(({ needs = [] }) => needs);
+  return { reads, facts: await readFacts(reads, ['server', ...needed]) };
+}
+
+export const checkAgainKey: KeyAction = { id: 'check', key: 'r', label: 'check again' };
+
+/** Reads the cluster anew: the user may have installed something meanwhile. */
+export async function checkAgain({ cluster, context, ui }: WizardState): Promise<void> {
+  if (!cluster) return;
+  const { session } = cluster;
+  const read = () => readCluster(session, shareReads(session.api), context.signal);
+  Object.assign(cluster, await ui.busy('Checking again', read));
 }
 
 function problemsOf(error: unknown): readonly Problem[] {

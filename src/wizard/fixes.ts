@@ -1,10 +1,8 @@
 import { manualChangesCheck } from '../checks/concerns/manual-changes.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 import type { ManualChoice } from '../cluster/deployment.ts';
-import { questions } from '../questions/catalogue.ts';
 import { overlap, printPath } from '../values/path.ts';
-import { leaves } from '../values/tree.ts';
-import { type WizardState, withChoices } from './state.ts';
+import { type WizardState, withChoices, writtenPaths } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 interface Given {
@@ -17,6 +15,12 @@ interface Given {
 /** A fix that changes values. */
 export function fixOf({ remedies = [] }: Finding): Remedy | undefined {
   return remedies.find(({ changes }) => changes && changes.length > 0);
+}
+
+/** Whether a key does what the first fix of a check says, so that the screen need not describe it. */
+export function isFixedByKey(finding: Finding | undefined, actions: readonly KeyAction[]): boolean {
+  const hasCommand = finding?.remedies?.[0]?.command !== undefined;
+  return actions.some(({ id }) => id === 'keep' || (id === 'fix' && !hasCommand));
 }
 
 /**
@@ -89,12 +93,7 @@ export async function act(
 }
 
 function takesBack({ changes = [] }: Remedy, answers: Readonly<Record<string, string>>): boolean {
-  const written = questions
-    .filter(({ id }) => id in answers)
-    .flatMap(({ id, write }) => {
-      const answer = write(answers[id] ?? '');
-      return answer.ok ? [...leaves(answer.values)].map(({ path }) => path) : [];
-    });
+  const written = writtenPaths(answers);
   return changes.some(({ path }) => written.some((own) => overlap(path, own)));
 }
 

@@ -17,6 +17,8 @@ const glossary: readonly (readonly [RegExp, string, string])[] = [
   [/\bHPA\b/, 'HPA', 'adds and removes pods by their CPU usage; part of Kubernetes'],
   [/\bKEDA\b/, 'KEDA', 'adds and removes pods by work that waits; an add-on'],
   [/\bPrometheus\b/, 'Prometheus', 'collects metrics and raises alerts'],
+  [/\bServiceMonitor\b/, 'ServiceMonitor', 'tells the Prometheus Operator which pods to scrape'],
+  [/\btracing\b/i, 'tracing', 'records how long each part of a request takes'],
   [/\bIngress\b/, 'Ingress', 'gives the API a host name outside the cluster'],
   [/\bHTTPRoute\b/, 'HTTPRoute', 'the same through a Gateway, the successor of Ingress'],
   [/\bnamespace\b/i, 'namespace', 'a part of the cluster with names and rights of its own'],

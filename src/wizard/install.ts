@@ -1,13 +1,16 @@
 import { exitCodes } from '../exit-codes.ts';
-import { askDecision, isWorthAsking, originOfAnswer } from './ask.ts';
-import { type Decision, dependsOnCluster, path } from './path.ts';
+import { askDecision, idsOf, isOpen, isWorthAsking } from './ask.ts';
+import { askObservability, observabilityIds } from './ask-observability.ts';
+import { decisionFor, find, lacksAddress } from './path.ts';
 import { reviewPlan } from './review-plan.ts';
 import { forgetSession, saveSession } from './saved-session.ts';
-import { askStart } from './start.ts';
-import { type Ending, left, type WizardState } from './state.ts';
+import { askStart, isComplete } from './start.ts';
+import { currentValues, type Ending, left, type WizardState } from './state.ts';
+import { summarise, type Topic, topics } from './topics.ts';
+import type { Ui } from './ui.ts';
 import { type Stop, walk } from './walk.ts';
 
-/** The path of a new install: how to run XERV, a few choices, the review, the rollout. */
+/** The path of a new install: how to run XERV, the topics, the review, the rollout. */
 export async function install(start: WizardState): Promise<Ending> {
   const stops: readonly Stop[] = [
     {
@@ -15,7 +18,12 @@ export async function install(start: WizardState): Promise<Ending> {
       isBehind: hasStart(start) || start.isCustom === true,
       ask: askStart,
     },
-    ...path.map((decision) => stopFor(decision, start)),
+    ...topics.flatMap((topic) =>
+      stopsOf(topic, start).map((stop) => ({
+        ...stop,
+        ask: (state: WizardState) => askOnTrail(state, topic, stop),
+      })),
+    ),
   ];
   const saving = stops.map((stop) => ({
     ...stop,
@@ -36,15 +44,67 @@ export async function install(start: WizardState): Promise<Ending> {
 const hasStart = ({ choices: { presets, files } }: WizardState) =>
   presets.length > 0 || files.length > 0;
 
-function stopFor(decision: Decision, { given, choices }: WizardState): Stop {
-  const { questions } = decision;
-  return {
-    isAsked: (state) =>
-      !questions.some(({ id }) => given.answers.includes(id)) &&
-      (!hasStart(state) || dependsOnCluster(decision)) &&
-      originOfAnswer(state, decision) !== 'file' &&
-      isWorthAsking(state, decision),
-    isBehind: questions.some(({ id }) => id in choices.answers),
-    ask: (state) => askDecision(state, decision),
+const isWalking = (state: WizardState) => !state.skipsToReview && !isComplete(state.choices);
+
+function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
+  const isGiven = (id: string) => start.given.answers.includes(id);
+  const [main = ''] = topic.ids;
+  if (topic.isList)
+    return [
+      {
+        isAsked: (state) => isWalking(state) && !topic.ids.every(isGiven),
+        isBehind: wasPassed(start, main),
+        ask: askObservability,
+      },
+    ];
+  return topic.ids.map((id) => {
+    const decision = decisionFor(find(id));
+    const { server, section } = decision;
+    const isLacking = (state: WizardState) =>
+      server !== undefined && lacksAddress(server, currentValues(state));
+    return {
+      isAsked: (state) => {
+        if (!server && !isWalking(state)) return false;
+        if (!isOpen(state, decision)) return false;
+        if (isLacking(state)) return true;
+        if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
+        if (id === main) return topic.decided?.(currentValues(state).values) === undefined;
+        return section === 'storage' || isWorthAsking(state, decision);
+      },
+      // Passwords are not saved, so such an address is asked for again.
+      isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
+      ask: (state) => askDecision(state, decision),
+    };
+  });
+}
+
+/** Whether a resumed session has been at this question. */
+function wasPassed({ isResumed, choices }: WizardState, id: string): boolean {
+  const ids = topics.flatMap((topic) => topic.ids);
+  // Earlier releases took the backend from the preset, and an unchanged list leaves no answer.
+  const proofs = ['backend', ...observabilityIds].includes(id) ? ids.slice(ids.indexOf(id)) : [id];
+  return isResumed === true && proofs.some((one) => one in choices.answers);
+}
+
+/** Gives every screen of a stop the trail, and the key that skips to the review. */
+async function askOnTrail(
+  state: WizardState,
+  topic: Topic,
+  stop: Stop,
+): Promise<WizardState | undefined> {
+  const { ui } = state;
+  const trail = { topics: summarise(currentValues(state)), current: topics.indexOf(topic) };
+  let skips = false;
+  const onTrail: Ui = {
+    ...ui,
+    type: (screen) => ui.type({ trail, ...screen }),
+    choose: async (screen) => {
+      const reply = await ui.choose({ trail, offersReview: true, ...screen });
+      if (screen.offersReview !== false)
+        skips = reply.kind === 'chosen' && reply.skipsToReview === true;
+      return reply;
+    },
   };
+  const answered = await stop.ask({ ...state, ui: onTrail });
+  return answered && { ...answered, ui, skipsToReview: state.skipsToReview || skips };
 }

@@ -1,3 +1,4 @@
+import { byCause } from '../checks/causes.ts';
 import type { Category, Finding } from '../checks/types.ts';
 import { endingWith } from '../cluster/reads.ts';
 import { makeDraft } from '../deploy/draft.ts';
@@ -30,7 +31,7 @@ export function judgeOptions(
         ({ id, category }) => categories.includes(category) && !(id in choices.skips),
       );
       const { findings } = await judge(here, draft, 'install', { dryRun: false, checks });
-      return findings.filter(({ status }) => status === 'fail');
+      return byCause(findings).filter(({ status }) => status === 'fail');
     } catch (error) {
       // The review reports problems of the values as a whole.
       if (error instanceof DeployError) return [];

@@ -14,6 +14,7 @@ import { uninstall } from './uninstall.ts';
 /** Offers to change, upgrade, roll back or uninstall the running release. */
 export async function manage(start: WizardState): Promise<Ending> {
   let state = withChoices(start, { intent: 'change' });
+  let selected: string | undefined;
   for (;;) {
     const { ui, cluster, context } = state;
     if (!cluster) return left;
@@ -25,6 +26,7 @@ export async function manage(start: WizardState): Promise<Ending> {
     const reply = await ui.choose({
       title: `${session.target.release === 'xerv' ? 'XERV' : session.target.release} is installed here`,
       backLabel: 'quit',
+      selected,
       lines: statusLines(status),
       options: [
         { value: 'edit', label: 'Change settings' },
@@ -42,6 +44,7 @@ export async function manage(start: WizardState): Promise<Ending> {
       ],
     });
     if (reply.kind !== 'chosen') return left;
+    selected = reply.value;
     const done = await carryOut(state, reply.value);
     const result = done && 'event' in done ? await recover(state, done) : done;
     if (result && 'exitCode' in result) return result;

@@ -14,13 +14,6 @@ export interface DecisionOption {
   readonly answers: Readonly<Record<string, string>>;
 }
 
-/** The last entries of the list: each asks a question of its own. */
-export interface OtherWay {
-  readonly label: string;
-  readonly hint?: string;
-  readonly question: Question;
-}
-
 /** One screen of the wizard: usually one question. */
 export interface Decision {
   readonly title: string;
@@ -28,9 +21,8 @@ export interface Decision {
   /** The questions that it answers; the first one makes the options. */
   readonly questions: readonly [Question, ...Question[]];
   readonly options: (values: ChosenValues, facts: ClusterFacts) => readonly DecisionOption[];
-  readonly others: readonly OtherWay[];
-  /** Whether it must be asked, whatever the values say. */
-  readonly isMissing?: (values: ChosenValues) => boolean;
+  /** Set where it asks for the address of this server. */
+  readonly server?: ServerName;
 }
 
 /** Checks that speak on the screens of a section. */
@@ -52,7 +44,7 @@ export const find = (id: string): Question => {
   return found;
 };
 
-/** A question with its own options, and a field where they are not all. */
+/** A question with its own options. */
 export function decisionOn(question: Question): Decision {
   const { id, section, title } = question;
   return {
@@ -67,7 +59,6 @@ export function decisionOn(question: Question): Decision {
             answers: { [id]: value },
           }))
         : [],
-    others: question.kind === 'choice' ? [] : [{ label: 'Other…', question }],
   };
 }
 
@@ -77,18 +68,18 @@ function decisionOnServer(server: ServerName): Decision {
   return {
     ...decisionOn(url),
     title: `Where is ${servers[server].product}?`,
-    questions: [url, secret],
-    others: [
-      { label: 'Type its URL…', hint: 'A password goes into a Secret.', question: url },
-      { label: 'Use a Secret…', hint: 'One that holds the URL.', question: secret },
-    ],
-    isMissing: ({ values, layers, given }) => {
-      if (values.dispatch[server].existingSecret) return false;
-      const path = ['dispatch', server, 'url'];
-      // The address in a preset is an example.
-      return originOf(layers, path)?.kind === 'preset' || !getNode(given, path);
-    },
+    questions: [url, secret, find(`${server}-bundled`)],
+    server,
   };
+}
+
+/** Whether nobody has said yet where the server is. */
+export function lacksAddress(server: ServerName, { values, layers, given }: ChosenValues): boolean {
+  const { existingSecret, bundled } = values.dispatch[server];
+  if (existingSecret || bundled.enabled) return false;
+  const path = ['dispatch', server, 'url'];
+  // The address in a preset is an example.
+  return originOf(layers, path)?.kind === 'preset' || !getNode(given, path);
 }
 
 const onServers = serverNames.map(decisionOnServer);
@@ -106,40 +97,6 @@ export function followUps({ questions: [{ followedBy = [] }] }: Decision): reado
   });
 }
 
-const observability: Decision = {
-  title: 'Collect metrics and alerts?',
-  section: 'observability',
-  questions: [find('service-monitor'), find('alerts')],
-  options: () => [
-    {
-      label: 'No',
-      hint: '',
-      answers: { 'service-monitor': 'false', alerts: 'false' },
-    },
-    {
-      label: 'Prometheus Operator',
-      hint: 'a ServiceMonitor and alert rules',
-      answers: { metrics: 'true', 'service-monitor': 'true', alerts: 'true' },
-    },
-  ],
-  others: [],
-};
-
-/** The screens between the start and the review. All else is changed from the review. */
-export const path: readonly Decision[] = [
-  ...['backend', 'mesh', 'autoscaling'].map((id) => decisionOn(find(id))),
-  observability,
-  decisionOn(find('expose')),
-].flatMap((decision) => [decision, ...followUps(decision)]);
-
-/** A preset leaves these to the cluster that it meets. */
-const leftOpen = ['replicas', 'storage-class', 'mesh', 'autoscaling', 'service-monitor'];
-
-/** Whether a preset or values file does not decide it for every cluster. */
-export function dependsOnCluster({ questions: [{ id }], isMissing }: Decision): boolean {
-  return isMissing !== undefined || leftOpen.includes(id);
-}
-
 const namedThings: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];
 
 /** Whether its options are the Secrets or classes of the cluster. */
@@ -153,14 +110,6 @@ export function selectedOption<T extends DecisionOption>(
   { values }: ChosenValues,
 ): T | undefined {
   return options.find(({ answers }) =>
-    Object.entries(answers).every(([id, answer]) => {
-      const question = find(id);
-      return (question.read(values) ?? '') === answer || isHiddenNo(question, answer, values);
-    }),
+    Object.entries(answers).every(([id, answer]) => (find(id).read(values) ?? '') === answer),
   );
-}
-
-/** A hidden question counts as off: without metrics there is no ServiceMonitor. */
-function isHiddenNo(question: Question, answer: string, values: ChosenValues['values']): boolean {
-  return answer === 'false' && question.when?.(values) === false;
 }

@@ -15,15 +15,18 @@ import { uninstall } from './uninstall.ts';
 export async function recover(start: WizardState, failed: Failure): Promise<Ending | WizardState> {
   const state = await refresh(start);
   let failure = failed;
+  let selected: string | undefined;
   for (;;) {
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
       lines: failureLines(failure),
       options: recoveries(failure),
       backLabel: 'quit',
+      selected,
     });
     if (reply.kind !== 'chosen' || reply.value === 'leave') return endingOf(state.context, failure);
     const next = await recoverBy(reply.value, state, failure);
+    selected = next ? undefined : reply.value;
     if (next && 'event' in next) failure = next;
     else if (next) return next;
   }

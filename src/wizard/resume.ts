@@ -1,10 +1,10 @@
 import { refuseProblems } from '../deploy/refuse.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { describeChoices } from '../questions/describe.ts';
 import type { Choices } from './choices.ts';
 import { forgetSession, readSession } from './saved-session.ts';
 import { readFiles } from './start.ts';
 import { currentValues, type WizardState } from './state.ts';
+import { summarise } from './topics.ts';
 
 type Start = Omit<WizardState, 'ui'>;
 
@@ -42,7 +42,7 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
     edits: { ...kept.edits, ...given.edits },
     skips: { ...kept.skips, ...given.skips },
   };
-  return { ...start, choices, files: read.files, isCustom: isCustom(choices) };
+  return { ...start, choices, files: read.files, isResumed: true, isCustom: isCustom(choices) };
 }
 
 /**
@@ -58,14 +58,13 @@ export async function offerSession(state: WizardState): Promise<WizardState | un
   const { files, problems } = await readFiles(context, saved.files);
   if (problems.length > 0) return state;
   const kept: Choices = { ...saved, intent: 'install', context: choices.context };
-  const resumed = { ...state, choices: kept, files, isCustom: isCustom(kept) };
-  const [backend] = describeChoices(currentValues(resumed).values);
+  const resumed = { ...state, choices: kept, files, isResumed: true, isCustom: isCustom(kept) };
   const reply = await ui.choose({
     title: 'Resume your last session?',
     backLabel: 'quit',
     lines: [
-      // Enough to know it again; the rest may come from the preset and not be chosen yet.
-      ...(backend ? [{ label: backend.label, text: backend.text }] : []),
+      ...summarise(currentValues(resumed)).map(({ label, answer }) => ({ label, text: answer })),
+      { text: '' },
       { text: 'Passwords were not saved.' },
     ],
     options: [

@@ -1,3 +1,4 @@
+import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { consentGiven } from '../deploy/consent.ts';
 import { type DraftPlan, makePlan } from '../deploy/plan.ts';
@@ -6,12 +7,12 @@ import { typedNameFor } from '../deploy/typed-name.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { applyRelease } from '../release/apply.ts';
 import { writesToCluster } from '../release/preview.ts';
-import { skippedLines } from './ask.ts';
+import { missingAddOns } from './add-ons.ts';
 import { chosenCommand, commandOf } from './command.ts';
-import { problemLines } from './connect.ts';
+import { checkAgain, checkAgainKey, problemLines } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
-import { act, actionsFor, whyNotYet } from './fixes.ts';
+import { act, actionsFor, isFixedByKey, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { reviewOffline } from './offline.ts';
 import { planInput } from './plan-input.ts';
@@ -42,7 +43,7 @@ export async function reviewPlan(start: WizardState): Promise<Ending | WizardSta
       continue;
     }
     const madeAt = Date.now();
-    const failed = plan.findings.filter(({ status }) => status === 'fail');
+    const failed = byCause(plan.findings).filter(({ status }) => status === 'fail');
     const isInstall = plan.action === 'install';
     if (choices.intent === 'change' && !writesToCluster(plan.steps) && failed.length === 0) {
       const next = await offerChange(state, plan);
@@ -66,11 +67,15 @@ export async function reviewPlan(start: WizardState): Promise<Ending | WizardSta
       state = next;
       continue;
     }
+    if (reply.id === checkAgainKey.id) {
+      await checkAgain(state);
+      continue;
+    }
     state =
       (reply.id === 'edit'
         ? await changeSetting(
             state,
-            plan.findings.filter(({ status }) => status === 'warn'),
+            byCause(plan.findings).filter(({ status }) => status === 'warn'),
           )
         : await act(state, reply.id, failed)) ?? state;
   }
@@ -94,15 +99,16 @@ async function showPlan(state: WizardState, plan: DraftPlan, failed: readonly Fi
   const { ui, context, manualChanges: choice } = state;
   const { findings, preview, target, action } = plan;
   const fixes = actionsFor(failed, { choice });
-  const skipped = action === 'install' ? await skippedLines(state) : [];
+  const isMissing = missingAddOns(failed.slice(0, 1)).length > 0;
+  const keys = isMissing ? [checkAgainKey, ...fixes, edit] : [...fixes, edit, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
   const screen = {
     title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === 'xerv' ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen(plan, { skipped, hasKey: fixes.some(({ id }) => id !== 'skip') }),
+    lines: reviewScreen(plan, { hasKey: isFixedByKey(failed[0], fixes) }),
     verb: action,
-    refusal: whyNotYet(failed, [...fixes, edit]),
+    refusal: whyNotYet(failed, keys),
     typed,
-    actions: [...fixes, edit],
+    actions: keys,
   };
   const command = commandOf(state, typed?.yesIsEnough === false);
   return reviewWithDetails(ui, screen, () => describeDetails(plan, command, context.terminal));
@@ -118,13 +124,17 @@ async function showProblems(
       ? 'Cannot continue.'
       : 'Cannot continue. Nothing has changed.',
     lines: problems.flatMap(problemLines),
+    actions: [checkAgainKey],
     options: [
       { value: 'edit', label: 'Change a setting' },
       { value: 'retry', label: 'Try again' },
     ],
   });
-  if (reply.kind !== 'chosen') return undefined;
-  return reply.value === 'retry' ? state : ((await changeSetting(state)) ?? state);
+  if (reply.kind === 'back') return undefined;
+  if (reply.kind === 'chosen' && reply.value === 'edit')
+    return (await changeSetting(state)) ?? state;
+  await checkAgain(state);
+  return state;
 }
 
 async function offerChange(

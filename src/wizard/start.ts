@@ -7,12 +7,20 @@ import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { Tree } from '../values/tree.ts';
 import { parseValuesFile } from '../values/values-file.ts';
+import { limitsNote } from '../xerv-features.ts';
+import type { Choices } from './choices.ts';
 import { chooseRelease } from './choose-release.ts';
-import { forgetAnswers, type WizardState, withChoices } from './state.ts';
+import { currentValues, forgetAnswers, type WizardState, withChoices } from './state.ts';
+import { summarise, topics } from './topics.ts';
 
 const custom = '(custom)';
 const file = '(file)';
 const other = '(other)';
+
+/** Evaluation and values files leave nothing to decide, so they lead straight to the review. */
+export function isComplete({ presets, files }: Choices): boolean {
+  return files.length > 0 || presets.join() === 'evaluation';
+}
 
 /**
  * Asks how to run XERV: a preset, each setting, or a values file.
@@ -20,17 +28,34 @@ const other = '(other)';
  */
 export async function askStart(state: WizardState): Promise<WizardState | undefined> {
   const chosen = await chooseStart(state);
+  return chosen && withFittingAnswers(state, chosen);
+}
+
+function withPreset(state: WizardState, name: string): WizardState {
+  const isCustom = name === custom;
+  return { ...withChoices(state, { presets: isCustom ? [] : [name], files: [] }), isCustom };
+}
+
+/** Forgets the answers that were given for another preset or file. */
+function withFittingAnswers(state: WizardState, chosen: WizardState): WizardState {
   const nameOf = ({ choices: { presets, files } }: WizardState) => [...presets, ...files].join();
-  if (!chosen || nameOf(chosen) === nameOf(state)) return chosen;
+  if (nameOf(chosen) === nameOf(state)) return chosen;
   return forgetAnswers(chosen, Object.keys({ ...chosen.choices.answers, ...chosen.secrets }));
 }
 
 async function chooseStart(state: WizardState): Promise<WizardState | undefined> {
   for (;;) {
     const { choices, ui, presets } = state;
+    const limits = limitsNote();
     const reply = await ui.choose({
       title: 'How do you want to run XERV?',
       backLabel: 'quit',
+      offersReview: true,
+      preview: (value) =>
+        value === file
+          ? topics.map(({ label }) => ({ label, answer: 'from your file' }))
+          : summarise(currentValues(withFittingAnswers(state, withPreset(state, value)))),
+      footer: limits ? [{ text: limits, sign: 'warning' }] : [],
       options: [
         ...presets
           .filter(({ isAddition }) => !isAddition)
@@ -38,18 +63,15 @@ async function chooseStart(state: WizardState): Promise<WizardState | undefined>
         {
           value: custom,
           label: 'Custom',
-          hint: 'Choose backend, volumes, access and add-ons yourself.',
+          hint: 'Walk through every choice, from the defaults.',
         },
         { value: file, label: 'Values file', hint: 'Start from an existing one.' },
       ],
       selected: state.isCustom ? custom : choices.files.length > 0 ? file : choices.presets[0],
     });
     if (reply.kind !== 'chosen') return undefined;
-    if (reply.value !== file) {
-      const isCustom = reply.value === custom;
-      const chosen = isCustom ? [] : [reply.value];
-      return { ...withChoices(state, { presets: chosen, files: [] }), isCustom };
-    }
+    if (reply.value !== file)
+      return { ...withPreset(state, reply.value), skipsToReview: reply.skipsToReview === true };
     const read = await askFile(state);
     const meant = read && (await chooseRelease(read, 'back'));
     if (meant) return meant;

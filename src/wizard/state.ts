@@ -6,10 +6,12 @@ import type { CommandContext } from '../command-context.ts';
 import { type CommandTarget, commandTarget } from '../command-text.ts';
 import type { Session } from '../deploy/session.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { questions } from '../questions/catalogue.ts';
 import { isInstalled } from '../release/release-state.ts';
+import { printPath } from '../values/path.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
-import type { Tree } from '../values/tree.ts';
+import { leaves, type Path, type Tree } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
 import type { Followed, Ui } from './ui.ts';
 import { type ChosenValues, type Known, valuesOf } from './values-of.ts';
@@ -19,10 +21,10 @@ export interface ConnectedCluster {
   readonly session: Session;
   /** helm's record of the release; undefined where there is none. */
   readonly history: ReleaseHistory | undefined;
-  /** Tells which options can work. */
-  readonly reads: Cluster;
+  /** Tells which options can work. "Check again" replaces it and the facts, for all states. */
+  reads: Cluster;
   /** The options are made from these. */
-  readonly facts: ClusterFacts;
+  facts: ClusterFacts;
 }
 
 export interface Given {
@@ -50,6 +52,10 @@ export interface WizardState {
   readonly files: Readonly<Record<string, Tree>>;
   /** The user has chosen to start without a preset and values file. */
   readonly isCustom?: boolean;
+  /** The choices come from a saved session. */
+  readonly isResumed?: boolean;
+  /** The user has asked for the review: only what has no answer yet is asked before it. */
+  readonly skipsToReview?: boolean;
   /** What happens to manual changes. Not saved: later there may be others. */
   readonly manualChanges?: ManualChoice;
 }
@@ -66,13 +72,28 @@ export function withChoices(state: WizardState, changes: Partial<Choices>): Wiza
   return { ...state, choices: { ...state.choices, ...changes } };
 }
 
-/** Adds answers; each replaces a secret that was typed for the same question. */
+/** Adds answers; each replaces a secret that was typed for it, and edits that would override it. */
 export function withAnswers(
   state: WizardState,
   answers: Readonly<Record<string, string>>,
 ): WizardState {
   const before = withoutAnswers(state, Object.keys(answers));
-  return withChoices(before, { answers: { ...before.choices.answers, ...answers } });
+  const written = writtenPaths(answers).map((path) => printPath(path));
+  const edits = Object.entries(state.choices.edits).filter(([path]) => !written.includes(path));
+  return withChoices(before, {
+    answers: { ...before.choices.answers, ...answers },
+    edits: Object.fromEntries(edits),
+  });
+}
+
+/** The values that these answers set. */
+export function writtenPaths(answers: Readonly<Record<string, string>>): readonly Path[] {
+  return questions
+    .filter(({ id }) => id in answers)
+    .flatMap(({ id, write }) => {
+      const answer = write(answers[id] ?? '');
+      return answer.ok ? [...leaves(answer.values)].map(({ path }) => path) : [];
+    });
 }
 
 /** The state as if these questions were not answered. */

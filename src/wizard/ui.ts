@@ -38,8 +38,31 @@ export function filterOptions(options: readonly Option[], typed: string): readon
   return options.filter(({ label, stays }) => stays || label.toLowerCase().includes(part));
 }
 
+/** A topic of the walk, with its answer so far. */
+export interface TopicRow {
+  readonly label: string;
+  readonly answer: string;
+}
+
+/** Where a question stands in the walk. */
+export interface Trail {
+  readonly topics: readonly TopicRow[];
+  readonly current: number;
+}
+
+/** Such as `Step 3 of 6: Mesh`. */
+export function describeStep({ topics, current }: Trail): string {
+  return `Step ${current + 1} of ${topics.length}: ${topics[current]?.label}`;
+}
+
+/** Ticks an option, or takes its tick away. */
+export function toggle(ticked: readonly string[], value: string): readonly string[] {
+  return ticked.includes(value) ? ticked.filter((one) => one !== value) : [...ticked, value];
+}
+
 interface Screen {
   readonly title: string;
+  readonly trail?: Trail | undefined;
   readonly lines?: readonly Line[];
   readonly actions?: readonly KeyAction[];
 }
@@ -59,6 +82,14 @@ export interface ChoiceScreen extends Screen {
   readonly backLabel?: string;
   /** By default the first one. */
   readonly selected?: string | undefined;
+  /** Makes it a list to tick. The reply holds the ticked values, with commas between them. */
+  readonly ticked?: readonly string[];
+  /** Whether a key accepts the answer and skips to the review. */
+  readonly offersReview?: boolean;
+  /** The answers that an option fills in. */
+  readonly preview?: (value: string) => readonly TopicRow[];
+  /** Notes below the options. */
+  readonly footer?: readonly Line[];
   readonly advise?: (value: string, signal: AbortSignal) => Promise<Advice>;
 }
 
@@ -84,7 +115,7 @@ export interface ReviewScreen extends Screen {
 
 /** What the user did on a screen. */
 export type Reply =
-  | { readonly kind: 'chosen'; readonly value: string }
+  | { readonly kind: 'chosen'; readonly value: string; readonly skipsToReview?: true }
   | { readonly kind: 'back' }
   /** `value` is the highlighted option. */
   | { readonly kind: 'action'; readonly id: string; readonly value: string };

@@ -70,15 +70,18 @@ export function valuesOf(choices: Choices, known: Known): ChosenValues {
   let now = look(layers);
   const answers: GivenAnswer[] = [];
   const open = new Set<Question>();
+  const changed = new Set<string>();
   const problems: Problem[] = [];
   for (const question of questions) {
     if (question.when && !question.when(now.values)) continue;
     open.add(question);
     const secret = known.secrets[question.id];
-    const text = secret?.reveal() ?? choices.answers[question.id] ?? suggestion(question);
+    const text =
+      secret?.reveal() ?? choices.answers[question.id] ?? implied(question) ?? suggestion(question);
     if (text === undefined) continue;
-    // An empty answer such as "the default class" needs no flag where nothing else is set.
-    if (text === '' && question.read(now.values) === '') continue;
+    const isSame = question.read(now.values) === text;
+    // "No mesh" or "the default class" needs no flag where nothing else is set.
+    if (isSame && ['', 'none'].includes(text)) continue;
     const written = question.write(text);
     const conflict = question.conflict?.(text, now.values);
     if (!written.ok || conflict) {
@@ -86,11 +89,16 @@ export function valuesOf(choices: Choices, known: Known): ChosenValues {
       if (problem) problems.push({ ...problem, where: `--${question.flag}` });
       continue;
     }
+    if (!isSame) changed.add(question.id);
     answers.push({ question, text, isSecret: secret !== undefined });
     layers = [...layers, answerLayer(question, text, written)];
     now = look(layers);
   }
   return { ...now, answers, open, problems };
+
+  function implied({ implied: rule }: Question): string | undefined {
+    return rule && changed.has(rule.by) ? rule.answer(now.values, now.given) : undefined;
+  }
 
   /** What this cluster needs where nobody has answered; a running release has its values. */
   function suggestion(question: Question): string | undefined {

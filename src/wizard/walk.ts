@@ -45,6 +45,7 @@ export async function walk<T>(
       if ('end' in arrival) return arrival.end;
       state = arrival.back;
     }
+    state = { ...state, skipsToReview: false };
     // What was changed at the end can have made a screen needless.
     let before = asked.pop();
     while (before && !(await before.isAsked(state))) before = asked.pop();

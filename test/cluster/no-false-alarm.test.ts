@@ -100,13 +100,11 @@ describeCluster('no false alarm on a cluster with all that the presets need', (s
     expect(await injection()).toMatchObject({ status: 'pass' });
   });
 
-  test('the wizard installs with Enter and y alone, in at most ten keys', async () => {
+  test('the wizard installs with Enter and y alone', async () => {
     const wizard = runWizard(await newPlace(addOns.cluster()));
     await wizard.on(/How do you want to run XERV\?/, 'enter');
-    await wizard.on(/Use a service mesh\?/, 'enter');
-    await wizard.on(/Collect metrics and alerts\?/, 'enter');
     await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(wizard.pressed()).toBeLessThanOrEqual(10);
+    expect(wizard.pressed()).toBe(2);
   });
 });

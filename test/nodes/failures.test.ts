@@ -53,6 +53,7 @@ describeCluster('an install with real containers', (cluster) => {
     const place = await openPlace(cluster, { onTestFinished });
     const wizard = runWizard(place, [...oneMember, 'owned-by-root']);
 
+    await wizard.on(/Where should XERV keep/, 'tab');
     await wizard.on(/y install/, 'y');
     await wizard.until(/xerv-0 runs, but cannot write to its volume/, 120_000);
     expect(await postPipeline(place)).toContain('Failed to create WAL directory');

@@ -1,6 +1,6 @@
-import type { Reply, Ui } from '../../src/wizard/ui.ts';
+import type { ChoiceScreen, Reply, Ui } from '../../src/wizard/ui.ts';
 
-/** What the user does on a screen: `back`, or the label of an option, or a text. */
+/** What the user does on a screen: `back`, or the label of an option, or a text, or the values to tick. */
 type Step = readonly [title: RegExp, action: string];
 
 /** What a screen showed when its turn came. */
@@ -8,6 +8,8 @@ interface Seen {
   readonly title: string;
   /** The highlighted option with its hint, or the text in the field. */
   readonly standing: string;
+  /** The answers on the trail, by topic. */
+  readonly answers: Readonly<Record<string, string>>;
 }
 
 /**
@@ -17,8 +19,15 @@ interface Seen {
 export function followScript(steps: readonly Step[]) {
   const seen: Seen[] = [];
   const rest = [...steps];
-  const act = (title: string, standing: string, choose: (action: string) => Reply): Reply => {
-    seen.push({ title, standing });
+  const act = (
+    { title, trail }: Pick<ChoiceScreen, 'title' | 'trail'>,
+    standing: string,
+    choose: (action: string) => Reply,
+  ): Reply => {
+    const answers = Object.fromEntries(
+      trail?.topics.map(({ label, answer }) => [label, answer]) ?? [],
+    );
+    seen.push({ title, standing, answers });
     const [expected, action = ''] = rest.shift() ?? [];
     if (!expected) throw new DOMException('Ctrl+C', 'AbortError');
     if (!expected.test(title)) throw new Error(`asked "${title}" instead of ${expected}`);
@@ -27,22 +36,24 @@ export function followScript(steps: readonly Step[]) {
   const ui: Ui = {
     setPlace: () => {},
     busy: (_, work) => work(() => {}),
-    choose: async ({ title, options, selected }) => {
+    choose: async ({ title, trail, options, selected, ticked }) => {
+      if (ticked)
+        return act({ title, trail }, ticked.join(), (value) => ({ kind: 'chosen', value }));
       const highlighted = options.find(({ value }) => value === selected) ?? options[0];
       const standing = [highlighted?.label, highlighted?.hint].filter(Boolean).join(' ');
-      return act(title, standing, (label) => {
+      return act({ title, trail }, standing, (label) => {
         const option = label === '' ? highlighted : options.find((one) => one.label === label);
         if (!option) throw new Error(`${title} has no ${label}`);
         return { kind: 'chosen', value: option.value };
       });
     },
-    type: async ({ title, value = '', check }) =>
-      act(title, value, (text) => {
+    type: async ({ title, trail, value = '', check }) =>
+      act({ title, trail }, value, (text) => {
         const problem = check(text);
         if (problem) throw new Error(problem.message);
         return { kind: 'chosen', value: text };
       }),
-    review: async ({ title }) => act(title, '', () => ({ kind: 'chosen', value: 'y' })),
+    review: async ({ title }) => act({ title }, '', () => ({ kind: 'chosen', value: 'y' })),
     follow: () => Promise.reject(new Error('nothing changes here')),
     read: async () => {},
     close: async () => {},

@@ -6,6 +6,7 @@ import { runInTerminal, type TerminalOptions, type TerminalRun } from './termina
 /** What terminals send for keys that are no text. */
 const keys: Readonly<Record<string, string>> = {
   enter: '\r',
+  tab: '\t',
   up: '\u001b[A',
   down: '\u001b[B',
   escape: '\u001b',

@@ -26,7 +26,8 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     const kept = new RegExp(`Image +${repaired} \\(was [\\s\\S]*y upgrade`);
     // The choice belongs to this review: a later one asks again.
     await wizard.on(kept, 'escape');
-    await wizard.on(/❯ Change settings/, 'down', 'enter');
+    // The cursor is where it was.
+    await wizard.on(/❯ Upgrade/, 'enter');
     await wizard.on(/changed by hand[\s\S]*k keep the manual change/, 'k');
     await wizard.on(kept, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });

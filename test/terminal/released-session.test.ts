@@ -35,7 +35,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
   test.each(releases)('%s: continues with its target, presets and answers', async (version) => {
     const wizard = await resume(version, 'session-half-answered.json', '--resume');
     // This question was next.
-    await wizard.on(/Which StorageClass/, 'enter');
+    await wizard.on(/Which StorageClass/, 'tab');
     const review = await wizard.on(/Install XERV on production\?[\s\S]*e edit/, 'ctrl-c');
     expect(review).toMatch(/production · namespace team/);
     expect(review).toMatch(/Raft, 3 replicas/);
@@ -47,7 +47,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
   test.each(releases)('%s: is offered for the release that it is about', async (version) => {
     const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
     await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
-    await wizard.on(/Which StorageClass/, 'enter');
+    await wizard.on(/Which StorageClass/, 'tab');
     await wizard.on(/Raft, 3 replicas[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
@@ -76,7 +76,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
       '--replicas',
       '5',
     );
-    await wizard.on(/Which StorageClass/, 'enter');
+    await wizard.on(/Which StorageClass/, 'tab');
     await wizard.on(/Raft, 5 replicas[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });

@@ -15,13 +15,13 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     const presets = await wizard.on(/How do you want to run XERV\?/, 'enter');
-    // Long descriptions go on below their beginning.
-    expect(presets).toMatch(/^ {31}\S/m);
-    expect(presets).not.toMatch(/^ {32}/m);
+    expect(presets).toMatch(/○ Autoscaling +none: Memory runs in one pod/);
+    expect(presets).toMatch(/! XERV 0\.1\.0 does not run pipelines/);
+    expect(presets).not.toContain('later XERV');
     const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*y install/, 'y');
     expect(review).toMatch(/Backend +Memory, 1 replica/);
     expect(review).toMatch(/Creates +ServiceAccount, Service, Deployment/);
-    expect(wizard.pressed()).toBeLessThanOrEqual(7);
+    expect(wizard.pressed()).toBe(2);
     expect(await wizard.exit).toMatchObject({ code: 0 });
     // The outcome stays below the prompt.
     expect(wizard.screen()).toMatch(/XERV is running: 1 of 1 ready/);
@@ -38,8 +38,15 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, [], { columns, rows });
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/5 +\(preset\)/, 'up', 'enter');
     await wizard.on(/Which StorageClass[\s\S]*❯ standard/, 'enter');
+    await wizard.on(/How large[\s\S]*❯ 50Gi/, 'enter');
+    const mesh = await wizard.on(/◆ Mesh[\s\S]*tab review/, 'enter');
+    expect(mesh).toMatch(/✓ Backend +Raft\n ✓ Replicas +3, with a volume of 50Gi each\n/);
+    expect(mesh).toMatch(/○ Autoscaling +none: Raft has fixed members\n/);
+    await wizard.on(/◆ Observability/, 'enter');
+    await wizard.on(/◆ Access/, 'enter');
     await wizard.on(/Install XERV on test-cluster\?[\s\S]*Raft, 3 replica[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     const expected = { ...(await preset('production-raft')), replicaCount: 3 };
@@ -57,6 +64,7 @@ describeCluster('the wizard installs', (cluster) => {
     const oneZone = String.raw`nodeSelector.topology\.kubernetes\.io/zone=test-region-a`;
     const args = ['--preset', 'production-raft', '--set', oneZone];
     const wizard = runWizard(place, args, { env: { KUBECONFIG } });
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/Only 2 of 5 replicas/);
     const first = countReads();
     await wizard.on(/❯ 5/, 'down');
@@ -70,7 +78,8 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');
-    await wizard.on(/Where is Redis\?[\s\S]*❯ Type its URL/, 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
+    await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await wizard.on(/What is the Redis URL\?/, 'redis://cache.data.svc', 'enter');
     await wizard.on(
       /How many replicas\?[\s\S]*About an earlier answer:\s+✗ [\s\S]*Service cache/,
@@ -79,8 +88,8 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/Where is Redis\?[\s\S]*❯ Type its URL/, 'enter');
     await wizard.on(/What is the Redis URL\?[\s\S]*❯ redis:/, 'ctrl-u');
     await wizard.on(/e\.g\. redis:/, 'redis://user:s3cret-word@redis.data:6379');
-    await wizard.on(/redis:\/\/•{20,}/, 'enter');
-    await wizard.on(/How many replicas\?/, 'up', 'up', 'enter');
+    await wizard.on(/redis:\/\/•{16}@redis\.data:6379/, 'enter');
+    await wizard.on(/How many replicas\?/, 'up', 'up', 'tab');
     await wizard.on(/Install XERV on[\s\S]*Redis, 1 replica[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.raw()).not.toContain('s3cret-word');
@@ -96,13 +105,32 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--replicas', '1']);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'down', 'enter');
-    await wizard.on(/Where is NATS\?/, 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
+    await wizard.on(/Where is NATS\?/, 'up', 'up', 'tab');
     await wizard.on(/What is the NATS URL\?/, 'nats://nats.data:4222', 'enter');
     await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({
       replicaCount: 1,
       dispatch: { backend: 'nats', nats: { url: 'nats://nats.data:4222' } },
+    });
+  });
+
+  it.each([
+    ['redis', '3', 10],
+    ['nats', '4', 3],
+  ])('%s where there is none', async (server, entry, replicas) => {
+    const place = await newPlace(cluster);
+    const wizard = runWizard(place);
+    await wizard.on(/❯ Evaluation/, entry, 'tab');
+    // From the end: Services of other tests may come first.
+    await wizard.on(/Where is /, 'up', 'up', 'up', 'up');
+    await wizard.on(/❯ Run one for me/, 'enter');
+    await wizard.on(/y install/, 'y');
+    expect(await wizard.exit).toMatchObject({ code: 0 });
+    expect(wizard.screen()).toContain(`XERV is running: ${replicas} of ${replicas} ready`);
+    expect(await liveValues(place)).toMatchObject({
+      dispatch: { [server]: { bundled: { enabled: true } } },
     });
   });
 
@@ -121,8 +149,9 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
-    await wizard.on(/Which StorageClass/, 'enter');
+    await wizard.on(/Which StorageClass/, 'tab');
     await wizard.on(/Raft, 5 replica[\s\S]*y install/, 'e');
     await wizard.on(/What do you want to change\?/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*❯ 5|Backend[\s\S]*replicas\?/, 'down', 'enter');

@@ -9,11 +9,12 @@ const restored = { cursor: true, alternate: false, pastes: false };
 describeCluster('leaving the wizard', (cluster) => {
   it.each([
     ['a question', /How many replicas\?/, []],
-    ['the review', /y install/, ['enter']],
+    ['the review', /y install/, ['tab']],
   ] as const)('with Ctrl+C at %s changes nothing', async (_, screen, keys) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--storage-class', 'standard'], { inShell: true });
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, ...keys);
     await wizard.on(screen, 'ctrl-c');
     const seen = await wizard.untilLeft(130);
@@ -46,9 +47,10 @@ describeCluster('leaving the wizard', (cluster) => {
     const place = await newPlace(cluster);
     const first = runWizard(place);
     await first.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');
-    await first.on(/Where is Redis\?/, 'enter');
+    await first.on(/Where should XERV keep/, 'enter');
+    await first.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await first.on(/What is the Redis URL\?/, 'redis://user:s3cret-word@redis.data:6379', 'enter');
-    await first.on(/How many replicas\?/, 'up', 'enter');
+    await first.on(/How many replicas\?/, 'up', 'tab');
     await first.on(/Install XERV on/, 'ctrl-c');
     await first.exit;
     const state = join(place.directory, 'state/create-xerv-deploy');
@@ -56,9 +58,10 @@ describeCluster('leaving the wizard', (cluster) => {
       expect(await readFile(join(state, name), 'utf8')).not.toContain('s3cret-word');
 
     const next = runWizard(place);
-    await next.on(/Resume your last session\?[\s\S]*Redis, 3 replicas[\s\S]*❯ Resume/, 'enter');
+    await next.on(/Resume your last session\?[\s\S]*Redis\s+Replicas +3\n[\s\S]*❯ Resume/, 'enter');
     // The URL has a password, so it is asked again; the answers before it are there.
     await next.on(/Where is Redis\?/, 'escape');
+    await next.on(/Where should XERV keep/, 'escape');
     await next.on(/How do you want to run XERV\?[\s\S]*❯ High throughput with Redis/, 'ctrl-c');
     await next.exit;
   });

@@ -10,16 +10,14 @@ it('the wizard without a cluster keeps a file that is there, and says how to giv
   await writeFile(join(directory, 'xerv-values.yaml'), 'replicaCount: 7\n');
   const wizard = runWizard({ env: { HOME: directory }, directory });
   await wizard.on(/There is no kubeconfig/, 'down', 'enter');
-  const presets = await wizard.on(/❯ Evaluation/, '3', 'enter');
-  // Descriptions that take several rows keep their column.
-  expect(presets).toMatch(/^ {31}\S/m);
-  expect(presets).not.toMatch(/^ {32}\S/m);
-  await wizard.on(/Where is Redis\?/, 'enter');
+  await wizard.on(/❯ Evaluation/, '3', 'enter');
+  await wizard.on(/Where should XERV keep/, 'enter');
+  await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
   await wizard.on(/What is the Redis URL\?/, 'redis://:hunter2@cache:6379', 'enter');
   await wizard.on(/How many replicas\?/, 'enter');
   await wizard.on(/Use a service mesh\?/, 'enter');
   await wizard.on(/Use autoscaling\?/, 'enter');
-  await wizard.on(/Collect metrics and alerts\?/, 'enter');
+  await wizard.on(/◆ Observability/, 'tab');
   await wizard.on(/xerv-values\.yaml exists\. It is replaced, and a copy stays\./, 'y');
   expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
 

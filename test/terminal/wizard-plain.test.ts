@@ -8,15 +8,23 @@ describeCluster('the wizard in lines of text', (cluster) => {
     const env = { TERM: 'dumb' };
     const wizard = runWizard(place, [], { env, rows: 60 });
     await wizard.on(/How do you want to run XERV\?[\s\S]*\[1\]:/, '2', 'enter');
+    await wizard.on(/Step 1 of 6: Backend[\s\S]*\[2\]:/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*\[3\]:/, '2', 'enter');
     await wizard.on(/Which StorageClass[\s\S]*\[1\]:/, 'b', 'enter');
     await wizard.on(/How many replicas\?[\s\S]*\[2\]:/, 'enter');
-    await wizard.on(/\[2\]:[\s\S]*Which StorageClass[\s\S]*\[1\]:/, 'enter');
+    await wizard.on(/Which StorageClass[\s\S]*\[1\]:$/, 'enter');
+    await wizard.on(/How large[\s\S]*\[2\]:$/, 'enter');
+    await wizard.on(/Step 3 of 6: Mesh[\s\S]*Raft has fixed members[\s\S]*\[1\]:$/, 'enter');
+    await wizard.on(/Step 5 of 6: Observability[\s\S]*go back:$/, '4', 'enter');
+    await wizard.on(/4\. \[x\] JSON logs[\s\S]*go back:$/, 'v', 'enter');
     await wizard.on(/Raft, 3 replica[\s\S]*y: install/, 'y', 'enter');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('XERV is running: 3 of 3 ready');
     expect(wizard.raw()).not.toContain('\u001b');
-    expect(await liveValues(place)).toMatchObject({ replicaCount: 3 });
+    expect(await liveValues(place)).toMatchObject({
+      replicaCount: 3,
+      monitoring: { logging: { format: 'json' } },
+    });
 
     const removing = runWizard(place, ['uninstall'], { env, rows: 60 });
     await removing.on(/What should happen to the data\?[\s\S]*\[1\]:/, '2', 'enter');
@@ -29,11 +37,12 @@ describeCluster('the wizard in lines of text', (cluster) => {
   it('shows what fails with a choice, and fixes it', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--plain', '--preset', 'production-raft'], { rows: 60 });
+    await wizard.on(/Step 1 of 6: Backend[\s\S]*\[2\]:/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*\[3\]:/, '4', 'enter');
     const advice = await wizard.on(/f: let replicas share a node/, 'f', 'enter');
     expect(advice).toContain('Only 6 of 7 replicas');
     await wizard.on(/\[4\]:$/, 'enter');
-    await wizard.on(/Which StorageClass[\s\S]*\[1\]:/, 'enter');
+    await wizard.on(/Which StorageClass[\s\S]*\[1\]:/, 'v', 'enter');
     await wizard.on(/Raft, 7 replica[\s\S]*y: install/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });

@@ -7,20 +7,22 @@ import { newPlace, runWizard } from '../support/wizard.ts';
 describeCluster('a text field of the wizard', (cluster) => {
   it.each(['gp3-fast', 'csi-rbd'])('takes each letter of %s', async (name) => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass[\s\S]*Other…/, 'up', 'enter');
-    await wizard.on(/❯ *\n +e\.g\. /, ...name);
+    await wizard.on(/❯ *\n │ +e\.g\. /, ...name);
     await wizard.on(new RegExp(`❯ ${name}`), 'enter');
     await wizard.on(new RegExp(`class ${name}`), 'ctrl-c');
   });
 
   it('shows a password as dots, typed or pasted, and an example below the field', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'redis']);
-    await wizard.on(/Where is Redis\?/, 'enter');
+    await wizard.on(/Where should XERV keep/, 'enter');
+    await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await wizard.on(/What is the Redis URL\?/, ...'redis://:hunt@er2@cache:6379');
-    await wizard.on(/❯ redis:\/\/•{20} *$/m, 'ctrl-u');
-    await wizard.on(/❯ *\n +e\.g\. redis:/, '\u001b[200~redis://:hunt@er2@cache:6379\u001b[201~');
-    await wizard.on(/❯ redis:\/\/•{20} *$/m, 'enter');
+    await wizard.on(/❯ redis:\/\/•{9}@cache:6379 *$/m, 'ctrl-u');
+    await wizard.on(/❯ *\n │ +e\.g\. redis:/, '\u001b[200~redis://:hunt@er2@cache:6379\u001b[201~');
+    await wizard.on(/❯ redis:\/\/•{9}@cache:6379 *$/m, 'enter');
     await wizard.on(/How many replicas\?/, 'ctrl-c');
     await wizard.exit;
     expect(wizard.raw()).not.toMatch(/hunt|er2/);
@@ -50,6 +52,7 @@ describeCluster('a text field of the wizard', (cluster) => {
 describeCluster('a short list of names in the wizard', (cluster) => {
   it('filters classes by what is typed, and still has its help', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
+    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass[\s\S]*Type to filter/, ...'fas');
     expect(await wizard.on(/❯ fast[\s\S]*Filter: fas/, '?')).not.toContain('standard');

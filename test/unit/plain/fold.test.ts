@@ -75,8 +75,24 @@ describe('foldRows', () => {
     expect(stdout.trimEnd().split('\n')).toEqual([...words, path]);
   });
 
-  it('shows a command with a word wider than the screen so that no part of it runs', async () => {
-    const command = `kubectl get --raw /api/${'v'.repeat(60)} > /dev/null && echo saved`;
+  it.each([
+    `kubectl apply -f https://example.com/${'releases/'.repeat(12)}install.yaml`,
+    `kubectl patch pvc data -p '{"note": "${'two  spaces $HOME '.repeat(5)}"}'`,
+    'helm --kube-context lab upgrade --install keda kedacore/keda -n keda --create-namespace',
+    'helm repo add prometheus-community https://prometheus-community.github.io/helm-charts',
+    'npx create-xerv-deploy rollback --context a-long-name -n another-long-name --note "a  b"',
+  ])('keeps the arguments of %s, however the rows are indented', async (command) => {
+    const programs = ['kubectl', 'helm', 'npx'].map((name) => `${name}() { printf '%s\\n' "$@"; }`);
+    const paste = (...rows: string[]) =>
+      runCommand('/bin/sh', ['-c', [...programs, ...rows].join('\n')]);
+    const rows = foldRows(command, 60).split('\n');
+    for (const row of rows) expect(row.length).toBeLessThanOrEqual(60);
+    const { stdout } = await paste(command);
+    expect(await paste(...rows.map((row) => `   ${row}`))).toMatchObject({ stdout, stderr: '' });
+  });
+
+  it('shows a command that it cannot break so that no part of it runs', async () => {
+    const command = `kubectl get --raw /$API/${'v'.repeat(60)} > /dev/null && echo saved`;
     const text = foldRows(command, 50);
     const pasted = await runCommand('/bin/sh', ['-c', `kubectl() { :; }\n${text}`]);
     expect(pasted).toMatchObject({ stdout: '', stderr: '' });

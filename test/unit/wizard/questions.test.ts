@@ -82,6 +82,7 @@ describe('the questions before the review', () => {
     const wrong = 'redis://:wr0ng@cache:6379';
     const seen = await answer(
       [/How do you want to run XERV/, titleOf('redis')],
+      [/Where should XERV keep queued work/, ''],
       [/Where is Redis/, 'Type its URL…'],
       [/What is the Redis URL/, wrong],
       [/How many replicas/, 'back'],
@@ -90,9 +91,9 @@ describe('the questions before the review', () => {
       [/How many replicas/, '3'],
       [/Use a service mesh/, 'back'],
     );
-    expect(seen[4]?.standing).toMatch(/^Type its URL… redis:.*@cache:6379$/);
-    expect(seen[4]?.standing).not.toContain('wr0ng');
-    expect(seen[5]?.standing).toBe(wrong);
+    expect(seen[5]?.standing).toMatch(/^Type its URL… redis:.*@cache:6379$/);
+    expect(seen[5]?.standing).not.toContain('wr0ng');
+    expect(seen[6]?.standing).toBe(wrong);
     expect(seen.at(-1)).toMatchObject({ title: 'How many replicas?', standing: /^3/ });
   });
 
@@ -101,14 +102,15 @@ describe('the questions before the review', () => {
       [/How do you want to run XERV/, 'Custom'],
       [/Where should XERV keep queued work/, 'Raft'],
       [/How many replicas/, '5'],
+      [/Which StorageClass/, ''],
       [/How large should each volume be/, ''],
       [/Use a service mesh/, ''],
-      [/Collect metrics and alerts/, ''],
+      [/How do you want to watch XERV/, ''],
       [/How should the API be reached/, ''],
       [/Write the values file/, 'back'],
       [/How should the API be reached/, 'back'],
     );
-    expect(seen.at(-1)?.title).toBe('Collect metrics and alerts?');
+    expect(seen.at(-1)?.title).toBe('How do you want to watch XERV?');
   });
 
   it('forget what was answered for another backend or preset', async () => {
@@ -116,7 +118,7 @@ describe('the questions before the review', () => {
       [/How do you want to run XERV/, 'Custom'],
       [/Where should XERV keep queued work/, 'Raft'],
       [/How many replicas/, '5'],
-      [/How large should each volume be/, 'back'],
+      [/Which StorageClass/, 'back'],
       [/How many replicas/, 'back'],
       [/Where should XERV keep queued work/, 'Memory'],
       // Asked for a single replica only.
@@ -125,13 +127,74 @@ describe('the questions before the review', () => {
       [/How many replicas/, 'back'],
       [/Where should XERV keep queued work/, 'back'],
       [/How do you want to run XERV/, titleOf('redis')],
+      [/Where should XERV keep queued work/, ''],
       [/Where is Redis/, 'back'],
+      [/Where should XERV keep queued work/, 'back'],
+
       [/How do you want to run XERV/, titleOf('evaluation')],
-      // Memory has one replica.
-      [/Use a service mesh/, 'back'],
+      [/Write the values file/, 'back'],
     );
     expect(seen[4]?.standing).toMatch(/^5/);
     expect(seen[8]?.standing).toMatch(/^3/);
+  });
+
+  const toReplicas: Steps = [
+    [/How do you want to run XERV/, titleOf('redis')],
+    [/Where should XERV keep queued work/, ''],
+    [/Where is Redis/, 'Run one for me'],
+  ];
+
+  it.each([
+    ['3', 'KEDA', 'KEDA, 3 to 10 replicas'],
+    ['10', 'HPA', 'HPA, 10 to 20 replicas'],
+  ])('start the autoscaler from %s replicas', async (replicas, scaler, Autoscaling) => {
+    const seen = await answer(
+      ...toReplicas,
+      [/How many replicas/, replicas],
+      [/mesh/, ''],
+      [/autoscaling/, scaler],
+      [/minimum/, ''],
+      [/maximum/, ''],
+    );
+    expect(seen.at(-1)?.answers).toMatchObject({ Backend: 'Redis, run for you', Autoscaling });
+  });
+
+  it('take ticks, ask where traces go, and take ticks back', async () => {
+    const seen = await answer(
+      ...toReplicas,
+      [/How many replicas/, ''],
+      [/mesh/, ''],
+      [/autoscaling/, ''],
+      [/watch XERV/, 'alerts,log-format,tracing-endpoint'],
+      [/traces/, 'http://tempo:4317'],
+      [/API be reached/, 'back'],
+      [/watch XERV/, 'dashboards'],
+    );
+    expect(seen.at(-3)?.answers.Observability).toBe('Alerts, JSON logs, Tracing');
+    expect(seen.at(-1)?.answers.Observability).toBe('Dashboard');
+  });
+
+  it('make a URL of host and password, in place of the bundled server', async () => {
+    const seen = await answer(
+      ...toReplicas,
+      [/How many replicas/, 'back'],
+      [/Where is Redis/, 'Type its host…'],
+      [/host/, 'cache:6380'],
+      [/password/, 'p@ss/word'],
+      [/How many replicas/, 'back'],
+      [/Where is Redis/, ''],
+    );
+    expect(seen.at(-1)?.standing).toBe('redis://:p%40ss%2Fword@cache:6380');
+    expect(seen.at(-1)?.answers.Backend).toMatch(/^Redis at redis:.*@cache:6380$/);
+    expect(seen.at(-1)?.answers.Backend).not.toContain('word');
+  });
+
+  it('fit the replicas of a preset to another backend', async () => {
+    const seen = await answer(
+      [/How do you want to run XERV/, titleOf('redis')],
+      [/keep queued work/, 'Memory'],
+    );
+    expect(seen.at(-1)?.answers.Replicas).toBe('1: Memory runs in one pod');
   });
 
   it('offer the values files of the folder, the usual one first', async () => {
@@ -143,7 +206,7 @@ describe('the questions before the review', () => {
     const { ui, seen } = followScript([
       [/How do you want to run XERV/, 'Values file'],
       [/Which values file/, './a.yaml'],
-      [/Use a service mesh/, 'back'],
+      [/Write the values file/, 'back'],
       [/How do you want to run XERV/, ''],
       [/Which values file/, 'Other…'],
       [/Which values file/, 'back'],

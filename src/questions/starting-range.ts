@@ -1,0 +1,51 @@
+import { chartDefaults, typedValues } from '../values/chart-values.ts';
+import { type Layers, userValues } from '../values/layers.ts';
+import { coalesce } from '../values/merge.ts';
+import { replicaRange, scalerOf } from '../values/scale.ts';
+import type { Values } from '../values/schema/index.ts';
+import { setNode, type Tree } from '../values/tree.ts';
+import { isGiven } from './options.ts';
+
+const rangePaths = {
+  keda: { minimum: ['keda', 'minReplicaCount'], maximum: ['keda', 'maxReplicaCount'] },
+  hpa: { minimum: ['autoscaling', 'minReplicas'], maximum: ['autoscaling', 'maxReplicas'] },
+} as const;
+
+const pathsOf = (values: Values) => rangePaths[scalerOf(values) ?? 'hpa'];
+
+/** A new autoscaler keeps the chosen replicas, unless the user has set its minimum. */
+export function startingMinimum(values: Values, given: Tree): string | undefined {
+  const { minimum, maximum } = pathsOf(values);
+  const { least, most } = replicaRange(values);
+  const count = Math.min(values.replicaCount, isGiven(given, ...maximum) ? most : Infinity);
+  return count > least && !isGiven(given, ...minimum) ? String(count) : undefined;
+}
+
+/** Leaves room to grow where the minimum has reached the default maximum. */
+export function startingMaximum(values: Values, given: Tree): string | undefined {
+  const { least, most } = replicaRange(values);
+  return least >= most && !isGiven(given, ...pathsOf(values).maximum)
+    ? String(2 * least)
+    : undefined;
+}
+
+/**
+ * Adds the range that `--replicas` means beside `--autoscaling`. Stored values keep their meaning.
+ * @param layers all of them, with the live values and `--set`
+ */
+export function withStartingRange(layers: Layers): Layers {
+  const has = (flag: string) =>
+    layers.some(({ origin }) => origin.kind === 'flag' && origin.flag === flag);
+  if (!has('--replicas') || !has('--autoscaling')) return layers;
+  return withBound(withBound(layers, 'minimum'), 'maximum');
+}
+
+function withBound(layers: Layers, bound: 'minimum' | 'maximum'): Layers {
+  const given = userValues(layers);
+  const values = typedValues(coalesce(chartDefaults, given));
+  const find = bound === 'minimum' ? startingMinimum : startingMaximum;
+  const count = scalerOf(values) && find(values, given);
+  if (count === undefined) return layers;
+  const origin = { kind: 'flag', flag: '--replicas' } as const;
+  return [...layers, { origin, values: setNode({}, pathsOf(values)[bound], Number(count)) }];
+}

@@ -1,0 +1,72 @@
+import type { Finding } from '../checks/types.ts';
+import type { Line } from '../plain/line.ts';
+import { failuresWith } from './blocked-options.ts';
+import { checkAgain, checkAgainKey } from './connect.ts';
+import type { DecisionOption } from './path.ts';
+import type { WizardState } from './state.ts';
+
+interface AddOn {
+  readonly name: string;
+  readonly text: string;
+  readonly command: string;
+}
+
+/** The add-ons that these checks ask for: their first fix is "Install NAME", with commands. */
+export function missingAddOns(failed: readonly Finding[]): readonly AddOn[] {
+  const found = failed.flatMap(({ remedies = [] }) => {
+    const { text = '', command } = remedies[0] ?? {};
+    const [, name] = /^Install (.+?)(?:[.,]| \()/.exec(text) ?? [];
+    return name && command ? [{ name, text, command }] : [];
+  });
+  return [...new Map(found.map((one) => [one.name, one])).values()];
+}
+
+const namesOf = (addOns: readonly AddOn[]) => addOns.map(({ name }) => name).join(' and ');
+
+/** Why an option cannot work yet, and whether installing an add-on is the way on. */
+export function describeBlocked(label: string, failed: readonly Finding[]) {
+  if (missingAddOns(failed.slice(0, 1)).length === 0)
+    return { blocked: failed[0]?.message, needsAddOn: false };
+  const names = namesOf(missingAddOns(failed));
+  return {
+    blocked: names === label ? 'not installed' : `not installed: ${names}`,
+    needsAddOn: true,
+  };
+}
+
+export const addOnNote: Line = {
+  text: 'Choose what is not installed to see the commands that install it.',
+  tone: 'faint',
+};
+
+/**
+ * Shows how to install what the answers need, until it is there or the user continues without it.
+ * @returns false if the user goes back
+ */
+export async function awaitAddOns(
+  state: WizardState,
+  answers: DecisionOption['answers'],
+): Promise<boolean> {
+  for (let isFirst = true; ; isFirst = false) {
+    const missing = missingAddOns(await failuresWith(state, answers));
+    if (missing.length === 0) return true;
+    const reply = await state.ui.choose({
+      title: `${isFirst ? 'Not installed' : 'Still not installed'}: ${namesOf(missing)}`,
+      lines: missing.flatMap(({ text, command }, index): Line[] => [
+        ...(index > 0 ? [{ text: '' }] : []),
+        { text },
+        { text: command, tone: 'strong' },
+      ]),
+      options: [
+        { value: 'check', label: 'Check again', hint: 'after you ran this in another terminal' },
+        { value: 'later', label: 'Install it later', hint: 'the review checks again' },
+        { value: 'back', label: 'Choose something else' },
+      ],
+      actions: [checkAgainKey],
+      offersReview: false,
+    });
+    if (reply.kind === 'back') return false;
+    if (reply.kind === 'chosen' && reply.value !== 'check') return reply.value === 'later';
+    await checkAgain(state);
+  }
+}

@@ -1,0 +1,115 @@
+import { serverAddressCheck } from '../checks/concerns/server-address.ts';
+import type { Finding } from '../checks/types.ts';
+import { findingLines } from '../deploy/review.ts';
+import { answerOf } from '../questions/describe.ts';
+import type { Question } from '../questions/question.ts';
+import { originOf } from '../values/layers.ts';
+import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
+import { askText } from './ask-text.ts';
+import { whyBlocked } from './blocked-options.ts';
+import { checkAgain, checkAgainKey } from './connect.ts';
+import { act, actionsFor, isFixedByKey } from './fixes.ts';
+import { judgeOptions } from './judge-options.ts';
+import { categories, type Decision, listsNames, selectedOption } from './path.ts';
+import {
+  currentValues,
+  type WizardState,
+  withAnswers,
+  withoutAnswers,
+  writtenPaths,
+} from './state.ts';
+
+/** The options of a decision, those that cannot work with the reason. */
+export async function optionsOf(state: WizardState, { options }: Decision) {
+  const all = options(currentValues(state), state.cluster?.facts ?? {});
+  const failures = await whyBlocked(state, all);
+  return all.map((option, index) => ({
+    ...option,
+    ...describeBlocked(option.label, failures[index] ?? []),
+  }));
+}
+
+const other = 'other';
+
+/** Offers the options, and a field where they are not all. @returns undefined if the user goes back */
+export async function askOption(
+  state: WizardState,
+  decision: Decision,
+): Promise<WizardState | undefined> {
+  const [question] = decision.questions;
+  const takesText = question.kind !== 'choice';
+  let now = state;
+  let highlighted: string | undefined;
+  for (;;) {
+    const current = now;
+    const options = await optionsOf(now, decision);
+    if (options.length === 0 && takesText) return askText(now, question);
+    const values = currentValues(now);
+    const selected = selectedOption(options, values);
+    const unanswered = withoutAnswers(now, [question.id]);
+    const start = selectedOption(options, currentValues(unanswered));
+    const typed =
+      !selected && question.read(values.values) ? answerOf(question, values.values) : undefined;
+    const findFailures = judgeOptions(now, categories[decision.section]);
+    let failed: readonly Finding[] = [];
+    const reply = await now.ui.choose({
+      title: decision.title,
+      listsNames: listsNames(decision),
+      options: [
+        ...options.map((option, index) => ({
+          ...option,
+          value: String(index),
+          note: option === start ? noteOf(unanswered, question, option.hint) : undefined,
+        })),
+        ...(takesText ? [{ value: other, label: 'Other…', hint: typed, stays: true }] : []),
+      ],
+      selected: highlighted ?? (selected ? String(options.indexOf(selected)) : typed && other),
+      ...(options.some(({ needsAddOn }) => needsAddOn) && {
+        actions: [checkAgainKey],
+        footer: [addOnNote],
+      }),
+      advise: async (value, signal) => {
+        const option = options[Number(value)];
+        // The next screens ask for the server and the replicas, or show how to install the add-on.
+        if (!option || option.needsAddOn || question.id === 'backend')
+          return { lines: [], actions: [] };
+        failed = await findFailures(withAnswers(current, option.answers), signal);
+        return adviceOn(failed, option.answers);
+      },
+    });
+    if (reply.kind === 'back') return undefined;
+    highlighted = reply.value;
+    const option = options[Number(reply.value)];
+    const chosen = withAnswers(now, option?.answers ?? {});
+    if (reply.kind === 'action') {
+      if (reply.id === checkAgainKey.id) await checkAgain(now);
+      else now = (await act(chosen, reply.id, failed)) ?? now;
+    } else if (!option) {
+      const answered = await askText(now, question);
+      if (answered) return answered;
+    } else if (!option.needsAddOn || (await awaitAddOns(now, option.answers))) return chosen;
+  }
+}
+
+function adviceOn(failed: readonly Finding[], answers: Readonly<Record<string, string>>) {
+  const actions = actionsFor(failed, { answers });
+  const lines = failed.flatMap((finding, index) => [
+    ...(finding.check === serverAddressCheck.id ? [{ text: 'About an earlier answer:' }] : []),
+    ...findingLines(
+      index === 0 && isFixedByKey(finding, actions) ? { ...finding, remedies: [] } : finding,
+    ),
+  ]);
+  return { lines, actions };
+}
+
+/** What answers the question if the user does not: a preset, a values file, the chart or the release. */
+function noteOf(state: WizardState, question: Question, hint: string): string | undefined {
+  const { values, layers } = currentValues(state);
+  const paths = writtenPaths({ [question.id]: question.read(values) ?? '' });
+  const origin = paths.flatMap((path) => originOf(layers, path) ?? [])[0]?.kind;
+  if (state.choices.intent === 'change') return origin === 'flag' ? undefined : 'current';
+  if (origin === 'preset') return 'preset';
+  if (origin === 'file') return 'values file';
+  // The default class of the cluster says so itself.
+  return hint.includes('default') ? undefined : 'default';
+}

@@ -1,0 +1,130 @@
+import { findServerHosts } from '../cluster/reads/server-services.ts';
+import { answerOf } from '../questions/describe.ts';
+import { defaultPort, type ServerName, servers } from '../values/servers.ts';
+import { askOption } from './ask-option.ts';
+import { askText, withText } from './ask-text.ts';
+import { checkAgain, checkAgainKey } from './connect.ts';
+import { decisionOn, find, lacksAddress } from './path.ts';
+import { currentValues, type WizardState, withAnswers, withoutAnswers } from './state.ts';
+
+/** Each way has a question, such as `redis-url`. */
+const ways = ['bundled', 'secret', 'url'] as const;
+
+/** Asks where Redis or NATS is. @returns undefined if the user goes back */
+export async function askServer(
+  state: WizardState,
+  server: ServerName,
+  title: string,
+): Promise<WizardState | undefined> {
+  const { cluster, choices, ui } = state;
+  const chosen = currentValues(state);
+  const standing = lacksAddress(server, chosen)
+    ? undefined
+    : ways.find(
+        (way) => !['', 'false'].includes(find(`${server}-${way}`).read(chosen.values) ?? ''),
+      );
+  const hintOf = (way: string, hint: string) =>
+    way === standing ? answerOf(find(`${server}-${way}`), chosen.values) : hint;
+  let selected: string | undefined = standing;
+  for (;;) {
+    const hosts = cluster ? await findServerHosts(cluster.reads, server, choices.namespace) : [];
+    const reply = await ui.choose({
+      title,
+      options: [
+        ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
+        ...[
+          { value: 'bundled', label: 'Run one for me', hint: 'for trying out: one pod, no volume' },
+          { value: 'host', label: 'Type its host…', hint: 'then its password, if it has one' },
+          {
+            value: 'url',
+            label: 'Type its URL…',
+            hint: hintOf('url', 'a password goes into a Secret'),
+          },
+          {
+            value: 'secret',
+            label: 'Use a Secret…',
+            hint: hintOf('secret', 'one that holds the URL'),
+          },
+        ].map((option) => ({ ...option, stays: true })),
+      ],
+      selected,
+      actions: cluster ? [checkAgainKey] : [],
+    });
+    if (reply.kind === 'back') return undefined;
+    selected = reply.value;
+    if (reply.kind === 'action') {
+      await checkAgain(state);
+      continue;
+    }
+    if (reply.skipsToReview && selected === standing) return state;
+    const answered = await askWay(state, server, selected);
+    if (answered) return answered;
+  }
+}
+
+/** @param way an entry of the list; its answer takes the place of the others */
+async function askWay(
+  state: WizardState,
+  server: ServerName,
+  way: string,
+): Promise<WizardState | undefined> {
+  const bundled = `${server}-bundled`;
+  const others = ways.filter((one) => one !== way).map((one) => `${server}-${one}`);
+  const cleared = withoutAnswers(state, others);
+  if (way === 'bundled') return withAnswers(cleared, { [bundled]: 'true' });
+  const before = currentValues(cleared);
+  const own = before.values.dispatch[server].bundled.enabled
+    ? withAnswers(cleared, { [bundled]: 'false' })
+    : cleared;
+  switch (way) {
+    case 'secret':
+      return askOption(own, decisionOn(find(`${server}-secret`)));
+    case 'url':
+      return askText(own, find(`${server}-url`), lacksAddress(server, before) ? '' : undefined);
+    case 'host':
+      return askHost(own, server);
+    default:
+      return askPassword(own, server, way);
+  }
+}
+
+/** In a URL, any part may turn out to be a password. A field for the host alone can show every letter. */
+async function askHost(state: WizardState, server: ServerName): Promise<WizardState | undefined> {
+  const isHost = (text: string) =>
+    /^[^\s@/?#]+$/.test(text) && find(`${server}-url`).write(`${server}://${text}`).ok;
+  let host = '';
+  for (;;) {
+    const reply = await state.ui.type({
+      title: `What is the host of ${servers[server].product}?`,
+      value: host,
+      placeholder: `${server}.data.svc:${defaultPort(server)}`,
+      check: (text) => (isHost(text.trim()) ? undefined : { message: 'Write HOST or HOST:PORT.' }),
+    });
+    if (reply.kind !== 'chosen') return undefined;
+    host = reply.value.trim();
+    const answered = await askPassword(state, server, host);
+    if (answered) return answered;
+  }
+}
+
+async function askPassword(
+  state: WizardState,
+  server: ServerName,
+  host: string,
+): Promise<WizardState | undefined> {
+  const { takesToken } = servers[server];
+  const reply = await state.ui.type({
+    title: `What is the password of ${host}?`,
+    lines: [
+      ...(takesToken ? [{ text: 'Type USER:PASSWORD, or a token.' }] : []),
+      { text: 'It goes into a Secret. Leave it empty if there is none.' },
+    ],
+    isSecret: true,
+    check: () => undefined,
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  const encoded = encodeURIComponent(reply.value);
+  const login = takesToken ? encoded.replace('%3A', ':') : `:${encoded}`;
+  const url = `${server}://${encoded === '' ? '' : `${login}@`}${host}`;
+  return withText(state, find(`${server}-url`), url);
+}

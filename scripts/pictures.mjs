@@ -48,7 +48,7 @@ try {
   await take(
     'start',
     'The first screen: presets, and the answers that they fill in',
-    /❯ Evaluation[\s\S]*esc quit/,
+    /❯ Evaluation[\s\S]*Access[\s\S]*esc quit/,
   );
   await press(down);
   for (const screen of [/❯ Production Raft/, /◆ Backend/, /❯ 5 /, /Which StorageClass/, /❯ 50Gi/]) {

@@ -21,7 +21,7 @@ export const backendQuestions: readonly Question[] = [
       {
         value: 'raft',
         label: 'Raft',
-        description: 'for a cluster without another server: a volume per pod',
+        description: 'for a cluster of its own: a volume per pod',
       },
       {
         value: 'redis',

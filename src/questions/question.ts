@@ -10,9 +10,9 @@ export const sections = {
   storage: 'Volumes',
   connection: 'Connection',
   mesh: 'Mesh',
-  scaling: 'Scaling',
-  observability: 'Monitoring',
-  network: 'Network',
+  scaling: 'Autoscaling',
+  observability: 'Observability',
+  network: 'Access',
   resources: 'Resources',
 } as const;
 

@@ -1,5 +1,5 @@
 import { Box, type DOMElement, type Key, useBoxMetrics } from 'ink';
-import { useEffect, useMemo, useRef, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import {
   type Advice,
   type ChoiceScreen,
@@ -7,6 +7,7 @@ import {
   hasFilter,
   type Option,
   type Reply,
+  type TopicRow,
   toggle,
 } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
@@ -133,9 +134,11 @@ function Preview({
   preview,
   value,
 }: Required<Pick<ChoiceScreen, 'preview'>> & { readonly value: string }) {
-  const rows = useMemo(() => preview(value), [preview, value]);
+  const [rows, setRows] = useState<readonly TopicRow[]>([]);
+  // In an effect, so that the first screen does not wait for it.
+  useEffect(() => setRows(preview(value)), [preview, value]);
   return (
-    <Box flexDirection="column" marginTop={1}>
+    <Box flexDirection="column" marginTop={1} minHeight={6}>
       <Topics rows={rows} />
     </Box>
   );

@@ -141,9 +141,10 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
       {children}
     </>
   );
+  const named = actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
   const shown = [
-    ...keys,
-    ...actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`),
+    // In the middle, a long fix would spread the keys over three rows.
+    ...(named.some((one) => one.length > columns / 2) ? [...named, ...keys] : [...keys, ...named]),
     ...(last > 0 ? [`${offset < last ? down : up} more`] : []),
     ...(backLabel ? [`esc ${backLabel}`] : []),
     ...(hasHelp ? ['? help'] : []),

@@ -63,6 +63,7 @@ export function OnTrail({ trail: { topics, current }, title, children }: OnTrail
         borderRight={false}
         borderBottom={false}
         paddingLeft={1}
+        paddingBottom={1}
       >
         {children}
       </Box>

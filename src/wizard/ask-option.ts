@@ -4,15 +4,17 @@ import { findingLines } from '../deploy/review.ts';
 import { answerOf } from '../questions/describe.ts';
 import type { Question } from '../questions/question.ts';
 import { originOf } from '../values/layers.ts';
+import { hasPassword } from '../values/mask.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
 import { whyBlocked } from './blocked-options.ts';
 import { checkAgain, checkAgainKey } from './connect.ts';
 import { act, actionsFor, isFixedByKey } from './fixes.ts';
 import { judgeOptions } from './judge-options.ts';
-import { categories, type Decision, listsNames, selectedOption } from './path.ts';
+import { categories, type Decision, dependentIds, listsNames, selectedOption } from './path.ts';
 import {
   currentValues,
+  forgetAnswers,
   type WizardState,
   withAnswers,
   withoutAnswers,
@@ -20,9 +22,9 @@ import {
 } from './state.ts';
 
 /** The options of a decision, those that cannot work with the reason. */
-export async function optionsOf(state: WizardState, { options }: Decision) {
-  const all = options(currentValues(state), state.cluster?.facts ?? {});
-  const failures = await whyBlocked(state, all);
+export async function optionsOf(state: WizardState, decision: Decision) {
+  const all = decision.options(currentValues(state), state.cluster?.facts ?? {});
+  const failures = await whyBlocked(forgetAnswers(state, dependentIds(decision)), all);
   return all.map((option, index) => ({
     ...option,
     ...describeBlocked(option.label, failures[index] ?? []),
@@ -45,11 +47,19 @@ export async function askOption(
     const options = await optionsOf(now, decision);
     if (options.length === 0 && takesText) return askText(now, question);
     const values = currentValues(now);
+    const standing = question.read(values.values);
+    // Enter keeps an answer, also one that is not among the usual ones.
+    if (takesText && standing && !hasPassword(standing) && !selectedOption(options, values))
+      options.push({
+        label: standing,
+        hint: '',
+        answers: { [question.id]: standing },
+        ...describeBlocked(standing, []),
+      });
     const selected = selectedOption(options, values);
     const unanswered = withoutAnswers(now, [question.id]);
     const start = selectedOption(options, currentValues(unanswered));
-    const typed =
-      !selected && question.read(values.values) ? answerOf(question, values.values) : undefined;
+    const typed = !selected && standing ? answerOf(question, values.values) : undefined;
     const findFailures = judgeOptions(now, categories[decision.section]);
     let failed: readonly Finding[] = [];
     const reply = await now.ui.choose({

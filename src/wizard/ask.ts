@@ -1,9 +1,7 @@
 import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
-import { type Decision, followUps, lacksAddress } from './path.ts';
+import { type Decision, dependentIds, idsOf, lacksAddress } from './path.ts';
 import { currentValues, forgetAnswers, type WizardState, withoutAnswers } from './state.ts';
-
-export const idsOf = ({ questions }: Decision): readonly string[] => questions.map(({ id }) => id);
 
 /** Whether the decision makes a difference with the other answers. */
 export function isOpen(state: WizardState, decision: Decision): boolean {
@@ -21,14 +19,6 @@ export async function isWorthAsking(state: WizardState, decision: Decision): Pro
   return options.length === 0 || options.filter(({ blocked }) => !blocked).length > 1;
 }
 
-const range = ['min-replicas', 'max-replicas'];
-
-/** Answers in later topics that rest on the answer to a question. */
-const restingOn: Readonly<Record<string, readonly string[]>> = {
-  backend: ['autoscaling', ...range],
-  replicas: range,
-};
-
 /** Asks for one decision. @returns undefined for the one before it */
 export async function askDecision(
   state: WizardState,
@@ -38,8 +28,7 @@ export async function askDecision(
   const answered = await askOption(state, decision);
   if (!answered || !isChanged(state, answered, decision)) return answered;
   // What was chosen for another answer may not fit this one.
-  const [{ id }] = decision.questions;
-  return forgetAnswers(answered, [...followUps(decision).flatMap(idsOf), ...(restingOn[id] ?? [])]);
+  return forgetAnswers(answered, dependentIds(decision));
 }
 
 /** Whether the user has decided otherwise than before. */

@@ -1,7 +1,7 @@
 import { exitCodes } from '../exit-codes.ts';
-import { askDecision, idsOf, isOpen, isWorthAsking } from './ask.ts';
+import { askDecision, isOpen, isWorthAsking } from './ask.ts';
 import { askObservability, observabilityIds } from './ask-observability.ts';
-import { decisionFor, find, lacksAddress } from './path.ts';
+import { decisionFor, find, idsOf, lacksAddress } from './path.ts';
 import { reviewPlan } from './review-plan.ts';
 import { forgetSession, saveSession } from './saved-session.ts';
 import { askStart, isComplete } from './start.ts';

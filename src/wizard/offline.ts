@@ -3,7 +3,7 @@ import { type CommandTarget, kubectlCommand, ownCommand } from '../command-text.
 import { fileText } from '../deploy/values-file.ts';
 import { choosePath } from '../deploy/values-path.ts';
 import { shownPath } from '../files/shown-path.ts';
-import { describeChoices } from '../questions/describe.ts';
+import { reviewRows } from '../questions/describe.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { writeValuesFile } from '../release/steps/write-values.ts';
@@ -12,6 +12,7 @@ import { userValues } from '../values/layers.ts';
 import { extractSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';
 import { validateLayers } from '../values/validate.ts';
+import { limitsNote } from '../xerv-features.ts';
 import { problemLines } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { follow } from './follow.ts';
@@ -33,10 +34,11 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
     () => true,
     () => false,
   );
+  const limits = limitsNote(values.image);
   const reply = await ui.review({
     title: 'Write the values file?',
     lines: [
-      ...describeChoices(values).map(({ label, text }) => ({ label, text })),
+      ...reviewRows(values),
       { text: '' },
       { label: 'Values file', text: shown },
       ...(notice === undefined ? [] : [{ text: notice, sign: 'warning' as const }]),
@@ -44,6 +46,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
         ? [{ text: `${shown} exists. It is replaced, and a copy stays.`, sign: 'warning' as const }]
         : []),
       { text: 'No cluster was checked.', sign: 'warning' },
+      ...(limits ? [{ text: limits, sign: 'warning' as const }] : []),
       ...problems.flatMap(problemLines),
     ],
     verb: 'write',

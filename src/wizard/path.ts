@@ -97,6 +97,22 @@ export function followUps({ questions: [{ followedBy = [] }] }: Decision): reado
   });
 }
 
+export const idsOf = (decision: Decision): readonly string[] =>
+  decision.questions.map(({ id }) => id);
+
+const range = ['min-replicas', 'max-replicas'];
+
+/** Answers in later topics that rest on the answer to a question. */
+const restingOn: Readonly<Record<string, readonly string[]>> = {
+  backend: ['autoscaling', ...range],
+  replicas: range,
+};
+
+/** The questions whose answers are forgotten when this decision changes. */
+export function dependentIds(decision: Decision): readonly string[] {
+  return [...followUps(decision).flatMap(idsOf), ...(restingOn[decision.questions[0].id] ?? [])];
+}
+
 const namedThings: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];
 
 /** Whether its options are the Secrets or classes of the cluster. */

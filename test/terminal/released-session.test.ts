@@ -38,7 +38,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     await wizard.on(/Which StorageClass/, 'tab');
     const review = await wizard.on(/Install XERV on production\?[\s\S]*e edit/, 'ctrl-c');
     expect(review).toMatch(/production · namespace team/);
-    expect(review).toMatch(/Raft, 3 replicas/);
+    expect(review).toMatch(/Raft.*\s+Replicas +3\b/);
     // From a second preset, or from answers.
     expect(review).toMatch(/metrics, ServiceMonitor, alerts/);
     expect(await wizard.exit).toMatchObject({ code: 130 });
@@ -48,7 +48,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
     await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
     await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft, 3 replicas[\s\S]*e edit/, 'ctrl-c');
+    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
@@ -77,7 +77,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
       '5',
     );
     await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft, 5 replicas[\s\S]*e edit/, 'ctrl-c');
+    await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*e edit/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 

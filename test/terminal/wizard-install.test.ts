@@ -14,12 +14,15 @@ describeCluster('the wizard installs', (cluster) => {
   it('the first preset with Enter and y alone', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
-    const presets = await wizard.on(/How do you want to run XERV\?/, 'enter');
+    const presets = await wizard.on(
+      /How do you want to run XERV\?[\s\S]*○ Access[\s\S]*esc quit/,
+      'enter',
+    );
     expect(presets).toMatch(/○ Autoscaling +none: Memory runs in one pod/);
     expect(presets).toMatch(/! XERV 0\.1\.0 does not run pipelines/);
     expect(presets).not.toContain('later XERV');
     const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*y install/, 'y');
-    expect(review).toMatch(/Backend +Memory, 1 replica/);
+    expect(review).toMatch(/Backend +Memory.*\s+Replicas +1\b/);
     expect(review).toMatch(/Creates +ServiceAccount, Service, Deployment/);
     expect(wizard.pressed()).toBe(2);
     expect(await wizard.exit).toMatchObject({ code: 0 });
@@ -47,7 +50,10 @@ describeCluster('the wizard installs', (cluster) => {
     expect(mesh).toMatch(/○ Autoscaling +none: Raft has fixed members\n/);
     await wizard.on(/◆ Observability/, 'enter');
     await wizard.on(/◆ Access/, 'enter');
-    await wizard.on(/Install XERV on test-cluster\?[\s\S]*Raft, 3 replica[\s\S]*y install/, 'y');
+    await wizard.on(
+      /Install XERV on test-cluster\?[\s\S]*Raft.*\s+Replicas +3\b[\s\S]*y install/,
+      'y',
+    );
     expect(await wizard.exit).toMatchObject({ code: 0 });
     const expected = { ...(await preset('production-raft')), replicaCount: 3 };
     expect(await liveValues(place)).toEqual(expected);
@@ -90,7 +96,7 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/e\.g\. redis:/, 'redis://user:s3cret-word@redis.data:6379');
     await wizard.on(/redis:\/\/•{16}@redis\.data:6379/, 'enter');
     await wizard.on(/How many replicas\?/, 'up', 'up', 'tab');
-    await wizard.on(/Install XERV on[\s\S]*Redis, 1 replica[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*Redis.*\s+Replicas +1\b[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.raw()).not.toContain('s3cret-word');
     const file = await readFile(join(place.directory, 'xerv-values.yaml'), 'utf8');
@@ -152,11 +158,11 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft, 5 replica[\s\S]*y install/, 'e');
+    await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*y install/, 'e');
     await wizard.on(/What do you want to change\?/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*❯ 5|Backend[\s\S]*replicas\?/, 'down', 'enter');
     await wizard.on(/How many replicas\?[\s\S]*❯ 5/, 'up', 'enter');
-    await wizard.on(/Raft, 3 replica[\s\S]*y install/, 'y');
+    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*y install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({ replicaCount: 3 });
   });

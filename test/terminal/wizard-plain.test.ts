@@ -16,14 +16,14 @@ describeCluster('the wizard in lines of text', (cluster) => {
     await wizard.on(/How large[\s\S]*\[2\]:$/, 'enter');
     await wizard.on(/Step 3 of 6: Mesh[\s\S]*Raft has fixed members[\s\S]*\[1\]:$/, 'enter');
     await wizard.on(/Step 5 of 6: Observability[\s\S]*go back:$/, '4', 'enter');
-    await wizard.on(/4\. \[x\] JSON logs[\s\S]*go back:$/, 'v', 'enter');
-    await wizard.on(/Raft, 3 replica[\s\S]*y: install/, 'y', 'enter');
+    await wizard.on(/4\. \[ \] JSON logs[\s\S]*go back:$/, 'v', 'enter');
+    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*y: install/, 'y', 'enter');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('XERV is running: 3 of 3 ready');
     expect(wizard.raw()).not.toContain('\u001b');
     expect(await liveValues(place)).toMatchObject({
       replicaCount: 3,
-      monitoring: { logging: { format: 'json' } },
+      monitoring: { logging: { format: 'compact' } },
     });
 
     const removing = runWizard(place, ['uninstall'], { env, rows: 60 });
@@ -43,7 +43,7 @@ describeCluster('the wizard in lines of text', (cluster) => {
     expect(advice).toContain('Only 6 of 7 replicas');
     await wizard.on(/\[4\]:$/, 'enter');
     await wizard.on(/Which StorageClass[\s\S]*\[1\]:/, 'v', 'enter');
-    await wizard.on(/Raft, 7 replica[\s\S]*y: install/, 'ctrl-c');
+    await wizard.on(/Raft.*\s+Replicas +7\b[\s\S]*y: install/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 });

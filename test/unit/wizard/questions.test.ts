@@ -232,8 +232,8 @@ describe('a changed setting', () => {
   it('asks what an Ingress needs', async () => {
     const answers = await change(
       richCluster,
-      [/What do you want to change/, 'Network'],
-      [/^Network$/, 'How should the API be reached from outside the cluster?'],
+      [/What do you want to change/, 'Access'],
+      [/^Access$/, 'How should the API be reached from outside the cluster?'],
       [/How should the API be reached/, 'Ingress'],
       [/Under which host name/, 'xerv.example.com'],
       [/Which ingress controller/, 'nginx'],
@@ -252,8 +252,8 @@ describe('a changed setting', () => {
   it('asks whom a NetworkPolicy lets in', async () => {
     const answers = await change(
       richCluster,
-      [/What do you want to change/, 'Network'],
-      [/^Network$/, 'Should a NetworkPolicy restrict who may connect to the pods?'],
+      [/What do you want to change/, 'Access'],
+      [/^Access$/, 'Should a NetworkPolicy restrict who may connect to the pods?'],
       [/Should a NetworkPolicy/, 'Yes'],
       [/Which namespaces may call the API/, 'frontend'],
     );
@@ -297,10 +297,10 @@ describe('a changed setting', () => {
   it('leads back to the list that it came from', async () => {
     const answers = await change(
       {},
-      [/What do you want to change/, 'Network'],
-      [/^Network$/, 'Should a NetworkPolicy restrict who may connect to the pods?'],
+      [/What do you want to change/, 'Access'],
+      [/^Access$/, 'Should a NetworkPolicy restrict who may connect to the pods?'],
       [/Should a NetworkPolicy/, 'back'],
-      [/^Network$/, 'back'],
+      [/^Access$/, 'back'],
       [/What do you want to change/, 'back'],
     );
     expect(answers).toBeUndefined();

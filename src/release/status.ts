@@ -4,7 +4,9 @@ import { describeApiFailure } from '../cluster/failure-problem.ts';
 import type { Owner } from '../cluster/object-owner.ts';
 import { describeOwner, findOwner } from '../cluster/owner.ts';
 import type { Release, ReleaseHistory } from '../cluster/types.ts';
+import { kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { servers } from '../values/servers.ts';
 import { askXerv, hasPipelines, type XervAnswer } from './ask-xerv.ts';
 import { sizeNotices } from './claim-sizes.ts';
 import { type ReleaseClaim, readReleaseClaims } from './claims.ts';
@@ -155,7 +157,7 @@ export async function readStatus(
   const rollout = rolloutState(snapshot, now);
   const suspicions = findSuspicions(snapshot, { target, now });
   const ends = state.namespace === 'terminating';
-  const wrong = objectProblems(states, target);
+  const wrong = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
   const unfinished = unfinishedProblems(
     newest,
     target,
@@ -193,6 +195,19 @@ export async function readStatus(
         ]
       : [],
   };
+}
+
+/** A bundled server that someone scaled to zero has no pod that could look wrong. */
+function stoppedServerProblems(snapshot: Snapshot, target: Target): Problem[] {
+  if (podsOf(snapshot).length === 0) return [];
+  return snapshot.workloads.flatMap(({ server, name, replicas }) =>
+    server && replicas === 0
+      ? {
+          message: `${servers[server].product} does not run: Deployment ${name} is scaled to zero.`,
+          next: `Start it: ${kubectlCommand(target, 'scale', `deployment/${name}`, '--replicas=1')}`,
+        }
+      : [],
+  );
 }
 
 function ownerNotice(owner: Owner | undefined, { release }: Target): string[] {

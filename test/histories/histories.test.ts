@@ -44,6 +44,16 @@ const known: Readonly<Record<string, History>> = {
       ],
     ],
   },
+  'a bundled server, a bad image, then another server': {
+    helm: 'helm3',
+    moves: [
+      ['run', 'install --backend=redis --redis-bundled --replicas=2 --yes'],
+      ['deployPipeline'],
+      ['run', 'upgrade --image=ghcr.io/ml-rust/xerv:unpullable --confirm=xerv'],
+      ['run', 'rollback --confirm=xerv'],
+      ['run', 'upgrade --backend=nats --nats-bundled --confirm=xerv'],
+    ],
+  },
   'a job that is killed while helm runs': {
     helm: 'helm4',
     moves: [

@@ -42,6 +42,9 @@ describeCluster('a bundled server', (cluster) => {
       shown.push(await readFile(join(directory, file), 'utf8'));
     expect(shown.join()).not.toContain(password);
 
+    await kubectl('scale', 'deployment/xerv-bundled-redis', '--replicas=0');
+    expect((await run(['status', '-o', 'json'])).stdout).toMatch(/"failing".*Redis does not run/s);
+
     await succeed('uninstall', '--yes');
     expect((await kubectl('get', 'pods,secrets', '-o=name')).stdout).toBe('');
     await succeed(...fromFile);

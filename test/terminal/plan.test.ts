@@ -98,7 +98,7 @@ describeCluster('plan', (cluster) => {
     expect(stdout).toMatch(/No effect:\n.*keda\.pollingInterval changes no object/);
     // What is put in for a password that goes into a Secret, nobody expects anything of.
     const redis = await here.run(['plan', '--backend', 'redis'], {
-      env: { XERV_DEPLOY_REDIS_URL: 'rediss://:canary-s3cret@redis:6380' },
+      env: { XERV_DEPLOY_REDIS_URL: 'rediss://:canary-s3cret@redis.example:6380' },
     });
     expect(redis.stdout).toContain('Plan: ');
     expect(redis.stdout).not.toContain('No effect');

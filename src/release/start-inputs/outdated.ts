@@ -68,7 +68,8 @@ function describeInput({ kind, name, key, state }: ComparedInput): string[] {
 
 function restartAdvice(target: CommandTarget, workloads: readonly WorkloadSnapshot[]): string {
   const names = workloads.map(({ kind, name }) => `${kind.toLowerCase()}/${name}`);
-  return `Restart the pods (they forget their pipelines): ${kubectlCommand(target, 'rollout', 'restart', ...names)}`;
+  const lost = workloads.some(({ server }) => !server) ? 'pipelines' : 'data';
+  return `Restart the pods (they forget their ${lost}): ${kubectlCommand(target, 'rollout', 'restart', ...names)}`;
 }
 
 /** A tag with a full version, a date or a commit is taken to stay. */

@@ -59,6 +59,8 @@ function answersOf(question: Question, base = {}): readonly string[] {
 /** Answers that other answers are read from, too: these pairs speak of the same values. */
 const related: Readonly<Record<string, readonly string[]>> = {
   backend: ['keda-triggers'],
+  'redis-bundled': ['redis-url'],
+  'nats-bundled': ['nats-url'],
   'redis-secret': ['redis-url'],
   'redis-url': ['redis-secret'],
   'nats-secret': ['nats-url'],

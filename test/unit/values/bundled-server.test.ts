@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ManualChange } from '../../../src/cluster/reads/change.ts';
+import type { ReadApi } from '../../../src/cluster/types.ts';
+import { giveKedaAccess } from '../../../src/deploy/keda-access.ts';
 import { valuesToKeep } from '../../../src/deploy/manual-values.ts';
+import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { type Layer, userValues } from '../../../src/values/layers.ts';
 import { extractSecrets } from '../../../src/values/secrets.ts';
 import type { Tree } from '../../../src/values/tree.ts';
@@ -39,4 +42,21 @@ test('manual changes of the bundled server never become values of XERV', () => {
   expect(valuesToKeep(changes, { dispatch: { backend: 'redis', redis: on } })).toEqual({
     dispatch: { redis: { bundled: { resources: { limits: { memory: '1Gi' } } } } },
   });
+});
+
+test('KEDA forgets the Secret of the server that the bundled one replaces', async () => {
+  const authentication = { existingSecret: 'xerv-redis-0123abcd' };
+  const values = {
+    dispatch: { backend: 'redis', redis: on },
+    keda: { enabled: true, triggers: { redisStreams: { authentication } } },
+  };
+  const live: Layer = { origin: { kind: 'live', revision: 1 }, values };
+  const { layers } = await giveKedaAccess(
+    {} as ReadApi,
+    { namespace: 'team', release: 'xerv' },
+    { layers: [live], secrets: [] },
+    chartDefaults,
+    new AbortController().signal,
+  );
+  expect(JSON.stringify(userValues(layers))).not.toContain(authentication.existingSecret);
 });

@@ -49,13 +49,13 @@ export function foldRows(text: string, columns: number): string {
   return fold(breakCommands(text, columns), columns);
 }
 
-/** A sentence may name a command, but nobody pastes it. */
-const sentenceEnd = /(?:\w\.|\(XV-\d+\))$/;
+/** A sentence or a numbered step may name a command, but nobody pastes it. */
+const prose = /^\d+\. |(?:\w\.|\(XV-\d+\))$/;
 
 /** Continues long commands on the next row as a shell reads them, and leaves all other lines alone. */
 export function breakCommands(text: string, columns: number): string {
   const rows = text.split('\n').flatMap((line) => {
-    const found = line.length > columns && !sentenceEnd.test(line) && wholeCommand.exec(line);
+    const found = line.length > columns && !prose.test(line) && wholeCommand.exec(line);
     if (!found) return [line];
     const before = line.slice(0, found.index);
     return [

@@ -42,8 +42,9 @@ interface OnTrailProps {
 }
 
 /** A question between the topics before it and those after it. */
-export function OnTrail({ trail: { topics, current }, title, children }: OnTrailProps) {
+export function OnTrail({ trail: { topics, current, isFollowUp }, title, children }: OnTrailProps) {
   const { unicode } = useContext(Look);
+  const question = <Text bold>{title}</Text>;
   return (
     <>
       <Topics rows={topics.slice(0, current)} isDone />
@@ -53,7 +54,7 @@ export function OnTrail({ trail: { topics, current }, title, children }: OnTrail
             ◆ {topics[current]?.label}
           </Text>
         </Box>
-        <Text bold>{title}</Text>
+        {isFollowUp ? <Text wrap="truncate-end">{topics[current]?.answer}</Text> : question}
       </Box>
       <Box
         flexDirection="column"
@@ -65,6 +66,7 @@ export function OnTrail({ trail: { topics, current }, title, children }: OnTrail
         paddingLeft={1}
         paddingBottom={1}
       >
+        {isFollowUp && question}
         {children}
       </Box>
       <Topics rows={topics.slice(current + 1)} />

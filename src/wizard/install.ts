@@ -19,9 +19,9 @@ export async function install(start: WizardState): Promise<Ending> {
       ask: askStart,
     },
     ...topics.flatMap((topic) =>
-      stopsOf(topic, start).map((stop) => ({
+      stopsOf(topic, start).map((stop, index) => ({
         ...stop,
-        ask: (state: WizardState) => askOnTrail(state, topic, stop),
+        ask: (state: WizardState) => askOnTrail(state, topic, stop, index > 0),
       })),
     ),
   ];
@@ -91,9 +91,14 @@ async function askOnTrail(
   state: WizardState,
   topic: Topic,
   stop: Stop,
+  isFollowUp: boolean,
 ): Promise<WizardState | undefined> {
   const { ui } = state;
-  const trail = { topics: summarise(currentValues(state)), current: topics.indexOf(topic) };
+  const trail = {
+    topics: summarise(currentValues(state)),
+    current: topics.indexOf(topic),
+    isFollowUp,
+  };
   let skips = false;
   const onTrail: Ui = {
     ...ui,

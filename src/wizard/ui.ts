@@ -48,6 +48,8 @@ export interface TopicRow {
 export interface Trail {
   readonly topics: readonly TopicRow[];
   readonly current: number;
+  /** The main question of the topic is answered, and that answer stays in sight. */
+  readonly isFollowUp: boolean;
 }
 
 /** Such as `Step 3 of 6: Mesh`. */

@@ -140,6 +140,16 @@ describeCluster('the wizard installs', (cluster) => {
     });
   });
 
+  it('Custom with Enter on every question', async () => {
+    const wizard = runWizard(await newPlace(cluster));
+    await wizard.on(/❯ Evaluation/, '5', 'enter');
+    for (const topic of ['Backend', 'Replicas', 'Mesh', 'Observability', 'Access'])
+      await wizard.on(new RegExp(`◆ ${topic}`), 'enter');
+    await wizard.on(/y install/, 'y');
+    expect(await wizard.exit).toMatchObject({ code: 0 });
+    expect(wizard.screen()).toContain('XERV is running: 1 of 1 ready');
+  });
+
   it('after a look at the plan, the command and the manifests', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--preset', 'evaluation'], { rows: 60 });

@@ -91,6 +91,12 @@ describe('foldRows', () => {
     expect(await paste(...rows.map((row) => `   ${row}`))).toMatchObject({ stdout, stderr: '' });
   });
 
+  it('wraps a step that names a command as text', () => {
+    expect(foldRows('2. helm upgrade --install xerv (3 created, 2 changed)', 42)).not.toContain(
+      '\\',
+    );
+  });
+
   it('shows a command that it cannot break so that no part of it runs', async () => {
     const command = `kubectl get --raw /$API/${'v'.repeat(60)} > /dev/null && echo saved`;
     const text = foldRows(command, 50);

@@ -23,7 +23,7 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     const review = await wizard.on(/changed by hand[\s\S]*k keep the manual change/, 'y');
     expect(review).toContain(`image is ${repaired}`);
     await wizard.on(/Not yet: this would overwrite manual changes\. Press k to keep/, 'k');
-    const kept = new RegExp(`Image +${repaired} \\(was [\\s\\S]*y upgrade`);
+    const kept = new RegExp(`Image +${repaired} \\(was\\s[\\s\\S]*y upgrade`);
     // The choice belongs to this review: a later one asks again.
     await wizard.on(kept, 'escape');
     // The cursor is where it was.

@@ -88,6 +88,8 @@ export interface ChangePlan {
   readonly timeoutSeconds: number;
   /** The values file to write, if any. */
   readonly valuesFile: PlannedFile | undefined;
+  /** The files with which `install -f` reproduces the release: the given ones, or else the written one. */
+  readonly editFiles?: readonly string[];
 }
 
 /** An install or upgrade. `helm template` renders its manifest for this cluster. */

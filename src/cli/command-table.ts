@@ -33,6 +33,7 @@ export const commandNames = [
   'install',
   'upgrade',
   'rollback',
+  'restart',
   'uninstall',
   'check',
   'plan',
@@ -86,6 +87,12 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'create-xerv-deploy rollback 3 --dry-run',
       'create-xerv-deploy rollback 3 --yes -o json',
     ],
+  },
+  restart: {
+    name: 'restart',
+    summary: 'replace the pods, so that they read changed Secrets; pipelines come back',
+    groups: ['target', 'apply', 'rollout', 'structured', 'screen'],
+    examples: ['create-xerv-deploy restart', 'create-xerv-deploy restart --yes -o json'],
   },
   uninstall: {
     name: 'uninstall',

@@ -130,6 +130,16 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     },
     post: (path, body, schema, signal) =>
       sendJson({ method: 'POST', path, body: JSON.stringify(body), signal }, schema),
+    postYaml: async (path, body, signal) => {
+      const sent = await send({
+        method: 'POST',
+        path,
+        body,
+        contentType: 'application/yaml',
+        signal,
+      });
+      return sent.ok ? { ok: true, value: sent.answer.body } : sent;
+    },
     patch: (path, body, schema, signal) =>
       sendJson({ method: 'PATCH', path, body: JSON.stringify(body), signal }, schema),
     review: (kind, spec, schema, signal) => {

@@ -8,6 +8,8 @@ interface PodCommand {
   readonly pod: string;
   readonly container: string;
   readonly command: readonly string[];
+  /** For its standard input. */
+  readonly input?: string | undefined;
 }
 
 /** The exit code of a command in a container, or why it did not run there. */
@@ -26,17 +28,19 @@ interface RunInPodDependencies {
 
 /** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
 export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
-  return async ({ namespace, pod, container, command }, signal) => {
+  return async ({ namespace, pod, container, command, input }, signal) => {
     const { exitCode, stdout, stderr, timedOut, cancelled, startFailure } = await exec(
       kubectl,
       [
         ...['exec', pod, `--namespace=${namespace}`, `--container=${container}`],
         ...kubectlAccessArguments(access),
+        ...(input === undefined ? [] : ['--stdin']),
         ...['--', ...command],
       ],
       {
         env: childEnvironment(env, access, 'short'),
         timeoutMilliseconds: access.requestTimeoutMilliseconds,
+        ...(input !== undefined && { input }),
         ...(signal && { signal }),
       },
     );

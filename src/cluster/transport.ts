@@ -6,7 +6,7 @@ export interface ApiRequest {
   readonly path: string;
   /** JSON; for PATCH a merge patch, unless `contentType` says otherwise. */
   readonly body?: string;
-  readonly contentType?: typeof applyPatch;
+  readonly contentType?: typeof applyPatch | 'application/yaml';
   readonly accept?: string;
   readonly timeoutMilliseconds: number;
   readonly signal?: AbortSignal | undefined;

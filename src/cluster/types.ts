@@ -135,6 +135,8 @@ export interface Api extends ReadApi {
     schema: z.ZodMiniType<T>,
     signal?: AbortSignal,
   ): Promise<ApiResult<T>>;
+  /** Posts YAML to a pod behind the API server's proxy. @returns the answer's text */
+  postYaml(path: string, body: string, signal?: AbortSignal): Promise<ApiResult<string>>;
   /** JSON merge patch. */
   patch<T>(
     path: string,

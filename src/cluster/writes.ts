@@ -49,6 +49,7 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
     ...api,
     post: (path, body, ...rest) =>
       noting(objectAt(path, body), () => api.post(path, body, ...rest)),
+    postYaml: (path, ...rest) => noting(objectAt(path), () => api.postYaml(path, ...rest)),
     patch: (path, ...rest) => noting(objectAt(path), () => api.patch(path, ...rest)),
     delete: (path, ...rest) => noting(objectAt(path), () => api.delete(path, ...rest)),
   };

@@ -8,6 +8,7 @@ import { install, upgrade } from './install.ts';
 import { plan } from './plan.ts';
 import { presets } from './presets.ts';
 import { render } from './render.ts';
+import { restart } from './restart.ts';
 import { rollback } from './rollback.ts';
 import { status } from './status.ts';
 import { uninstall } from './uninstall.ts';
@@ -19,6 +20,7 @@ export const commands: Readonly<Record<CommandName, Command>> = {
   install,
   upgrade,
   rollback,
+  restart,
   uninstall,
   check,
   plan,

@@ -1,7 +1,7 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects.ts';
 import { watchPods } from '../release/follow-rollout.ts';
-import { type ForgottenPipelines, type PlannedObject, tally } from '../release/preview.ts';
+import { type PlannedObject, tally } from '../release/preview.ts';
 import { removeSupersededSecrets } from '../release/secrets.ts';
 import { changePodsFirst, podsToChangeFirst } from '../release/steps/change-pods-first.ts';
 import { awaitVolumes, growVolumes } from '../release/steps/grow-volumes.ts';
@@ -13,6 +13,7 @@ import {
   handOverReplicas,
   startFirstPods,
 } from '../release/steps/hand-over-replicas.ts';
+import { type PipelineInput, pipelineSteps } from '../release/steps/keep-pipelines.ts';
 import {
   allowRecreate,
   createNamespace,
@@ -25,7 +26,6 @@ import {
 } from '../release/steps/prepare.ts';
 import { replaceStatefulSets } from '../release/steps/replace-stateful-set.ts';
 import { runHelm } from '../release/steps/run-helm.ts';
-import { savePipelines } from '../release/steps/save-pipelines.ts';
 import { findMemberChange, scaleMembers } from '../release/steps/scale-members.ts';
 import type { Change, Step } from '../release/steps/step.ts';
 import { writeValues } from '../release/steps/write-values.ts';
@@ -40,7 +40,7 @@ export interface StepsInput {
   readonly tried: readonly ObjectDryRun[];
   /** PVCs whose volumes are smaller than the change wants. */
   readonly small: readonly { readonly name: string; readonly wanted: string }[];
-  readonly forgotten: ForgottenPipelines | undefined;
+  readonly pipelines: PipelineInput;
   /** How many Secrets we have already created for the release. */
   readonly ownSecrets: number;
   /** Whether objects or values change. If not, helm has nothing to do. */
@@ -53,7 +53,7 @@ export interface StepsInput {
 /** The steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
   const { plan, objects, small, ownSecrets, stops, precondition } = input;
-  const { pipelines = [] } = input.forgotten ?? {};
+  const pipelines = pipelineSteps(plan.target, input.pipelines);
   const { target, createNamespace: isNew, claimsToKeep, live, copy, valuesFile } = plan;
   const wanted = plan.manifest.objects;
   const former = live?.manifest.objects ?? [];
@@ -90,15 +90,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       writes: false,
       run: writeValues,
     },
-    pipelines.length > 0 && {
-      step: `save the pipelines to ${pipelines.map(({ file }) => file).join(', ')}`,
-      why: 'before the pods stop, which forget them',
-      writes: false,
-      run: async ({ deps }) => {
-        const problem = await savePipelines(deps, target.namespace, pipelines);
-        return problem && { problem };
-      },
-    },
+    ...pipelines.before,
     isNew && {
       step: `create namespace ${target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
@@ -210,12 +202,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       run: startFirstPods,
       isGuided: true,
     },
-    {
-      step: `watch the pods for up to ${describeSeconds(plan.timeoutSeconds)}`,
-      why: 'helm does not wait for pods',
-      writes: false,
-      run: watchPods,
-    },
+    watchStep(plan.timeoutSeconds),
     small.length > 0 && {
       step: `wait until the volumes of PVC ${small.map(({ name }) => name).join(', ')} have grown`,
       why: 'the driver grows them in the background',
@@ -226,6 +213,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       run: awaitVolumes,
       isGuided: true,
     },
+    ...pipelines.after,
     input.isChange &&
       live !== undefined &&
       ownSecrets + secrets.length > 1 && {
@@ -237,6 +225,13 @@ export function chooseSteps(input: StepsInput): Step[] {
   ];
   return steps.filter((step) => step !== false);
 }
+
+export const watchStep = (seconds: number): Step => ({
+  step: `watch the pods for up to ${describeSeconds(seconds)}`,
+  why: 'only ready pods show that it worked',
+  writes: false,
+  run: watchPods,
+});
 
 const podNames = (pods: readonly Pod[]): string[] => [
   ...new Set(pods.map(({ metadata }) => metadata.name)),

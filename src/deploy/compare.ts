@@ -1,11 +1,13 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
 import { templateClaims } from '../release/claim-sizes.ts';
 import { readReleaseClaims } from '../release/claims.ts';
-import { findForgotten, findNewPipeline } from '../release/forgotten-pipelines.ts';
+import { findForgotten, findNewPipeline } from '../release/pipelines/forgotten.ts';
+import { readStash } from '../release/pipelines/stash.ts';
 import type { PlannedObject, Preview } from '../release/preview.ts';
 import type { XervAccess } from '../release/request-xerv.ts';
 import { listOurSecrets } from '../release/secrets.ts';
 import type { Change, Step } from '../release/steps/step.ts';
+import { shownSteps } from '../release/steps/step.ts';
 import type { ChangePlan } from '../release/types.ts';
 import { unfinishedChange } from '../release/unfinished-change.ts';
 import { isSmaller } from '../values/quantity.ts';
@@ -43,10 +45,11 @@ export async function compareWithLive(
   const { action, target, claimsToKeep } = plan;
   const wanted = plan.manifest.objects;
   const former: readonly ManifestObject[] = plan.live?.manifest.objects ?? [];
-  const [live, claims, secrets] = await Promise.all([
+  const [live, claims, secrets, stashed] = await Promise.all([
     readLiveObjects(api, target.namespace, [...former, ...wanted], signal),
     readReleaseClaims(api, target, plan.live ? former : wanted, signal),
     listOurSecrets(api, target, signal),
+    readStash(api, target, signal),
   ]);
   const held = keepReplicas({ wanted, tried: input.tried, former, live });
   const { tried } = held;
@@ -72,7 +75,7 @@ export async function compareWithLive(
     objects,
     tried,
     small,
-    forgotten,
+    pipelines: { forgotten, stashed, pods: pods ?? [] },
     ownSecrets: secrets.ok ? secrets.value.length : 0,
     isChange,
     stops,
@@ -95,13 +98,7 @@ export async function compareWithLive(
       }),
       disruption,
       ...(forgotten && { forgotten }),
-      steps: steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
-        step,
-        why,
-        ...(meanwhile && { meanwhile }),
-        writes,
-        stops,
-      })),
+      steps: shownSteps(steps),
     },
   };
 }

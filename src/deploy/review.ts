@@ -4,7 +4,7 @@ import type { Finding } from '../checks/types.ts';
 import { withoutOwnCommands } from '../command-text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { ReleaseClaim } from '../release/claims.ts';
-import { describeForgotten, keepByHand } from '../release/forgotten-pipelines.ts';
+import { describeForgotten } from '../release/pipelines/forgotten.ts';
 import { ownClaims, type UninstallPlan } from '../release/plan-uninstall.ts';
 import type { ObjectAction, PlannedData, Preview } from '../release/preview.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -33,7 +33,7 @@ export function reviewScreen(
     ...effectLines(plan.preview),
     // The wizard has keys and options for what the commands do.
     ...warningLines({ ...plan, notices: plan.notices.map(withoutOwnCommands) }, mostOnScreen),
-    passedLine(findings),
+    ...passedLines(findings),
     blank,
     ...choiceLines(plan, mostOnScreen),
     blank,
@@ -48,12 +48,10 @@ export function reviewScreen(
  */
 export function reviewLines(plan: Plan): readonly Line[] {
   const { findings, preview } = plan;
-  const commands = preview.forgotten ? keepByHand(preview.forgotten) : [];
   return [
     ...choiceLines(plan),
     blank,
     ...changeLines(plan),
-    ...labelled('Pipelines', commands),
     blank,
     ...effectLines(preview),
     ...byCause(findings)
@@ -62,7 +60,7 @@ export function reviewLines(plan: Plan): readonly Line[] {
     ...warningLines(
       plan.action === 'rollback' ? plan : { ...plan, findings: findings.map(withFlags) },
     ),
-    passedLine(findings),
+    ...passedLines(findings),
   ];
 }
 
@@ -212,9 +210,9 @@ function warningLines({ findings, notices, limits }: Plan, most = Infinity): rea
 const isLimit = ({ check, remedies = [] }: Finding): boolean =>
   check === 'XV-607' || check === 'XV-613' || (check === 'XV-210' && remedies.length === 0);
 
-function passedLine(findings: readonly Finding[]): Line {
+function passedLines(findings: readonly Finding[]): Line[] {
   const passed = findings.filter(({ status }) => status === 'pass').length;
-  return { text: `${passed} checks passed`, sign: 'done' };
+  return passed > 0 ? [{ text: `${passed} checks passed`, sign: 'done' }] : [];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { describeForgotten, keepByHand } from '../release/forgotten-pipelines.ts';
+import { describeForgotten } from '../release/pipelines/forgotten.ts';
 import { type FieldChange, type PlannedObject, type Preview, tally } from '../release/preview.ts';
 import { indented } from './indented.ts';
 import type { Palette } from './palette.ts';
@@ -41,9 +41,7 @@ export function formatPreview(
     }),
     ...section('Disruption', disruption, ({ workload, message }) => `  ${workload}: ${message}`),
     ...section('Pipelines', forgotten ? [forgotten] : [], (one) =>
-      [describeForgotten(one, disruption), ...keepByHand(one)]
-        .flatMap((text) => indented(text, 2))
-        .join('\n'),
+      indented(describeForgotten(one, disruption), 2).join('\n'),
     ),
     ...section('No effect', noEffect, (path) => `  ${path} changes no object`),
     ...section('Steps', steps, ({ step, why, meanwhile }, index) =>

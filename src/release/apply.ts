@@ -1,17 +1,14 @@
-import { workloadsOf } from '../cluster/manifest.ts';
 import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
 import { addClusterFlags, ownCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import type { Problem } from '../errors.ts';
-import { askXerv } from './ask-xerv.ts';
 import { describeState, isUntouched, recoveryCommands } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
 import { type Conflict, concludeConflict, findConflict } from './find-conflict.ts';
 import { concludeRollout } from './follow-rollout.ts';
-import { deployAgain } from './forgotten-pipelines.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from './outcome.ts';
-import { readRunningPods } from './running-pods.ts';
 import { deleteSecrets } from './secrets.ts';
+import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { restoreStatefulSets } from './steps/replace-stateful-set.ts';
 import { runHelm } from './steps/run-helm.ts';
 import type { Change, SteppedPlan } from './steps/step.ts';
@@ -66,27 +63,6 @@ async function findOutdatedStep(
   return undefined;
 }
 
-/** However a change ends, it says how to get back the pipelines of pods that may have stopped. */
-async function withSavedPipelines(
-  event: ReleaseEvent,
-  { deps, plan }: Change,
-): Promise<ReleaseEvent> {
-  const saved = plan.forgotten?.pipelines ?? [];
-  if (event.type !== 'outcome' || saved.length === 0) return event;
-  // Raft members leave before helm runs.
-  if (event.outcome !== 'done' && !deps.writes.any()) return event;
-  const { namespace } = plan.target;
-  const [main] = workloadsOf(plan.manifest.objects);
-  // After a failed rollout, the old pods still have theirs.
-  const left =
-    event.outcome === 'failed' && main && (await readRunningPods(deps.api, namespace, main));
-  const answers = left ? await askXerv(deps, namespace, left) : event.xerv;
-  const commands = deployAgain(saved, answers);
-  return left && commands.length === 0
-    ? event
-    : { ...event, saved, next: [...event.next, ...commands] };
-}
-
 async function* runSteps(
   change: Change,
   steps: SteppedPlan['steps'],
@@ -112,9 +88,12 @@ async function* runSteps(
   return yield* concludeRollout(change);
 }
 
+const beforeHelm = ({ plan }: Change) =>
+  plan.action === 'restart' ? '' : ' before helm was started';
+
 async function* cancelBeforeHelm(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
   return yield* concludeCancelled({
-    message: 'Cancelled before helm was started.',
+    message: `Cancelled${beforeHelm(change)}.`,
     state: describeChange(change, await undoSteps(change)),
   });
 }
@@ -134,7 +113,7 @@ async function* failBeforeHelm(
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const left = await undoSteps(change);
   return yield* concludeFailed(change.deps.writes.any(), {
-    message: `The ${change.plan.action} stopped before helm was started.`,
+    message: `The ${change.plan.action} stopped${beforeHelm(change)}.`,
     state: describeChange(change, left),
     problems: [problem],
   });

@@ -82,4 +82,4 @@ export type ReleaseEvent =
       readonly saved?: ForgottenPipelines['pipelines'];
     };
 
-export type Action = 'install' | 'upgrade' | 'rollback' | 'uninstall';
+export type Action = 'install' | 'upgrade' | 'rollback' | 'restart' | 'uninstall';

@@ -96,7 +96,8 @@ function writableRecord(change: Change): RevisionName | undefined {
 
 async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
   const record = writableRecord(change);
-  if (record) await change.deps.releases.mark(record, mark);
+  // A restart keeps manual changes, so its pods say nothing about the revision.
+  if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
 }
 
 /** XERV becomes ready even if it cannot write its data. */
@@ -184,7 +185,7 @@ function rollbackSteps(change: Change): string[] {
   const { action, target, live, ranBefore } = change.plan;
   // Without a new revision, the one that ran may be the one that fails now.
   if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
-  if (action === 'rollback') return [];
+  if (action === 'rollback' || action === 'restart') return [];
   if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
   return [
     ...(live

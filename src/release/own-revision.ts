@@ -42,7 +42,10 @@ export function guardRevision(change: Change): (snapshot: Snapshot) => Promise<s
       const object = wanted.find((one) => one.name === name)?.object;
       if (!live || !object) return false;
       if (!templates.has(name)) templates.set(name, templateKey(live));
-      return templates.get(name) !== templateKey(live) || hasManualImage(live, object);
+      return (
+        templates.get(name) !== templateKey(live) ||
+        (plan.action !== 'restart' && hasManualImage(live, object))
+      );
     });
     if (!edited && deps.now() - readAt < recordPause) return undefined;
     readAt = deps.now();

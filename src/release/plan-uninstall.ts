@@ -8,7 +8,8 @@ import { type CommandTarget, kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { describeFate, type ReleaseClaim, readReleaseClaims } from './claims.ts';
 import { findOtherReleases } from './find-other-releases.ts';
-import { describeForgotten, findForgotten } from './forgotten-pipelines.ts';
+import { describeForgotten, findForgotten } from './pipelines/forgotten.ts';
+import { listIds, readStash, type SavedPipeline, stashName } from './pipelines/stash.ts';
 import type { ForgottenPipelines } from './preview.ts';
 import { isInstalled, isPending, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { findDamage, unservedProblems } from './repair.ts';
@@ -34,6 +35,8 @@ export interface UninstallPlan {
   readonly secrets: readonly string[];
   /** Pipelines that XERV forgets. They are saved to files, like the data that is kept. */
   readonly forgotten: ForgottenPipelines | undefined;
+  /** Pipelines that an unfinished change has saved. */
+  readonly stashed: readonly SavedPipeline[];
   /** The pods that stop. */
   readonly pods: readonly Pod[];
   /** Whether the namespace is being deleted, which deletes all PVCs in it. */
@@ -67,6 +70,7 @@ export async function planUninstall(
     secrets: [],
     forgotten: undefined,
     pods: [],
+    stashed: [],
     namespaceEnds: state.namespace === 'terminating',
     warnings: [],
     problems: state.problems,
@@ -88,9 +92,10 @@ export async function planUninstall(
     allWorkloadsOf(manifest).map((one) => readRunningPods(api, target.namespace, one, signal)),
   );
   const pods = running.every((one) => one !== undefined) ? running.flat() : undefined;
-  const [claims, secrets, owner, forgotten, forbidden] = await Promise.all([
+  const [claims, secrets, stashed, owner, forgotten, forbidden] = await Promise.all([
     readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
+    readStash(api, target, signal),
     findOwner(api, target, release?.manifest.objects, signal),
     findForgotten(deps, { target, wanted: [], pods }, signal),
     release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
@@ -104,7 +109,11 @@ export async function planUninstall(
     removes: manifest.filter((object) => !isKeptOnUninstall(object)).map(nameOf),
     leaves: manifest.filter((object) => isKeptOnUninstall(object) && !isClaim(object)).map(nameOf),
     claims: claims.ok ? claims.value.map((entry) => inNamespace(entry, nothing)) : [],
-    secrets: secrets.ok ? secrets.value : [],
+    secrets: [
+      ...(secrets.ok ? secrets.value : []),
+      ...(stashed.length > 0 ? [stashName(target)] : []),
+    ],
+    stashed,
     forgotten,
     pods: pods ?? [],
     warnings: [
@@ -117,6 +126,11 @@ export async function planUninstall(
               'all',
               'They are saved to files first, unless you delete the data.',
             ),
+          ]
+        : []),
+      ...(stashed.length > 0
+        ? [
+            `An unfinished change has saved ${listIds(stashed)}. That goes to files, unless you delete the data.`,
           ]
         : []),
       ...(nothing.namespaceEnds ? [namespaceEnding(target, claims.ok ? claims.value : [])] : []),

@@ -24,11 +24,12 @@ function contains(live: unknown, wanted: unknown, path: readonly string[]): bool
   return isQuantity ? !isSmaller(one, other) && !isSmaller(other, one) : one === other;
 }
 
+/** The annotation with which kubectl, and this program, restart pods. */
+export const restartedAt = 'kubectl.kubernetes.io/restartedAt';
+
 /** Changes with the pod template, but not with `kubectl rollout restart`: those pods run the same. */
 export function templateKey({ spec }: Workload): string {
-  return JSON.stringify(spec.template, (key, value) =>
-    key === 'kubectl.kubernetes.io/restartedAt' ? undefined : value,
-  );
+  return JSON.stringify(spec.template, (key, value) => (key === restartedAt ? undefined : value));
 }
 
 /** Whether kubectl has replaced an image. A webhook that points it to a mirror does not count. */

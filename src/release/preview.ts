@@ -94,7 +94,7 @@ export const writesToCluster = (steps: readonly PlanStep[]): boolean =>
 
 /** Everything that a change will do. */
 export interface Preview {
-  readonly action: 'install' | 'upgrade' | 'rollback';
+  readonly action: 'install' | 'upgrade' | 'rollback' | 'restart';
   readonly target: Target;
   readonly objects: readonly PlannedObject[];
   readonly data: readonly PlannedData[];

@@ -1,13 +1,15 @@
 import type { Pod } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { RunInPod } from '../cluster/run-in-pod.ts';
-import type { ApiFailure, ReadApi } from '../cluster/types.ts';
+import type { Api, ApiFailure, ApiResult, ReadApi } from '../cluster/types.ts';
 
 /** The two ways to XERV in a pod. */
 export interface XervAccess {
   readonly api: ReadApi;
   readonly runInPod: RunInPod;
 }
+
+export type XervWriter = XervAccess & { readonly api: Api };
 
 /** XERV's answer to a request, or why there is none. */
 export type XervReply =
@@ -18,37 +20,85 @@ export type XervReply =
 const proxySeconds = 2;
 
 /**
- * Reads a path of XERV's API in one pod, through the API server's proxy. A network policy, a mesh, a
- * firewall or missing rights may close that way: then curl asks from inside the pod.
+ * Reads a path of XERV's API in one pod.
  * @param path below `/api/v1`, such as `/status`
  */
-export async function readFromXerv(
+export function readFromXerv(
   { api, runInPod }: XervAccess,
   namespace: string,
   pod: Pod,
   path: string,
   signal?: AbortSignal,
 ): Promise<XervReply> {
+  return request(runInPod, api.text, { namespace, pod, path }, signal);
+}
+
+/** Posts YAML, which may hold passwords and so never becomes an argument. */
+export function postToXerv(
+  { api, runInPod }: XervWriter,
+  namespace: string,
+  pod: Pod,
+  path: string,
+  input: string,
+): Promise<XervReply> {
+  return request(runInPod, (url, limit) => api.postYaml(url, input, limit), {
+    namespace,
+    pod,
+    path,
+    input,
+  });
+}
+
+interface XervRequest {
+  readonly namespace: string;
+  readonly pod: Pod;
+  readonly path: string;
+  readonly input?: string;
+}
+
+/**
+ * Asks through the API server's proxy. A network policy, a mesh, a firewall or missing rights may close
+ * that way: then curl asks from inside the pod.
+ */
+async function request(
+  runInPod: RunInPod,
+  proxy: (url: string, signal?: AbortSignal) => Promise<ApiResult<string>>,
+  { namespace, pod, path, input }: XervRequest,
+  signal?: AbortSignal,
+): Promise<XervReply> {
   const over = AbortSignal.timeout(proxySeconds * 1000);
   const url = `${xervPath(namespace, addressOf(pod))}${path}`;
-  let proxied = await api.text(url, AbortSignal.any(signal ? [over, signal] : [over]));
+  let proxied = await proxy(url, AbortSignal.any(signal ? [over, signal] : [over]));
   if (proxied.ok) return { ok: true, body: proxied.value, way: 'proxy' };
-  if (proxied.failure.status === 404) return refused(404);
+  const { status = 0 } = proxied.failure;
+  // These come from XERV itself.
+  if ([400, 404, 409].includes(status)) return refused(status);
+  const data = input === undefined ? [] : ['--data-binary', '@-'];
   const curled = await runInPod(
     {
       namespace,
       pod: pod.metadata.name,
       container: serverOf(pod)?.name ?? '',
-      command: ['curl', '-sg', '--noproxy', '*', '-w', '%{http_code}', localUrl(pod, path)],
+      command: [
+        'curl',
+        '-sg',
+        '--noproxy',
+        '*',
+        '-w',
+        '%{http_code}',
+        ...data,
+        localUrl(pod, path),
+      ],
+      input,
     },
     signal,
   );
   if (curled.ran && curled.exitCode === 0) {
-    const [body, status] = [curled.stdout.slice(0, -3), Number(curled.stdout.slice(-3))];
-    return status === 200 ? { ok: true, body, way: 'exec' } : refused(status);
+    const [body, code] = [curled.stdout.slice(0, -3), Number(curled.stdout.slice(-3))];
+    return code >= 200 && code < 300 ? { ok: true, body, way: 'exec' } : refused(code);
   }
   // Without exec, the proxy is the only way, and may just be slow.
-  if (!curled.ran && proxied.failure.kind === 'cancelled') proxied = await api.text(url, signal);
+  if (!curled.ran && proxied.failure.kind === 'cancelled') proxied = await proxy(url, signal);
   if (proxied.ok) return { ok: true, body: proxied.value, way: 'proxy' };
   const inPod = curled.ran ? `curl in the pod ended with exit code ${curled.exitCode}` : curled.why;
   return { ok: false, why: `${describeFailure(proxied.failure)}, and ${inPod}` };

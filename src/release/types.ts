@@ -113,6 +113,11 @@ export interface RollbackPlan extends ChangePlan {
   readonly changed?: Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
 }
 
+/** A restart of the pods, without helm. */
+export interface RestartPlan extends ChangePlan {
+  readonly action: 'restart';
+}
+
 /** A file to write before any other step. */
 export interface PlannedFile {
   readonly path: string;

@@ -1,7 +1,7 @@
+import type { Problem } from '../errors.ts';
 import { describeState } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
 import { concludeConflict, findConflict } from './find-conflict.ts';
-import { findNewPipeline } from './forgotten-pipelines.ts';
 import { leftProblems, nameObject, readObjectStates } from './object-states.ts';
 import {
   concludeCancelled,
@@ -10,9 +10,11 @@ import {
   notice,
   type Outcome,
 } from './outcome.ts';
+import { fileOf, findNewPipeline } from './pipelines/forgotten.ts';
+import { savePipelines } from './pipelines/save.ts';
+import type { SavedPipeline } from './pipelines/stash.ts';
 import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
 import { deleteSecrets, listOurSecrets } from './secrets.ts';
-import { savePipelines } from './steps/save-pipelines.ts';
 import type { ReleaseDependencies } from './types.ts';
 import type { Deletion } from './uninstall/delete-claims.ts';
 import { eraseClaims } from './uninstall/erase-claims.ts';
@@ -54,21 +56,20 @@ export async function* uninstallRelease(
       conflict,
       'Nothing was removed.',
     );
-  const forbidden = options.deleteData ? await missingDeletePermission(deps, plan) : undefined;
-  const pipelines = options.deleteData ? [] : (plan.forgotten?.pipelines ?? []);
-  const refused =
-    forbidden ??
-    (await findNewPipeline(deps, target.namespace, plan.pods, plan.forgotten)) ??
-    (await savePipelines(deps, target.namespace, pipelines)) ??
-    (await protect(deps, plan, options));
+  const { saved, problem } = await prepare(deps, plan, options);
+  const refused = problem ?? (await protect(deps, plan, options));
   if (refused)
     return yield* concludeFailed(deps.writes.any(), {
       message: 'Nothing was removed.',
       state: deps.writes.describe(`Release ${target.release} is unchanged.`),
       problems: [refused],
     });
-  for (const { pipeline, pod, file } of pipelines)
-    yield { type: 'kept', object: `pipeline ${pipeline} of ${pod}`, why: `saved to ${file}` };
+  for (const { pipeline, pod } of saved)
+    yield {
+      type: 'kept',
+      object: `pipeline ${pipeline} of ${pod}`,
+      why: `saved to ${fileOf({ pod, pipeline })}`,
+    };
   if (plan.release && !signal.aborted) {
     const removed = yield* uninstallWithHelm(deps, plan, signal);
     if (removed) return removed;
@@ -124,8 +125,27 @@ export async function* uninstallRelease(
       ? `XERV is removed: release ${target.release} in namespace ${target.namespace}`
       : `Release ${target.release} was already gone from namespace ${target.namespace}; ${options.deleteData ? 'its leftovers are removed too' : 'its data is kept'}`,
     state: finalState(plan, options),
-    next: nextSteps(plan, options),
+    next: [
+      ...nextSteps(plan, options),
+      ...saved
+        .slice(0, 1)
+        .map((one) => `To install it with a saved pipeline, add --pipeline ${fileOf(one)}`),
+    ],
   });
+}
+
+/** Checks what could stop the uninstall halfway, and saves the pipelines unless the data goes, too. */
+async function prepare(
+  deps: ReleaseDependencies,
+  plan: UninstallPlan,
+  { deleteData }: UninstallChoices,
+): Promise<{ readonly saved: readonly SavedPipeline[]; readonly problem?: Problem | undefined }> {
+  const { target, pods, forgotten, stashed } = plan;
+  const problem =
+    (deleteData ? await missingDeletePermission(deps, plan) : undefined) ??
+    (await findNewPipeline(deps, target.namespace, pods, forgotten));
+  if (problem || deleteData) return { saved: [], problem };
+  return savePipelines(deps, target.namespace, forgotten?.pipelines ?? [], stashed);
 }
 
 async function* cancelled(
@@ -152,12 +172,12 @@ async function* cancelled(
 /** Deletes the Secrets that this program created for the release. */
 async function* removeSecrets(
   { api }: ReleaseDependencies,
-  { target }: UninstallPlan,
+  { target, secrets }: UninstallPlan,
 ): AsyncGenerator<ReleaseEvent, void> {
   const ours = await listOurSecrets(api, target);
-  if (!ours.ok) return;
-  const left = await deleteSecrets(api, target.namespace, ours.value);
-  for (const name of ours.value.filter((one) => !left.includes(one)))
+  const names = [...new Set([...secrets, ...(ours.ok ? ours.value : [])])];
+  const left = await deleteSecrets(api, target.namespace, names);
+  for (const name of names.filter((one) => !left.includes(one)))
     yield { type: 'removed', object: `Secret ${name}` };
   if (left.length > 0)
     yield notice(`Secrets that could not be removed: ${left.join(', ')}`, 'warning');

@@ -184,7 +184,7 @@ export async function checkAgain({ cluster, context, ui }: WizardState): Promise
   Object.assign(cluster, await ui.busy('Checking again', read));
 }
 
-function problemsOf(error: unknown): readonly Problem[] {
+export function problemsOf(error: unknown): readonly Problem[] {
   if (error instanceof DeployError) return error.problems;
   throw error;
 }

@@ -1,6 +1,5 @@
 import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { deployAgain } from '../release/forgotten-pipelines.ts';
 import type { Outcome } from '../release/outcome.ts';
 import { type Ending, left, type WizardState } from './state.ts';
 import type { Followed } from './ui.ts';
@@ -36,15 +35,8 @@ export function endingOf(
   return { exitCode: outcome.exitCode, lines: createEventFormatter(palette)(event) };
 }
 
-/**
- * Makes the ending true for the whole run. After a change, quitting tells how that one ended. Pipelines
- * that a failed change has saved are still missing after a rollback or a second try.
- */
+/** Makes the ending true for the whole run: after a change, quitting tells how that one ended. */
 export function completeEnding({ context, ended }: WizardState, ending: Ending): Ending {
   const last = ended.at(-1);
-  if (!last) return ending;
-  const { exitCode, lines } = ending === left ? endingOf(context, last) : ending;
-  const saved = ended.flatMap(({ event }) => event.saved ?? []);
-  const commands = deployAgain(saved, last.event.xerv).map((line) => `  ${line}`);
-  return { exitCode, lines: [...lines.filter((line) => !commands.includes(line)), ...commands] };
+  return last && ending === left ? endingOf(context, last) : ending;
 }

@@ -164,8 +164,12 @@ describeCluster('larger volumes', (cluster) => {
     expect(await sizes(namespace)).toEqual(['3Gi', '3Gi', '3Gi', '3Gi']);
     const after = await uids('pod', namespace);
     const { xerv, next } = outcomeOf(events);
-    expect(xerv).toMatchObject([{ pipelines: [] }, { pipelines: ['hello@v1'] }, { pipelines: [] }]);
-    expect(next.join().match(/xerv-\d-hello/g)).toEqual(['xerv-0-hello']);
+    expect(xerv).toMatchObject([
+      { pipelines: ['hello@v1'] },
+      { pipelines: ['hello@v1'] },
+      { pipelines: [] },
+    ]);
+    expect(next.join()).not.toMatch(/xerv-\d-hello/);
     expect(after).not.toContain(first);
     expect(after).toEqual(expect.arrayContaining(others));
   });

@@ -89,11 +89,12 @@ const change = weighted(
   [2, line('upgrade', goodImage, consent)],
   [2, failingUpgrade],
   [2, rollback],
+  [2, line('restart', consent)],
   [1, uninstall],
   [1, install],
 );
 const harmless = fc.oneof(
-  oneOf('status', 'check', 'upgrade', 'rollback', 'uninstall'),
+  oneOf('status', 'check', 'upgrade', 'rollback', 'restart', 'uninstall'),
   line(oneOf('upgrade', 'plan --reuse-values'), answer),
   line(change, '--dry-run'),
 );
@@ -158,7 +159,7 @@ export const anyMove = weighted<Move>(
       ),
     ),
   ],
-  [2, constant(['deployPipeline'])],
+  [5, constant(['deployPipeline'])],
   [1, constant(['recover'])],
 );
 

@@ -7,7 +7,7 @@ export interface Model {
   /** UIDs of the revisions that the program must know to have run. Others may have run unseen. */
   readonly ran: Set<string>;
   /** The name of each deployed pipeline, by the UID of its pod. */
-  readonly pipelines: Map<string, string>;
+  pipelines: ReadonlyMap<string, string>;
   lastRun?: Run | undefined;
 }
 
@@ -27,7 +27,15 @@ export function advance(model: Model, runs: readonly Run[], after: State): void 
   const [run, other] = runs;
   // A run that writes nothing cannot note what it saw. The one that replaces the revision can.
   if (was && run && after.revisions[0]?.uid !== was.uid) model.ran.add(was.uid);
-  if (is && run && !other && hasDeployed(run) && run.writes().length > 0) model.ran.add(is.uid);
+  if (
+    is &&
+    run &&
+    !other &&
+    hasDeployed(run) &&
+    run.command !== 'restart' &&
+    run.writes().length > 0
+  )
+    model.ran.add(is.uid);
   model.state = after;
   model.lastRun = runs.at(-1);
 }

@@ -1,6 +1,14 @@
 import { pipeline } from '../support/pipeline.ts';
 import { advance, type Model, onlyReads, runningRevision } from './model.ts';
-import { hasCondition, isFailingImage, isXerv, observe, ofKind, workloadsOf } from './observe.ts';
+import {
+  hasCondition,
+  isFailingImage,
+  isXerv,
+  observe,
+  ofKind,
+  readPipelines,
+  workloadsOf,
+} from './observe.ts';
 import {
   adviceOf,
   asCommand,
@@ -73,7 +81,7 @@ const moves = {
     const path = `/api/v1/namespaces/${world.namespace}/pods/${pod.name}:8080/proxy/api/v1/pipelines`;
     await world.cluster.request('POST', path, pipeline.replace('hello', 'orders'));
     world.transcript.push(`kubectl create --raw ${path} -f orders.yaml`);
-    model.pipelines.set(pod.uid, 'orders');
+    model.pipelines = await readPipelines(world, model.state);
   },
 
   recover,
@@ -145,7 +153,7 @@ async function recover(scene: Scene): Promise<void> {
 /** Only a change that cannot succeed gets a short timeout, so a slow machine fails no other. */
 function withTimeout({ model: { state } }: Scene, line: string): string {
   const number = Number(/^rollback (\d+)/.exec(line)?.[1]);
-  const source = line.startsWith('upgrade')
+  const source = /^(upgrade|restart)/.test(line)
     ? state.revisions[0]
     : state.revisions.find((one) => one.number === number);
   const image = /--image[= ](\S+)/.exec(line)?.[1] ?? source?.image ?? '';
@@ -178,9 +186,11 @@ async function judge({ world, model }: Scene, runs: readonly Run[], note?: strin
     runs.every((one) => one.code === 0 && one.writes().length === 0)
   )
     throw new Error('The audit log missed the writes of a new revision.');
+  const pipelines = await readPipelines(world, after);
   for (const one of runs) {
     const rivals = runs.filter((other) => other !== one && other.writes().length > 0);
-    await checkPromises({ world, model, run: one, rivals, before: model.state, after });
+    await checkPromises({ world, model, run: one, rivals, before: model.state, after, pipelines });
   }
   advance(model, runs, after);
+  model.pipelines = pipelines;
 }

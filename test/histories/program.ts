@@ -79,6 +79,7 @@ export async function startProgram(
     timeout: 1_200_000,
     env: {
       PATH: process.env.PATH,
+      GOGC: process.env.GOGC,
       HOME: directory,
       TMPDIR: directory,
       KUBECONFIG: kubeconfig,

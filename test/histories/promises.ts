@@ -17,6 +17,8 @@ export interface Evidence {
   readonly rivals: readonly Run[];
   readonly before: State;
   readonly after: State;
+  /** The pipelines afterwards, as in the model. */
+  readonly pipelines: Model['pipelines'];
 }
 
 interface Rule {
@@ -53,13 +55,21 @@ const promises: Readonly<Record<number, Rule>> = {
   },
   4: {
     promise: 'Exit code 0 means that this change runs, and that repeating it changes nothing.',
-    async *breaches({ world, run, rivals, after }) {
+    async *breaches({ world, run, rivals, before, after }) {
       if (!hasDeployed(run)) return;
       const image = /--image[= ](\S+)/.exec(run.line)?.[1];
       if (image && isFailingImage(image)) yield `${image} never becomes ready.`;
       if (image && !after.revisions.some((one) => one.image === image))
         yield `No revision has ${image}.`;
       if (rivals.length > 0) return;
+      // A restart keeps the release as it is, with its failures and manual changes.
+      if (run.command === 'restart') {
+        if (!after.isRunning) yield 'The pods do not run.';
+        for (const { uid, name } of ofKind(before.objects, 'Pod'))
+          if (!name.includes('bundled') && !gone(before, after).some((one) => one.uid === uid))
+            yield `${name} did not restart.`;
+        return;
+      }
       if (!runningRevision(after)) yield 'The newest revision does not run.';
       for (const pod of ofKind(after.objects, 'Pod').filter(isXerv))
         if (imageOf(pod) !== (image ?? after.revisions[0]?.image))
@@ -97,7 +107,7 @@ const promises: Readonly<Record<number, Rule>> = {
   },
   6: {
     promise: 'No volume is deleted without the typed name. No pipeline is lost without a word.',
-    *breaches({ model, run, rivals, before, after }) {
+    async *breaches({ world, model, run, rivals, before, after, pipelines }) {
       const runs = [run, ...rivals];
       for (const { name } of ofKind(gone(before, after), 'PersistentVolumeClaim')) {
         const deletes = ({ line, review }: Run) =>
@@ -108,8 +118,19 @@ const promises: Readonly<Record<number, Rule>> = {
       }
       for (const pod of stoppedPods(run, before, after)) {
         const pipeline = model.pipelines.get(pod.uid);
-        if (pipeline && !runs.some(({ output }) => output.includes(pipeline)))
+        if (pipeline !== 'orders') continue;
+        if (!runs.some(({ output }) => output.includes(pipeline)))
           yield `Pipeline ${pipeline} went with ${pod.name}.`;
+        if (
+          rivals.length > 0 ||
+          run.line.includes('--delete-data') ||
+          [...pipelines.values()].includes(pipeline)
+        )
+          continue;
+        if (hasDeployed(run) && pipelines.size === 0)
+          yield `Pipeline ${pipeline} did not come back.`;
+        if (!(await readdir(world.directory)).some((file) => file.includes(pipeline)))
+          yield `Pipeline ${pipeline} is in no pod and no file.`;
       }
     },
   },

@@ -4,7 +4,7 @@ import { openWorkplace } from '../support/on-cluster.ts';
 
 describeCluster('what changes outside the release', (cluster) => {
   test('a rotated password shows until the pods restart', async () => {
-    const { run, kubectl, paste } = await openWorkplace(cluster, await makeNamespace(cluster));
+    const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     const url = (word: string) => `redis://:${word}@redis.example:6379`;
     const create = () =>
       kubectl('create', 'secret', 'generic', 'mine', `--from-literal=url=${url('first-word')}`);
@@ -30,9 +30,8 @@ describeCluster('what changes outside the release', (cluster) => {
       expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining(said) });
       expect(result.stdout).not.toMatch(/Already up to date|-word/);
     }
-    const [restart = 'false'] = /kubectl .*rollout restart.*/.exec(status.stdout) ?? [];
-    expect(await paste(restart)).toMatchObject({ code: 0 });
-    await kubectl('rollout', 'status', 'deployment/xerv');
+    expect(status.stdout).toMatch(/Restart the pods: create-xerv-deploy restart/);
+    expect(await run(['restart', '--yes'])).toMatchObject({ code: 0 });
     expect((await run(['status'])).stdout).not.toContain(said);
   });
 

@@ -1,9 +1,11 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { killWhen, whenDone, withMajority } from '../support/guided.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { deployPipeline, pipeline } from '../support/pipeline.ts';
+import { openDependencies } from '../support/release.ts';
 
 describeCluster('pipelines', (cluster) => {
   test('are named before a restart that forgets them, and nothing is said without any', async () => {
@@ -48,13 +50,15 @@ describeCluster('pipelines', (cluster) => {
     expect(await run(['uninstall', '--confirm=xerv'])).toMatchObject({ code: 0 });
   });
 
-  test('are saved through exec where the proxy is closed', async () => {
+  test('are saved and deployed again through exec where the proxy is closed', async () => {
     const { run, kubectl, directory } = await installWith('hello');
     const resources =
       'pods,pods/exec,secrets,configmaps,services,serviceaccounts,pvc,*.apps,*.policy';
     await kubectl('create', 'role', 'no-proxy', '--verb=*', `--resource=${resources}`);
     await kubectl('create', 'rolebinding', 'no-proxy', '--role=no-proxy', '--user=ci');
 
+    const restarted = await run(['restart', '--yes', '--as', 'ci']);
+    expect(restarted.code, restarted.stdout).toBe(0);
     const removed = await run(['uninstall', '--yes', '--as', 'ci']);
     const file = /saved to (\.\/.*)/.exec(removed.stdout)?.[1] ?? removed.stderr;
     expect(await readFile(join(directory, file), 'utf8')).toBe(pipeline);
@@ -71,29 +75,60 @@ describeCluster('pipelines', (cluster) => {
       '--yes',
     ]);
     expect(failed.code).toBe(4);
-    expect(failed.stdout).not.toContain('Deploy the saved pipelines again');
+    expect(failed.stdout).not.toContain('Saved pipelines');
     expect((await run(['rollback', '--yes'])).stdout).not.toContain('forget');
     expect((await run(['status'])).stdout).toContain('pipelines: execute-orders@v1');
   });
 
-  test('survive a restart through the commands that plan and review print', async () => {
-    const namespace = await makeNamespace(cluster);
-    const { run, directory, paste } = await openWorkplace(cluster, namespace);
-    await run(['install', '--preset', 'evaluation', '--yes']);
-    await deployPipeline(cluster, namespace, 'services/xerv:http');
+  test('come back after a killed upgrade, also if the next one runs in another folder', async () => {
+    const place = await installWith('orders');
+    await killWhen(place, ['upgrade', '--log-level', 'debug'], whenDone('helm'));
+    await place.kubectl('rollout', 'status', 'deployment/xerv');
+    const { run, directory } = await openWorkplace(cluster, place.namespace);
 
-    const plan = await run(['plan', '--reuse-values', '--log-level', 'debug']);
-    const [save = 'false', deploy = 'false'] = plan.stdout.match(/kubectl .*--raw .*/g) ?? [];
-    const readSaved = () => readFile(join(directory, deploy.split(' ').at(-1) ?? ''), 'utf8');
-    expect(await paste(save)).toMatchObject({ code: 0 });
-    expect(await readSaved()).toBe(pipeline);
+    const finished = outcomeOf(await run(['upgrade', '--yes', '-o', 'json']));
 
-    const upgraded = await run(['upgrade', '--log-level', 'debug', '--yes']);
-    expect(upgraded.stdout).toContain(save);
-    // Pasted too late, it must not empty the only copy.
-    expect(await paste(save)).toMatchObject({ code: 1 });
-    expect(await readSaved()).toBe(pipeline);
-    expect(await paste(deploy)).toMatchObject({ code: 0 });
-    expect((await run(['status'])).stdout).toContain('pipelines: hello@v1');
+    expect(finished).toMatchObject({ outcome: 'done', xerv: [{ pipelines: ['orders@v1'] }] });
+    expect(await readdir(directory)).toEqual(['xerv-values.yaml']);
+    expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 0 });
+  });
+
+  test('return to their Raft members after a restart, and stay as files where no pod is free', async () => {
+    const { run, kubectl, namespace, directory } = await openWorkplace(
+      cluster,
+      await makeNamespace(cluster),
+    );
+    const { api } = await openDependencies(cluster);
+    await run(['install', '--backend', 'raft', '--replicas', '3', '--yes']);
+    await deployPipeline(cluster, namespace, 'pods/xerv-0:8080', 'first');
+    await deployPipeline(cluster, namespace, 'pods/xerv-2:8080', 'last');
+    const uids = async () =>
+      (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.uid}')).stdout.split(' ');
+    expect(await run(['restart'])).toMatchObject({ code: 2 });
+
+    for (const type of ['RollingUpdate', 'OnDelete']) {
+      const before = await uids();
+      const patch = JSON.stringify({ spec: { updateStrategy: { type, rollingUpdate: null } } });
+      if (type === 'OnDelete') await kubectl('patch', 'statefulset/xerv', '-p', patch);
+      const restarted = await withMajority(api, namespace, () =>
+        run(['restart', '--yes', '-o', 'json']),
+      );
+      expect(outcomeOf(restarted)).toMatchObject({
+        xerv: [['first@v1'], [], ['last@v1']].map((pipelines) => ({ pipelines })),
+      });
+      expect((await uids()).filter((uid) => before.includes(uid))).toEqual([]);
+      if (type !== 'OnDelete')
+        expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 0 });
+    }
+
+    const fewer = await run([
+      'upgrade',
+      '--replicas',
+      '1',
+      '--manual-changes=overwrite',
+      '--confirm=xerv',
+    ]);
+    expect(fewer.stdout).toMatch(/Not deployed again[\s\S]*--pipeline .\/xerv-2-last@v1.yaml/);
+    expect((await stat(join(directory, 'xerv-2-last@v1.yaml'))).mode & 0o777).toBe(0o600);
   });
 });

@@ -31,8 +31,10 @@ describeCluster('the wizard on an installed release', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('Revision 1 is restored.');
     expect(wizard.screen()).toContain(`http://xerv.${place.namespace}.svc:8080`);
-    expect(wizard.raw()).toContain('/pipelines -f ./xerv-2-hello@v1.yaml');
-    expect(wizard.raw()).not.toContain('/pipelines -f ./xerv-0-hello@v1.yaml');
+    const { xerv } = JSON.parse((await place.run(['status', '-o', 'json'])).stdout);
+    expect(xerv).toMatchObject(
+      [['hello@v1'], [], ['hello@v1']].map((pipelines) => ({ pipelines })),
+    );
     expect(await liveValues(place)).not.toHaveProperty('image');
     // The values file holds what runs.
     const file = await readFile(join(place.directory, 'xerv-values.yaml'), 'utf8');

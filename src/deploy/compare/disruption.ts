@@ -38,7 +38,10 @@ export function estimateDisruption(
           ]
         : [];
     return changesPods(planned) || change.outdated.length > 0
-      ? [...scaled, rolling(object, wanted, Math.min(replicas, next), !live || isHalfway(live))]
+      ? [
+          ...scaled,
+          describeRolling(object, wanted, Math.min(replicas, next), !live || isHalfway(live)),
+        ]
       : scaled;
   });
 }
@@ -48,7 +51,8 @@ function isHalfway({ spec, status }: Workload): boolean {
   return status !== undefined && (status.updatedReplicas ?? 0) < (spec.replicas ?? 1);
 }
 
-function rolling(
+/** How a workload's controller replaces this many pods. */
+export function describeRolling(
   object: string,
   { metadata, spec }: Workload,
   count: number,

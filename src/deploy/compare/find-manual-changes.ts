@@ -3,6 +3,7 @@ import type { ManualChange } from '../../cluster/reads/change.ts';
 import { Unread } from '../../cluster/reads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { fieldManager, isController } from '../../release/field-manager.ts';
+import { restartedAt } from '../../release/pod-template.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { isTree, type Tree } from '../../values/tree.ts';
 import { hasValue } from './apply-locally.ts';
@@ -64,7 +65,7 @@ export async function findManualChanges(
 /** `kubectl rollout restart` changes the pod template, but no setting that could be lost. */
 function isRestart({ path, before }: FieldChange): boolean {
   const keys = path.endsWith('.annotations') && isTree(before) ? Object.keys(before) : [path];
-  return keys.every((key) => key.includes('kubectl.kubernetes.io/restartedAt'));
+  return keys.every((key) => key.includes(restartedAt));
 }
 
 /** helm 3 takes the name of its file, which may be `helm3`. */

@@ -1,5 +1,5 @@
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
-import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
+import { type CommandTarget, ownCommand } from '../../command-text.ts';
 import { readSnapshot, releaseShape } from '../read-snapshot.ts';
 import type { WorkloadSnapshot } from '../snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
@@ -12,6 +12,10 @@ export interface Outdated {
   readonly notices: readonly string[];
   /** Images that may differ. Only the registry knows. */
   readonly movingTags: readonly string[];
+  /** The workloads whose pods differ. */
+  readonly affected: readonly WorkloadSnapshot[];
+  /** What new pods would wait for, one sentence each. */
+  readonly missing: readonly string[];
   readonly digests: InputDigests;
 }
 
@@ -38,12 +42,14 @@ export async function findOutdated(
   const restartHelps = stale.length > 0 && stale.every(({ state }) => state !== 'missing');
   const lines = [
     ...new Set(inputs.flatMap(describeInput)),
-    ...(restartHelps ? [restartAdvice(target, affected)] : []),
+    ...(restartHelps ? [restartAdvice(target)] : []),
   ];
   return {
     isOutdated: stale.length > 0,
     notices: lines.length > 0 ? [lines.join('\n')] : [],
     movingTags: workloads.flatMap((one) => describeMovingTags(one, target)),
+    affected,
+    missing: [...new Set(stale.filter(({ state }) => state === 'missing').flatMap(describeInput))],
     digests: digestsOf(inputs),
   };
 }
@@ -66,11 +72,8 @@ function describeInput({ kind, name, key, state }: ComparedInput): string[] {
   }
 }
 
-function restartAdvice(target: CommandTarget, workloads: readonly WorkloadSnapshot[]): string {
-  const names = workloads.map(({ kind, name }) => `${kind.toLowerCase()}/${name}`);
-  const lost = workloads.some(({ server }) => !server) ? 'pipelines' : 'data';
-  return `Restart the pods (they forget their ${lost}): ${kubectlCommand(target, 'rollout', 'restart', ...names)}`;
-}
+const restartAdvice = (target: CommandTarget) =>
+  `Restart the pods: ${ownCommand(target, 'restart')}`;
 
 /** A tag with a full version, a date or a commit is taken to stay. */
 const fixedTag = /\d+\.\d+\.\d+|[\da-f]{7}/;
@@ -83,7 +86,7 @@ function describeMovingTags(workload: WorkloadSnapshot, target: CommandTarget): 
       if (image.includes('@') || fixedTag.test(tag)) return [];
       const advice =
         imagePullPolicy === 'Always'
-          ? restartAdvice(target, [workload])
+          ? restartAdvice(target)
           : 'Nodes keep the image that they have. To get a newer one, name its version or digest.';
       return [`The tag of ${image} may have moved since the pods started.\n${advice}`];
     },

@@ -50,7 +50,7 @@ export async function changePodsFirst(
   replicas: number,
 ): Promise<StepEnd | undefined> {
   const { plan, done } = change;
-  if (plan.action === 'rollback' || !plan.live) return undefined;
+  if (plan.action !== 'upgrade' || !plan.live) return undefined;
   const revision = plan.live.revision + 1;
   done.startedHelm = true;
   const wanted = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;

@@ -1,9 +1,7 @@
-import * as z from 'zod/mini';
 import { optional } from '../../cluster/api-result.ts';
 import {
   anyObject,
   type PersistentVolumeClaim,
-  type Pod,
   persistentVolumeClaim,
   pod as podSchema,
 } from '../../cluster/objects.ts';
@@ -11,15 +9,14 @@ import { paths } from '../../cluster/paths.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import { ownCommand } from '../../command-text.ts';
 import { isSmaller } from '../../values/quantity.ts';
-import { askXerv } from '../ask-xerv.ts';
 import { templateClaims } from '../claim-sizes.ts';
 import type { ReleaseEvent } from '../events.ts';
 import { ownFields } from '../field-manager.ts';
 import { concludeCancelled, notice } from '../outcome.ts';
 import { claimsOfPod } from '../pod-state.ts';
-import { isPodReady } from '../snapshot.ts';
 import { noteChange } from '../unfinished-change.ts';
 import { stepFailure } from './prepare.ts';
+import { restartPod } from './restart-pods.ts';
 import type { Change, StepEnd } from './step.ts';
 
 /** A StatefulSet's PVC that is smaller than in the manifest. */
@@ -121,45 +118,6 @@ async function findSmall(
       small.push({ claim: found.value, wanted });
   }
   return { ok: true, value: small };
-}
-
-/** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
-async function restartPod(change: Change, { metadata }: Pod): Promise<StepEnd | undefined> {
-  const { deps, plan, signal, done } = change;
-  const { name, uid } = metadata;
-  const path = `${paths.pods(plan.target.namespace)}/${name}`;
-  const eviction = {
-    apiVersion: 'policy/v1',
-    kind: 'Eviction',
-    metadata: { name },
-    deleteOptions: { preconditions: { uid } },
-  };
-  const end = deps.now() + plan.timeoutSeconds * 1000;
-  let isEvicted = false;
-  while (deps.now() < end && !signal.aborted) {
-    if (!isEvicted) {
-      const evicted = await deps.api.post(`${path}/eviction`, eviction, z.looseObject({}));
-      isEvicted = evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind);
-      // The PodDisruptionBudget allows it later, when other pods are ready.
-      if (!evicted.ok && !isEvicted && evicted.failure.reason !== 'TooManyRequests')
-        return stepFailure(change, evicted.failure, `restart pod ${name}`);
-    }
-    const next = await optional(deps.api.get(path, podSchema));
-    if (next.ok && next.value && next.value.metadata.uid !== uid && isPodReady(next.value)) {
-      // Its earlier answer names pipelines that it has now forgotten.
-      const answers = await askXerv(deps, plan.target.namespace, [next.value], signal);
-      done.xerv = (done.xerv ?? []).flatMap((one) => (one.pod === name ? answers : one));
-      return undefined;
-    }
-    await deps.sleep(pauseMilliseconds, signal);
-  }
-  if (signal.aborted) return undefined;
-  return {
-    problem: {
-      message: `Pod ${name} restarted for its larger volume, but is not ready after ${plan.timeoutSeconds} s.`,
-      next: `See why: ${ownCommand(plan.target, 'status')}`,
-    },
-  };
 }
 
 function conditionsOf({ status }: PersistentVolumeClaim): string[] {

@@ -19,6 +19,7 @@ export async function applyWithHelm({
   signal,
   done,
 }: Change): Promise<StepEnd | undefined> {
+  if (plan.action === 'restart') return undefined;
   const { release, namespace } = plan.target;
   const common = { release, namespace, forceConflicts: plan.forceConflicts, signal };
   const upgrade = ({ chart, values, description }: HelmInput) =>

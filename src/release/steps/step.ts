@@ -3,9 +3,10 @@ import type { Problem } from '../../errors.ts';
 import type { XervAnswer } from '../ask-xerv.ts';
 import type { ReleaseEvent } from '../events.ts';
 import type { Outcome } from '../outcome.ts';
+import type { SavedPipeline } from '../pipelines/stash.ts';
 import type { PlanStep } from '../preview.ts';
 import type { RolloutState } from '../rollout-state.ts';
-import type { ApplyPlan, ReleaseDependencies, RollbackPlan } from '../types.ts';
+import type { ApplyPlan, ReleaseDependencies, RestartPlan, RollbackPlan } from '../types.ts';
 
 /** What the steps of a change have done so far, to report or undo it after a failure. */
 export interface Done {
@@ -21,6 +22,8 @@ export interface Done {
   halfway?: number;
   /** The revision that helm has made. Its time tells it from a namesake after a reinstall. */
   made?: { readonly revision: number; readonly updated?: string };
+  /** Saved pipelines that are not deployed again yet, and whether the cluster has them, too. */
+  pipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
   /** Set once the pods are ready. */
   rollout?: RolloutState;
   /** What XERV in each ready pod says. */
@@ -28,12 +31,14 @@ export interface Done {
 }
 
 /** A plan with its steps in order. */
-export type SteppedPlan = (ApplyPlan | RollbackPlan) & { readonly steps: readonly Step[] };
+export type SteppedPlan = (ApplyPlan | RollbackPlan | RestartPlan) & {
+  readonly steps: readonly Step[];
+};
 
 /** A running change. */
 export interface Change {
   readonly deps: ReleaseDependencies;
-  readonly plan: ApplyPlan | RollbackPlan;
+  readonly plan: ApplyPlan | RollbackPlan | RestartPlan;
   readonly signal: AbortSignal;
   readonly done: Done;
 }
@@ -55,3 +60,13 @@ export interface Step extends PlanStep {
     change: Change,
   ) => AsyncGenerator<ReleaseEvent, StepEnd | undefined> | Promise<StepEnd | undefined>;
 }
+
+/** The steps as data, for the review and for JSON. */
+export const shownSteps = (steps: readonly Step[]): PlanStep[] =>
+  steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
+    step,
+    why,
+    ...(meanwhile && { meanwhile }),
+    writes,
+    stops,
+  }));

@@ -25,15 +25,11 @@ const helm = step('helm', async (change) => {
   return undefined;
 });
 
-const deploy = 'kubectl create --raw /api/v1/namespaces/xerv/pods/xerv-0:8080/proxy -f ./a.yaml';
-const forgotten = { pipelines: [{ deploy }], isComplete: true };
-
 async function apply(steps: readonly Step[], signal = new AbortController().signal) {
   const plan = {
     action: 'install',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab', server: '', identity: '' },
     manifest: new Manifest(''),
-    forgotten,
     steps,
   } as unknown as SteppedPlan;
   const events: ReleaseEvent[] = [];
@@ -74,13 +70,6 @@ describe('the steps of a plan', () => {
     const { last, result } = await apply([helm, step('two', async () => ({ problem }))]);
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(last).toMatchObject({ state: 'Release xerv is deployed.', problems: [problem] });
-  });
-
-  test('tell how to deploy the saved pipelines again, however they end, once pods may have stopped', async () => {
-    const failing = step('two', async () => ({ problem }));
-    const ends = await Promise.all([[helm], [helm, failing], [failing]].map((one) => apply(one)));
-    const told = ends.map(({ last }) => JSON.stringify(last).includes(deploy));
-    expect(told).toEqual([true, true, false]);
   });
 
   test('are not begun after an abort, until helm has started', async () => {

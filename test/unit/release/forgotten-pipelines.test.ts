@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createApi } from '../../../src/cluster/api.ts';
 import { parseManifest } from '../../../src/cluster/manifest.ts';
-import { describeForgotten, findForgotten } from '../../../src/release/forgotten-pipelines.ts';
+import { describeForgotten, findForgotten } from '../../../src/release/pipelines/forgotten.ts';
 import { makePod, makeSet } from '../../support/snapshots.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 

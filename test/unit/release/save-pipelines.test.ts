@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createApi } from '../../../src/cluster/api.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
-import { savePipelines } from '../../../src/release/steps/save-pipelines.ts';
+import { savePipelines } from '../../../src/release/pipelines/save.ts';
 import { makePod } from '../../support/snapshots.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
@@ -21,7 +21,9 @@ const runInPod = async () => ({ ran: false, why: 'exec is forbidden' }) as const
 async function save(pipeline: string) {
   const file = join(await mkdtemp(join(tmpdir(), 'xerv-pipelines-')), 'saved.yaml');
   const known = { pod: 'xerv-0', pipeline, path: `/${pipeline}`, file, save: '', deploy: '' };
-  const problem = await savePipelines({ api, runInPod, cleanup: createCleanup() }, 'xerv', [known]);
+  const { problem } = await savePipelines({ api, runInPod, cleanup: createCleanup() }, 'xerv', [
+    known,
+  ]);
   return { problem, saved: await readFile(file, 'utf8').catch(() => undefined) };
 }
 

@@ -76,7 +76,7 @@ test.each([
 });
 
 test.each([
-  ['xerv:latest', 'Always', /rollout restart deployment\/xerv/],
+  ['xerv:latest', 'Always', /create-xerv-deploy restart/],
   ['host:5000/xerv:0.1', 'IfNotPresent', /name its version or digest/],
   ['xerv:0.1.0', 'Always', /^$/],
   ['xerv:latest@sha256:0', 'Always', /^$/],

@@ -13,9 +13,11 @@ const LAST = 1;
  * stream for the result and one for each output of the command.
  * @param {URL} url what the API server asks for
  * @param {import('node:stream').Duplex} socket
- * @param {string} output what the command writes
+ * @param {(input: string) => string} run gives what the command writes
  */
-export function succeed({ searchParams }, socket, output) {
+export function succeed({ searchParams }, socket, run) {
+  const hasInput = searchParams.has('input');
+  let input = Buffer.alloc(0);
   const wanted = 1 + ['input', 'output', 'error'].filter((name) => searchParams.has(name)).length;
   /** @type {number[]} */
   const streams = [];
@@ -31,7 +33,11 @@ export function succeed({ searchParams }, socket, output) {
         const stream = received.readUInt32BE(8);
         socket.write(makeReply(stream, streams.length === 0));
         streams.push(stream);
-        if (streams.length === wanted) finish(socket, streams, output);
+        if (streams.length === wanted && !hasInput) finish(socket, streams, run(''));
+      } else if (hasInput && received.readUInt32BE(0) === streams[1]) {
+        input = Buffer.concat([input, received.subarray(8, length)]);
+        if (received.readUInt8(4) === LAST)
+          finish(socket, streams.toSpliced(1, 1), run(`${input}`));
       }
       received = received.subarray(length);
     }

@@ -50,7 +50,9 @@ export async function serveKubelets(directory, port, pods) {
       return;
     }
     const [program, ...args] = url.searchParams.getAll('command');
-    succeed(url, socket, container && program === 'curl' ? runCurl(container, args) : '');
+    succeed(url, socket, (input) =>
+      container && program === 'curl' ? runCurl(container, args, input) : '',
+    );
   });
   server.listen(port, '127.0.0.1');
 }
@@ -83,8 +85,9 @@ async function sendLog(container, options, response) {
  * What curl prints in a container, where it reaches only XERV.
  * @param {Container} container
  * @param {readonly string[]} args
+ * @param {string} input
  */
-function runCurl({ xerv }, args) {
+function runCurl({ xerv }, args, input) {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
@@ -92,6 +95,7 @@ function runCurl({ xerv }, args) {
       silent: { type: 'boolean', short: 's' },
       'show-error': { type: 'boolean', short: 'S' },
       globoff: { type: 'boolean', short: 'g' },
+      'data-binary': { type: 'string' },
       noproxy: { type: 'string' },
       'write-out': { type: 'string', short: 'w' },
       request: { type: 'string', short: 'X' },
@@ -99,8 +103,9 @@ function runCurl({ xerv }, args) {
     },
   });
   const { pathname } = new URL(`http://${positionals[0]}`);
-  const method = values.request ?? (values.data === undefined ? 'GET' : 'POST');
-  const answer = xerv.answer({ method, url: pathname }, values.data ?? '');
+  const data = values['data-binary'] === '@-' ? input : values.data;
+  const method = values.request ?? (data === undefined ? 'GET' : 'POST');
+  const answer = xerv.answer({ method, url: pathname }, data ?? '');
   return print(answer) + (values['write-out'] ?? '').replace('%{http_code}', `${answer.status}`);
 }
 

@@ -1,11 +1,15 @@
-import { inParallel } from '../cluster/in-parallel.ts';
-import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
-import type { Pod } from '../cluster/objects.ts';
-import { type CommandTarget, kubectlCommand } from '../command-text.ts';
-import type { Problem } from '../errors.ts';
-import { hasFeature } from '../xerv-features.ts';
-import { askXervPatiently, type XervAnswer } from './ask-xerv.ts';
-import type { Disruption, ForgottenPipelines } from './preview.ts';
+import { parse } from 'yaml';
+import { inParallel } from '../../cluster/in-parallel.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
+import type { Pod } from '../../cluster/objects.ts';
+import { secret } from '../../cluster/objects.ts';
+import { paths } from '../../cluster/paths.ts';
+import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
+import type { Problem } from '../../errors.ts';
+import { getNode } from '../../values/tree.ts';
+import { hasFeature } from '../../xerv-features.ts';
+import { askXervPatiently } from '../ask-xerv.ts';
+import type { Disruption, ForgottenPipelines } from '../preview.ts';
 import {
   addressOf,
   localUrl,
@@ -14,8 +18,8 @@ import {
   type XervAccess,
   type XervReply,
   xervPath,
-} from './request-xerv.ts';
-import { ordinalOfPod } from './running-pods.ts';
+} from '../request-xerv.ts';
+import { ordinalOfPod } from '../running-pods.ts';
 
 interface ForgottenInput {
   readonly target: CommandTarget;
@@ -93,13 +97,45 @@ async function listPipelines(
   signal?: AbortSignal,
 ) {
   const answers = await askXervPatiently(access, namespace, pods.filter(forgets), signal);
+  const loaded = await inParallel(pods, 16, (pod) =>
+    readLoadedName(access, namespace, pod, signal),
+  );
   return {
-    held: pods.flatMap((pod): HeldPipeline[] => {
+    held: pods.flatMap((pod, index): HeldPipeline[] => {
       const answer = answers.find((one) => one.pod === pod.metadata.name);
-      return answer?.answered ? answer.pipelines.map((pipeline) => ({ pod, pipeline })) : [];
+      return answer?.answered
+        ? answer.pipelines
+            .filter((id) => id.replace(/@v\d+$/, '') !== loaded[index])
+            .map((pipeline) => ({ pod, pipeline }))
+        : [];
     }),
     unasked: answers.flatMap((one) => (one.answered ? [] : { pod: one.pod, why: one.why })),
   };
+}
+
+/** The name of the release's own pipeline, which a pod loads when it starts. */
+async function readLoadedName(
+  { api }: XervAccess,
+  namespace: string,
+  { spec }: Pod,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const source = spec.volumes.find(({ name }) => name === 'pipeline')?.secret;
+  if (!source) return undefined;
+  const read = await api.get(`${paths.secrets(namespace)}/${source.secretName}`, secret, signal);
+  const encoded = read.ok && read.value.data[String(getNode(source, ['items', 0, 'key']))];
+  return encoded
+    ? getNode(parseDefinition(Buffer.from(encoded, 'base64').toString()), ['name'])?.toString()
+    : undefined;
+}
+
+/** A definition as data; the text itself if it is no YAML. */
+export function parseDefinition(text: string): unknown {
+  try {
+    return parse(text, { logLevel: 'error' });
+  } catch {
+    return text;
+  }
 }
 
 /** The version that runs decides, not the one that is about to. */
@@ -123,6 +159,11 @@ export function readPipeline(
 const pipelinePath = (id: string) =>
   `/pipelines/${encodeURI(id).replace(/[/?#]/g, encodeURIComponent)}`;
 
+/** Where a pipeline is saved. */
+export const fileOf = ({ pod, pipeline }: { readonly pod: string; readonly pipeline: string }) =>
+  `./${`${pod}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
+
+/** The commands are only in JSON, for scripts that make the change with another tool. */
 function planSaving(
   target: CommandTarget,
   { pod, pipeline }: HeldPipeline,
@@ -130,7 +171,7 @@ function planSaving(
   wanted: readonly ManifestObject[],
 ): ForgottenPipelines['pipelines'][number] {
   const { name } = pod.metadata;
-  const file = `./${`${name}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
+  const file = fileOf({ pod: name, pipeline });
   const path = `${xervPath(target.namespace, addressOf(pod))}${pipelinePath(pipeline)}`;
   const [main] = workloadsOf(wanted);
   const next = { ...pod, spec: main?.object.spec.template?.spec ?? pod.spec };
@@ -171,7 +212,7 @@ function planSaving(
 export function describeForgotten(
   { pipelines, unsaved, unasked, isComplete }: ForgottenPipelines,
   disruption: readonly Disruption[] | 'all',
-  saving = 'They are saved to files first. The end says how to deploy them again.',
+  saving = 'They are saved first, and deployed again when the pods are ready.',
 ): string {
   const names = pipelines.map(({ pod, pipeline }) => `${pipeline} in ${pod}`).join(', ');
   const forgets =
@@ -187,40 +228,4 @@ export function describeForgotten(
     ...unsaved.map(({ pod, pipeline, why }) => `${pipeline} in ${pod} cannot be saved: ${why}.`),
     ...(isComplete ? [] : [`Not all pods could be asked for theirs${which}. Those are not saved.`]),
   ].join(' ');
-}
-
-/** The commands that keep the pipelines if something else makes the change, or its end is never seen. */
-export function keepByHand({ pipelines }: ForgottenPipelines): string[] {
-  if (pipelines.length === 0) return [];
-  return [
-    'To save them yourself, before the change:',
-    ...pipelines.map(({ save }) => `  ${save}`),
-    'To deploy them again afterwards:',
-    ...pipelines.map(({ deploy }) => `  ${deploy}`),
-  ];
-}
-
-/**
- * The commands that deploy the saved pipelines once XERV runs again.
- * @param answers what XERV says now: a pod that did not restart still has its pipelines
- */
-export function deployAgain(
-  saved: ForgottenPipelines['pipelines'],
-  answers: readonly XervAnswer[] = [],
-): string[] {
-  const lost = saved.filter(
-    ({ pod, pipeline }) =>
-      !answers.some((one) => one.pod === pod && one.answered && one.pipelines.includes(pipeline)),
-  );
-  const commands = [...new Set(lost.map(({ deploy }) => deploy))];
-  if (commands.length === 0) return [];
-  // Through a Service, nobody knows which pod will answer.
-  const isByChance = commands.filter((one) => one.includes('/services/')).length > 1;
-  return [
-    'Deploy the saved pipelines again:',
-    ...commands.map((one) => `  ${one}`),
-    ...(isByChance
-      ? ['Each pod takes only one. After an error 500, try again: another pod may answer.']
-      : []),
-  ];
 }

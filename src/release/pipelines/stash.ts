@@ -1,0 +1,108 @@
+import * as z from 'zod/mini';
+import { parseAnswer } from '../../cluster/api-answer.ts';
+import { anyObject, type Pod, pod as podSchema, secret } from '../../cluster/objects.ts';
+import { paths } from '../../cluster/paths.ts';
+import type { Api, ReadApi } from '../../cluster/types.ts';
+import { type CommandTarget, ownCommand } from '../../command-text.ts';
+import { serverOf } from '../request-xerv.ts';
+
+const savedPipeline = z.object({
+  pod: z.string(),
+  /** The XERV that had it: see {@link processOf}. */
+  process: z.string(),
+  /** Its id, such as `hello@v1`. */
+  pipeline: z.string(),
+  /** May hold passwords. */
+  definition: z.string(),
+});
+export type SavedPipeline = z.infer<typeof savedPipeline>;
+
+type ReleaseName = Pick<CommandTarget, 'namespace' | 'release'>;
+
+/**
+ * The Secret in which pipelines wait while their pods restart. Files alone would not do: the next
+ * command may run on another machine, and a cancelled CI job loses its folder.
+ */
+export const stashName = ({ release }: ReleaseName): string => `${release}-saved-pipelines`;
+
+const stashPath = (target: ReleaseName) =>
+  `${paths.secrets(target.namespace)}/${stashName(target)}`;
+const type = 'xerv.io/saved-pipelines';
+
+/** The pipelines that an earlier command saved and did not deploy again. */
+export async function readStash(
+  api: ReadApi,
+  target: ReleaseName,
+  signal?: AbortSignal,
+): Promise<SavedPipeline[]> {
+  const read = await api.get(stashPath(target), secret, signal);
+  if (!read.ok || read.value.type !== type) return [];
+  const text = Buffer.from(read.value.data.pipelines ?? '', 'base64').toString();
+  const parsed = parseAnswer(text, z.array(savedPipeline), 'the saved pipelines');
+  return parsed.ok ? parsed.value : [];
+}
+
+/** @returns whether the Secret holds exactly these pipelines now; without any it is deleted */
+export async function writeStash(
+  api: Api,
+  target: ReleaseName,
+  pipelines: readonly SavedPipeline[],
+): Promise<boolean> {
+  const path = stashPath(target);
+  if (pipelines.length === 0)
+    return (await readStash(api, target)).length === 0 || (await api.delete(path)).ok;
+  // A Secret's type is immutable, so the patch cannot change a namesake of the user.
+  const content = { type, stringData: { pipelines: JSON.stringify(pipelines) } };
+  const metadata = {
+    name: stashName(target),
+    labels: { 'app.kubernetes.io/instance': target.release },
+  };
+  const body = { apiVersion: 'v1', kind: 'Secret', metadata, ...content };
+  const made = await api.post(paths.secrets(target.namespace), body, anyObject);
+  return made.ok || (await api.patch(path, content, anyObject)).ok;
+}
+
+/** Changes whenever XERV in a pod of this name starts anew, and so forgets. */
+export function processOf(pod: Pod): string {
+  const server = pod.status.containerStatuses.find(({ name }) => name === serverOf(pod)?.name);
+  return `${pod.metadata.uid}/${server?.restartCount ?? 0}`;
+}
+
+/** Those whose XERV has stopped since. */
+export async function findLost(
+  api: ReadApi,
+  namespace: string,
+  pipelines: readonly SavedPipeline[],
+  signal?: AbortSignal,
+): Promise<SavedPipeline[]> {
+  const lost = await Promise.all(
+    pipelines.map(async (one) => {
+      const read = await api.get(
+        `${paths.pods(namespace)}/${encodeURIComponent(one.pod)}`,
+        podSchema,
+        signal,
+      );
+      const runs =
+        read.ok && !read.value.metadata.deletionTimestamp && processOf(read.value) === one.process;
+      return runs ? [] : [one];
+    }),
+  );
+  return lost.flat();
+}
+
+/** Such as `hello@v1, orders@v1`. */
+export const listIds = (pipelines: readonly { readonly pipeline: string }[]): string =>
+  [...new Set(pipelines.map(({ pipeline }) => pipeline))].join(', ');
+
+/** For `status`: the pipelines that an unfinished change has yet to deploy again. */
+export async function describeWaitingPipelines(
+  api: ReadApi,
+  target: CommandTarget,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  const lost = await findLost(api, target.namespace, await readStash(api, target, signal), signal);
+  if (lost.length === 0) return [];
+  return [
+    `Saved before a restart, and not deployed again yet: ${listIds(lost)}.\nThe next upgrade, rollback or restart does that: ${ownCommand(target, 'upgrade')}`,
+  ];
+}

@@ -1,0 +1,38 @@
+import { consentGiven } from '../deploy/consent.ts';
+import { makeRestartPlan } from '../deploy/restart.ts';
+import { reviewScreen } from '../deploy/review.ts';
+import { typedNameFor } from '../deploy/typed-name.ts';
+import { applyRelease } from '../release/apply.ts';
+import { problemLines, problemsOf } from './connect.ts';
+import { type Failure, follow } from './follow.ts';
+import type { Ending, WizardState } from './state.ts';
+
+const verb = 'restart';
+
+/** Restarts the pods after a review. @returns undefined if the user goes back */
+export async function restart(state: WizardState): Promise<Ending | Failure | undefined> {
+  const { ui, cluster, context } = state;
+  if (!cluster) return undefined;
+  const { session } = cluster;
+  const title = `Restart the pods of ${session.target.release} on ${session.target.context}?`;
+  const plan = await ui.busy('Planning the restart', () =>
+    makeRestartPlan(context, session).catch(problemsOf),
+  );
+  if (!('steps' in plan)) {
+    await ui.review({
+      title,
+      lines: plan.flatMap(problemLines),
+      verb,
+      refusal: 'This restart is not possible.',
+    });
+    return undefined;
+  }
+  const typed = typedNameFor([], session.target, plan.preview);
+  const reply = await ui.review({ title, lines: reviewScreen(plan), verb, typed });
+  if (reply.kind !== 'chosen') return undefined;
+  return follow(
+    state,
+    'Restarting XERV',
+    applyRelease(session.withConsent(consentGiven), plan, context.signal),
+  );
+}

@@ -16,13 +16,9 @@ const mostOnScreen = 4;
 /**
  * The review as the wizard's screen: what stops or worries the user comes first, and long lists are cut.
  * The details have the rest.
- * @param skipped why the wizard left out questions
  * @param hasKey whether a key fixes the first failed check, so that its fix need not be described
  */
-export function reviewScreen(
-  plan: Plan,
-  { skipped = [], hasKey = false }: { skipped?: readonly Line[]; hasKey?: boolean } = {},
-): readonly Line[] {
+export function reviewScreen(plan: Plan, { hasKey = false } = {}): readonly Line[] {
   const { findings } = plan;
   const [first, ...others] = byCause(findings).filter(({ status }) => status === 'fail');
   const shown = hasKey && first ? { ...first, remedies: [] } : first;
@@ -38,7 +34,6 @@ export function reviewScreen(
     ...choiceLines(plan, mostOnScreen),
     blank,
     ...changeLines(plan, mostOnScreen),
-    ...(skipped.length > 0 ? [blank, ...skipped] : []),
   ];
 }
 

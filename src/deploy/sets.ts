@@ -1,6 +1,7 @@
 import type { CommandContext } from '../command-context.ts';
 import type { Problem } from '../errors.ts';
 import { readTextFile } from '../files/read-text.ts';
+import { withStartingRange } from '../questions/starting-range.ts';
 import { findPasswordsInSets } from '../values/credentials.ts';
 import { type Layers, userValues } from '../values/layers.ts';
 import { applySets, listSetFiles, setKinds } from '../values/set.ts';
@@ -40,5 +41,5 @@ export async function readSets(
       })),
     ).filter((problem) => !isKnown(problem)),
   );
-  return [...layers, ...applied.layers];
+  return withStartingRange([...layers, ...applied.layers]);
 }

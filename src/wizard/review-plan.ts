@@ -139,10 +139,10 @@ async function showProblems(
 
 async function offerChange(
   state: WizardState,
-  { notices }: DraftPlan,
+  { notices, outdated }: DraftPlan,
 ): Promise<WizardState | undefined> {
   const reply = await state.ui.choose({
-    title: 'Already up to date',
+    title: outdated ? 'The pods need a restart' : 'Already up to date',
     lines: [
       { text: 'The release has these settings already.', sign: 'done' },
       ...notices.map((text) => ({ text, sign: 'warning' as const })),

@@ -1,12 +1,11 @@
 import { pipeline } from '../support/pipeline.ts';
 import { advance, type Model, onlyReads, runningRevision } from './model.ts';
 import {
-  hasCondition,
   isFailingImage,
   isXerv,
   observe,
-  ofKind,
   readPipelines,
+  servingPods,
   workloadsOf,
 } from './observe.ts';
 import {
@@ -47,7 +46,8 @@ const moves = {
   async overlap(scene: Scene, line: string, at: Moment, otherLine: string) {
     const { world } = scene;
     const first = await startProgram(world, line, { isAlone: false });
-    await first.reach(at);
+    // A moment after the watch never comes with a failing image.
+    await Promise.race([first.reach(at), first.reach('a wait')]);
     // Either may inherit the other's failing image, so their time is up when the pods are at rest.
     const second = await startProgram(world, otherLine, { isAlone: false });
     const both = [first, second];
@@ -74,9 +74,7 @@ const moves = {
     byHand(scene, 'helm', ['upgrade', 'xerv', chart, ...flags.split(' ')]),
 
   async deployPipeline({ world, model }: Scene) {
-    const pod = ofKind(model.state.objects, 'Pod').find(
-      (one) => isXerv(one) && hasCondition(one, 'Ready'),
-    );
+    const [pod] = servingPods(model.state);
     if (!pod || !model.state.isRunning || model.pipelines.has(pod.uid)) return;
     const path = `/api/v1/namespaces/${world.namespace}/pods/${pod.name}:8080/proxy/api/v1/pipelines`;
     await world.cluster.request('POST', path, pipeline.replace('hello', 'orders'));

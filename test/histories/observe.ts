@@ -172,9 +172,7 @@ function decode({ uid, data }: LiveObject): Revision {
 }
 
 export const servingPods = ({ objects }: State): LiveObject[] =>
-  ofKind(objects, 'Pod').filter(
-    (pod) => hasCondition(pod, 'Ready') && !pod.name.includes('bundled'),
-  );
+  ofKind(objects, 'Pod').filter((pod) => hasCondition(pod, 'Ready') && isXerv(pod));
 
 /** Asks XERV in each ready pod. @returns the name of its pipeline, by the pod's UID */
 export async function readPipelines(

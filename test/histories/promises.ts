@@ -2,7 +2,15 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Write } from './audited-cluster.ts';
 import { hasDeployed, type Model, onlyReads, runningRevision } from './model.ts';
-import { imageOf, isFailingImage, isXerv, ofKind, type State, workloadsOf } from './observe.ts';
+import {
+  imageOf,
+  isFailingImage,
+  isXerv,
+  ofKind,
+  type State,
+  servingPods,
+  workloadsOf,
+} from './observe.ts';
 import { type Run, runProgram, withoutConsent } from './program.ts';
 import { settings } from './settings.ts';
 import { gone, stoppedPods, unannouncedChanges, unannouncedStops } from './unannounced.ts';
@@ -65,9 +73,8 @@ const promises: Readonly<Record<number, Rule>> = {
       // A restart keeps the release as it is, with its failures and manual changes.
       if (run.command === 'restart') {
         if (!after.isRunning) yield 'The pods do not run.';
-        for (const { uid, name } of ofKind(before.objects, 'Pod'))
-          if (!name.includes('bundled') && !gone(before, after).some((one) => one.uid === uid))
-            yield `${name} did not restart.`;
+        for (const { uid, name } of servingPods(before))
+          if (!gone(before, after).some((one) => one.uid === uid)) yield `${name} did not restart.`;
         return;
       }
       if (!runningRevision(after)) yield 'The newest revision does not run.';

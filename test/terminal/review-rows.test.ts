@@ -13,10 +13,10 @@ describeCluster('what people read before an install', (cluster) => {
     const sizes = ['--replicas', '3', '--cpu', '500m', '--memory', '1Gi', '--storage-size', '2Gi'];
     const { stdout } = await run(['install', '--backend', 'raft', ...sizes, '--dry-run']);
 
-    const labels = stdout.match(/^[A-Z][a-z]+(?: [a-z]+)?(?= {2})/gm) ?? [];
+    const labels = stdout.match(/(?<=^ {2})[A-Z][a-z]+(?: [a-z]+)?(?= {2})/gm) ?? [];
     expect(labels).toEqual([...new Set(labels)]);
     expect(labels).toEqual(expect.arrayContaining(['Backend', 'Replicas', 'Mesh', 'Autoscaling']));
-    expect(stdout).toMatch(/^Observability +\S/m);
+    expect(stdout).toMatch(/^ {2}Observability +\S/m);
     expect(stdout).toMatch(
       /3 pods, 1.5 CPU, 3Gi memory, 6Gi storage\n +free for it on the nodes: .*CPU/,
     );

@@ -95,6 +95,15 @@ describeCluster('the review', (cluster) => {
     expect(await changed()).toMatchObject([{ changes: [{ path: 'spec.replicas', after: 3 }] }]);
   });
 
+  test('counts zero replicas as a manual change', async () => {
+    const { run, kubectl } = await open();
+    await run(['install', '--yes']);
+    await kubectl('scale', 'deployment/xerv', '--replicas=0');
+
+    const refused = await run(['upgrade', '--yes']);
+    expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('replicas is 0') });
+  });
+
   test('no longer counts once somebody changes an object or deploys a pipeline', async () => {
     const place = await newPlace(cluster);
     await place.run(['install', '--yes']);

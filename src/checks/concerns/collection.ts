@@ -6,6 +6,7 @@ import { selects } from '../../cluster/reads/selectors.ts';
 import { services } from '../../cluster/reads/services.ts';
 import type { Cluster, ValueOf } from '../../cluster/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
 import {
   isCollected,
@@ -84,9 +85,10 @@ async function judgeCollection(input: Deployment, cluster: Cluster): Promise<Ver
 
 /** A monitor outside this release that selects its Services or pods. */
 async function findOtherMonitor(
-  { objects, target }: Deployment,
+  { objects: all, target }: Deployment,
   cluster: Cluster,
 ): Promise<Monitor | undefined> {
+  const objects = all.filter((object) => !bundledServerOf(object));
   const found = await cluster.ifKnown(monitors);
   const labelsOf: Readonly<Record<Monitor['kind'], readonly Readonly<Record<string, string>>[]>> = {
     ServiceMonitor: objects

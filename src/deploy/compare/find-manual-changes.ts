@@ -57,7 +57,10 @@ export async function findManualChanges(
       }))
       .filter(({ by, release, live: now }) => {
         if (hasValue(now, release)) return false;
-        return now === undefined ? isDeployed : by.length > 0;
+        // Nobody owns a field that was removed, nor replicas that were scaled to zero.
+        return now === undefined || (now === 0 && release !== undefined)
+          ? isDeployed
+          : by.length > 0;
       }) as ManualChange[];
   });
 }

@@ -1,5 +1,6 @@
 import { type CommandTarget, kubectlCommand } from './command-text.ts';
 import { passwordKey } from './values/bundled-server.ts';
+import type { Pipeline } from './values/pipeline.ts';
 
 /** A command that creates the Secret of a URL, without the URL in an argument. */
 export interface SecretCommand {
@@ -37,6 +38,15 @@ export function passwordCommand(target: CommandTarget, name: string): string {
   return process.platform === 'win32'
     ? createFrom('FILE', target, secret)
     : `printf %s "$(openssl rand -hex 24)" | ${createFromPipe(target, secret)}`;
+}
+
+/** Creates the Secret of a pipeline from its file. */
+export function pipelineCommand(
+  target: CommandTarget,
+  secret: SecretKey & { readonly pipeline: Pipeline },
+): string {
+  const { file } = secret.pipeline;
+  return createFrom(file === '-' ? 'FILE' : file, target, secret);
 }
 
 /** Creates a Secret with what comes through a pipe. */

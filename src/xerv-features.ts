@@ -20,6 +20,10 @@ export const xervFeatures = {
   keptPipelines: {
     missing: 'Every restart forgets the deployed pipelines. Deploy them again.',
   },
+  /** The first pipeline locks the write-ahead log, so a second one fails with E601. */
+  severalPipelines: {
+    missing: `XERV ${bundledServerVersion} holds only one pipeline per pod.`,
+  },
   /** xerv-cli/src/commands/serve.rs gives its ListenerPool no trigger, so nothing starts a pipeline. */
   triggers: {
     missing: `XERV ${bundledServerVersion} accepts pipelines, but its server does not run them yet.`,

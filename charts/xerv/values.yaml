@@ -136,6 +136,15 @@ server:
   # gRPC port between raft peers. Opened with backend raft only.
   grpcPort: 5000
 
+## Pipeline
+
+# A pipeline that every pod loads when it starts.
+pipeline:
+  # Name of a Secret in the release's namespace that holds the definition. Empty: no pipeline.
+  existingSecret: ""
+  # Key of that Secret that holds the definition.
+  existingSecretKey: pipeline.yaml
+
 ## Concurrency and performance
 
 # How much a replica runs at once.
@@ -1365,7 +1374,8 @@ terminationGracePeriodSeconds: 30
 # SIGINT: XERV ends at once on it and ignores SIGTERM.
 shutdownDelaySeconds: 5
 
-# Container lifecycle hooks; they replace the chart's preStop hook.
+# Container lifecycle hooks; they replace the chart's preStop hook. With a pipeline, postStart
+# runs after it is loaded and replaces nothing.
 lifecycle: {}
 
 # Replaces the command. With raft it must then set the node id and the peers itself.

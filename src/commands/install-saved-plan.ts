@@ -18,6 +18,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { parseDocument } from '../values/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
+import { plannedPipeline } from './plan-pipeline.ts';
 import { plannedSecrets } from './plan-secrets.ts';
 import { programVersion } from './program-version.ts';
 import { bindPlan } from './save-plan.ts';
@@ -29,9 +30,10 @@ import { bindPlan } from './save-plan.ts';
  *   fits the cluster
  */
 export async function installSavedPlan(context: CommandContext, path: string): Promise<ExitCode> {
-  const problems: Problem[] = [...context.invocation.problems, ...valueFlags(context)];
+  const problems: Problem[] = [...context.invocation.problems];
   const skips = readSkips(context, problems);
   const saved = await collect(() => readPlanFile(path, context), problems);
+  problems.push(...valueFlags(context, saved));
   if (!saved || problems.length > 0) refuseProblems(exitCodes.usage, problems);
   return applySaved(context, saved as PlanFile, path, skips);
 }
@@ -54,7 +56,10 @@ async function applySaved(
         topmostFile: await commentsOf(planned, saved),
         warnings: [],
       },
-      secrets: await plannedSecrets(context, session, saved),
+      secrets: [
+        ...(await plannedSecrets(context, session, saved)),
+        ...(await plannedPipeline(context, saved)),
+      ],
       // The plan has shown them, and nothing has changed since: see findDrift.
       manualChanges: 'overwrite',
       skips: new Map([...Object.entries(saved.skips), ...skips]),
@@ -82,10 +87,14 @@ const valueFlag = (name: string) =>
   name !== 'values-out' && flagsOf(['values', 'questions']).some((flag) => flag.name === name);
 
 /** Problems of flags that set values: the saved plan has its own. */
-function valueFlags({ invocation, flags, say }: CommandContext): Problem[] {
-  const given = flagsOf(['values', 'questions']).filter(
-    ({ name }) => valueFlag(name) && (flags.list(name).length > 0 || flags.isOn(name)),
-  );
+function valueFlags(
+  { invocation, flags, say }: CommandContext,
+  saved: PlanFile | undefined,
+): Problem[] {
+  const given = flagsOf(['values', 'questions'])
+    .filter(({ name }) => valueFlag(name) && (flags.list(name).length > 0 || flags.isOn(name)))
+    // It only says where the planned pipeline is now.
+    .filter(({ name }) => name !== 'pipeline' || !saved?.pipeline);
   const isVariable = ({ name }: { readonly name: string }) => invocation.fromEnvironment.has(name);
   const ignored = given.filter((flag) => isVariable(flag) && !flag.name.endsWith('-url'));
   if (ignored.length > 0)

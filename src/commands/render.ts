@@ -1,5 +1,7 @@
 import type { CommandContext } from '../command-context.ts';
 import { commandTarget } from '../command-text.ts';
+import { describeChart } from '../deploy/draft.ts';
+import { findUnusedPipeline } from '../deploy/pipeline-input.ts';
 import { refuseProblems } from '../deploy/refuse.ts';
 import { openOfflineHelm, renderValues } from '../deploy/render.ts';
 import { readRequest } from '../deploy/request.ts';
@@ -8,7 +10,7 @@ import { sayWarnings } from '../deploy/values-input.ts';
 import { warnOfOtherRelease } from '../deploy/values-owner.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { passwordCommand, secretCommand } from '../secret-command.ts';
+import { passwordCommand, pipelineCommand, secretCommand } from '../secret-command.ts';
 import { defaultPasswordSecret } from '../values/bundled-server.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/document.ts';
@@ -27,10 +29,15 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...targetProblems];
   const { chart, input, files, layers } = await readRequest(context, problems);
   refuseProblems(exitCodes.usage, problems);
+  const helm = openOfflineHelm(context);
+  if (flags.text('pipeline') !== undefined) {
+    const { defaults } = await describeChart(helm, chart, signal);
+    refuseProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
+  }
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
   const kubeVersion = flags.text('kube-version');
-  const manifest = await renderValues(openOfflineHelm(context), values, {
+  const manifest = await renderValues(helm, values, {
     chart,
     release,
     namespace,
@@ -42,6 +49,12 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   warnOfOtherRelease(context, files, { namespace, release });
   for (const pending of secrets.pending) {
     const target = commandTarget(context.invocation);
+    if (pending.backend === 'pipeline') {
+      context.say(
+        `Warning: the pipeline may hold passwords and is not rendered. Create its Secret yourself, and restart the pods when it changes:\n    ${pipelineCommand(target, pending)}\n`,
+      );
+      continue;
+    }
     const { text, how } = secretCommand(target, pending);
     context.say(
       `Warning: the ${pending.backend} URL has a password and is not rendered. Create its Secret yourself. ${how}\n    ${text}\n`,

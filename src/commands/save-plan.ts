@@ -13,6 +13,7 @@ import { diffTrees } from '../values/diff.ts';
 import { maskNode, maskUrl } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
+import { savedPipeline } from './plan-pipeline.ts';
 import { programVersion } from './program-version.ts';
 
 /**
@@ -85,15 +86,13 @@ async function toPlanFile(
       ? {}
       : { valuesFrom: resolve(context.workingDirectory, from) }),
     // The install generates its own password for a bundled server.
-    secrets: plan.secrets
-      .filter(({ pending }) => !pending.isGenerated)
-      .map(({ name, exists, pending: { backend, key, material } }) => ({
-        backend,
-        name,
-        key,
-        exists,
-        url: maskUrl(material.reveal()),
-      })),
+    secrets: plan.secrets.flatMap(
+      ({ name, exists, pending: { backend, key, material, isGenerated } }) =>
+        isGenerated || backend === 'pipeline'
+          ? []
+          : { backend, name, key, exists, url: maskUrl(material.reveal()) },
+    ),
+    ...savedPipeline(plan.secrets),
     skips: Object.fromEntries(skips),
   };
 }

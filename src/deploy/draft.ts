@@ -25,6 +25,7 @@ import { planBundledPassword } from './bundled-password.ts';
 import { giveKedaAccess } from './keda-access.ts';
 import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
 import { type LiveValueOverrides, readLiveValueOverrides } from './live-values.ts';
+import { findUnusedPipeline } from './pipeline-input.ts';
 import { refuseProblems } from './refuse.ts';
 import type { Session } from './session.ts';
 import { readSets } from './sets.ts';
@@ -110,6 +111,7 @@ export async function makeDraft(
   const set = await readSets(context, below, problems);
   const wanted = [...set, ...above];
   const chartDefaults = described.defaults;
+  problems.push(...findUnusedPipeline(wanted, chartDefaults));
   const now = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
   const overrides = await readLiveValueOverrides(api, live, now, signal);
   const layers = withOverrides(wanted, overrides.values, chart, live);
@@ -186,7 +188,7 @@ function withOverrides(
   return [...layers, { origin: { kind: 'live', revision: live?.revision ?? 0 }, values }];
 }
 
-/** Moves passwords to Secrets, whose names depend on those in the cluster. */
+/** Moves passwords and the pipeline to Secrets, whose names depend on those in the cluster. */
 async function moveSecrets(
   api: ReadApi,
   { target }: Session,

@@ -13,13 +13,14 @@ import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import { serverNames, servers } from '../values/servers.ts';
 import { parseValuesFile, type Shell } from '../values/values-file.ts';
+import { readPipelineFlags } from './pipeline-input.ts';
 import { readPreset, readPresets, unknownPreset } from './preset-files.ts';
 import { collect } from './refuse.ts';
 import type { OwnedFile } from './values-owner.ts';
 
 /** The values of an invocation, without `--set` and its variants. */
 export interface ValuesInput {
-  /** From the weakest to the strongest: presets, files, question flags. */
+  /** From the weakest to the strongest: presets, files, question flags, the pipeline. */
   readonly layers: readonly Layer[];
   readonly presets: readonly PresetFile[];
   /** The strongest file, on which the written values file is based. */
@@ -28,7 +29,7 @@ export interface ValuesInput {
 }
 
 /**
- * Reads presets, values files and question flags.
+ * Reads presets, values files, question flags and the pipeline.
  * @param problems receives all problems
  */
 export async function readValuesInput(
@@ -48,6 +49,7 @@ export async function readValuesInput(
       }),
     ),
     ...readQuestionFlags(context, problems),
+    ...(await readPipelineFlags(context, problems)),
   ];
   problems.push(...findConflicts(context, layers));
   return {

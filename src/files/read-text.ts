@@ -9,6 +9,8 @@ export interface ReadOptions {
   readonly stdin: AsyncIterable<Uint8Array | string>;
   /** Default 4 MiB. helm cannot store a release of more than about 1 MiB. */
   readonly maximumBytes?: number;
+  /** Explains `maximumBytes` to the user. */
+  readonly whyLimited?: string;
 }
 
 const defaultMaximumBytes = 4 * 1024 * 1024;
@@ -20,9 +22,8 @@ const defaultMaximumBytes = 4 * 1024 * 1024;
  *   standard input is empty
  */
 export async function readTextFile(path: string, options: ReadOptions): Promise<string> {
-  const maximum = options.maximumBytes ?? defaultMaximumBytes;
   if (path === '-') {
-    const given = await collect(options.stdin, maximum, 'standard input');
+    const given = await collect(options.stdin, options, 'standard input');
     if (given.length > 0) return decode(given, path);
     // The command before us in the pipe has failed, or standard input is closed.
     throw new DeployError(exitCodes.usage, {
@@ -34,7 +35,7 @@ export async function readTextFile(path: string, options: ReadOptions): Promise<
   let bytes: Uint8Array;
   try {
     if ((await stat(path)).isDirectory()) throw Object.assign(new Error(), { code: 'EISDIR' });
-    bytes = await collect(createReadStream(path), maximum, path);
+    bytes = await collect(createReadStream(path), options, path);
   } catch (error) {
     if (error instanceof DeployError) throw error;
     throw new DeployError(exitCodes.usage, describeFileProblem('read', path, error));
@@ -44,7 +45,7 @@ export async function readTextFile(path: string, options: ReadOptions): Promise<
 
 async function collect(
   chunks: AsyncIterable<Uint8Array | string>,
-  maximum: number,
+  { maximumBytes: maximum = defaultMaximumBytes, whyLimited }: ReadOptions,
   name: string,
 ): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
@@ -55,7 +56,7 @@ async function collect(
     if (length > maximum) {
       throw new DeployError(exitCodes.usage, {
         message: `${name} is larger than ${Math.floor(maximum / 1024)} KiB.`,
-        why: 'It is not a values file: helm could not store a release with it.',
+        why: whyLimited ?? 'It is not a values file: helm could not store a release with it.',
         next: 'Check that you named the right file.',
         where: name,
       });

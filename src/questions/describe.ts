@@ -1,4 +1,5 @@
 import { maskUrl } from '../values/mask.ts';
+import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { leaves, type Path } from '../values/tree.ts';
@@ -66,29 +67,43 @@ export function reviewRows(
   live?: Values,
 ): readonly Omit<SectionSummary, 'section'>[] {
   const asked = summarised(values).filter(({ id }) => id !== 'replicas' || !scalerOf(values));
-  return rows.flatMap(({ label, has, off }) => {
+  const topics = rows.flatMap(({ label, has, off }) => {
     const texts = asked.filter(has).flatMap((one) => describeAnswer(one, values, live) ?? []);
     const text = texts.join(', ') || off?.(values);
     return text ? [{ label, text }] : [];
   });
+  const pipeline = describePipeline(values, live);
+  return pipeline ? [...topics, { label: 'Pipeline', text: pipeline }] : topics;
+}
+
+function describePipeline(values: Values, live?: Values): string | undefined {
+  const [now, before] = [values.pipeline.existingSecret, live?.pipeline.existingSecret];
+  if (!now) return before ? `none (was Secret ${before})` : undefined;
+  const text = `every pod loads Secret ${now}`;
+  if (!live || now === before) return text;
+  return `${text} (${before ? `was ${before}` : 'new'})`;
 }
 
 /** The choices that differ between two releases, such as `7 replicas`. */
 export function changedChoices(values: Values, before: Values): readonly string[] {
-  return summarised(values).flatMap((question) => {
+  const answers = summarised(values).flatMap((question) => {
     const [now, was] = [summaryOf(question, values), summaryOf(question, before)];
     return now === was ? [] : [now ?? `no ${was}`];
   });
+  const secret = values.pipeline.existingSecret;
+  if (secret === before.pipeline.existingSecret) return answers;
+  return [...answers, secret ? `pipeline from Secret ${secret}` : 'no pipeline'];
 }
 
-/** The paths of the values that `describeChoices` summarises. */
+/** The paths of the values that `reviewRows` summarises. */
 export function describedPaths(values: Values, live?: Values): readonly Path[] {
   return summarised(values)
     .filter((question) => describeAnswer(question, values, live) !== undefined)
     .flatMap(({ read, write }) => {
       const answer = write(read(values) ?? '');
       return answer.ok ? [...leaves(answer.values)].map(({ path }) => path) : [];
-    });
+    })
+    .concat([pipelineSecretPath]);
 }
 
 function summarised(values: Values): readonly Question[] {

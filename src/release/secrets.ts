@@ -3,6 +3,7 @@ import { labelQuery, paths } from '../cluster/paths.ts';
 import { isBusy, retry } from '../cluster/retry.ts';
 import type { Api, ApiResult, ObjectMetadata, ReadApi } from '../cluster/types.ts';
 import { kedaParameters } from '../values/keda-access.ts';
+import { pipelineSecretPath, pipelineSecretStem } from '../values/pipeline.ts';
 import {
   connectionPaths,
   newSecretName,
@@ -39,13 +40,17 @@ export async function planSecrets(
 ): Promise<PlannedSecret[]> {
   return Promise.all(
     pending.map(async (one) => {
-      const live = getNode(liveValues, connectionPaths(one.backend).existingSecret);
+      const [path, stem] =
+        one.backend === 'pipeline'
+          ? [pipelineSecretPath, pipelineSecretStem(one.pipeline)]
+          : [connectionPaths(one.backend).existingSecret, one.backend];
+      const live = getNode(liveValues, path);
       const reusable =
         typeof live === 'string' &&
         live !== '' &&
         (await holdsSame(api, target, live, one, signal));
       return {
-        name: reusable ? live : newSecretName(target.release, one.backend),
+        name: reusable ? live : newSecretName(target.release, stem),
         pending: one,
         exists: reusable,
       };
@@ -103,7 +108,7 @@ export async function createSecrets(
 
 /** The URL, and its parts for KEDA, which does not accept a URL. */
 function contentOf({ backend, key, material, isGenerated }: PendingSecret, namespace: string) {
-  if (isGenerated) return { [key]: material.reveal() };
+  if (isGenerated || backend === 'pipeline') return { [key]: material.reveal() };
   const url = material.reveal();
   return { ...kedaParameters(backend, url, namespace), [key]: url };
 }
@@ -139,7 +144,7 @@ export async function deleteSecrets(
     .map(({ name }) => name);
 }
 
-/** Our Secrets that no manifest uses any more, because the password changed. */
+/** Our Secrets that no manifest uses any more, because the password or the pipeline changed. */
 function supersededSecrets(names: readonly string[], manifests: readonly string[]): string[] {
   return names.filter((name) => !manifests.some((manifest) => manifest.includes(name)));
 }

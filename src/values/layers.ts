@@ -1,6 +1,7 @@
 import { withoutReplacedServer } from './bundled-server.ts';
 import { maskExpression } from './mask.ts';
 import { mergeTrees } from './merge.ts';
+import type { Pipeline } from './pipeline.ts';
 import { deleteNode, getNode, isTree, type Path, type Tree } from './tree.ts';
 
 /** The source of a layer of values. */
@@ -18,10 +19,22 @@ export interface Layer {
   readonly values: Tree;
   /** Maps that this layer replaces instead of merging into them, as `--set-json 'a={…}'` does. */
   readonly replaces?: readonly Path[];
+  /** Never among the values: `extractSecrets` turns it into a Secret and a reference. */
+  readonly pipeline?: Pipeline;
 }
 
 /** Later layers override earlier ones. */
 export type Layers = readonly Layer[];
+
+/** Replaces the pipeline of the layers below; without a new pipeline, removes it. */
+export function pipelineLayer(pipeline?: Pipeline): Layer {
+  return {
+    origin: { kind: 'flag', flag: pipeline ? '--pipeline' : '--no-pipeline' },
+    values: {},
+    replaces: [['pipeline']],
+    ...(pipeline && { pipeline }),
+  };
+}
 
 /** All layers merged: exactly what helm gets, which adds the chart's defaults itself. */
 export function userValues(layers: Layers): Tree {

@@ -2,18 +2,24 @@ import { randomBytes } from 'node:crypto';
 import { isBundled } from './bundled-server.ts';
 import { type Layer, type Layers, type Origin, userValues } from './layers.ts';
 import { hasPassword } from './mask.ts';
+import { type Pipeline, pipelineKey } from './pipeline.ts';
 import { SecretMaterial } from './secret-material.ts';
 import { encodeCredentials } from './server-url.ts';
 import { type ServerName, serverNames, urlKey } from './servers.ts';
 import { deleteNode, getNode, type Path } from './tree.ts';
 
-/** A Secret to create before helm runs. Its content never enters a layer or a file. */
-export interface PendingSecret {
-  readonly backend: ServerName;
+/** A Secret to create before helm runs. Its content never enters the values or a file. */
+export type PendingSecret = SecretContent &
+  (
+    | { readonly backend: ServerName }
+    | { readonly backend: 'pipeline'; readonly pipeline: Pipeline }
+  );
+
+interface SecretContent {
   readonly name: string;
   readonly key: string;
   readonly material: SecretMaterial;
-  /** Set for the password of a bundled server. Otherwise the material is a URL. */
+  /** Set for the password of a bundled server. Otherwise the user gave the material. */
   readonly isGenerated?: true;
 }
 
@@ -42,19 +48,39 @@ export function connectionPaths(backend: ServerName): { url: Path; existingSecre
 /**
  * Removes every backend URL with a password from every layer. The effective one becomes a pending
  * Secret, and an additional layer refers to it. A Secret that the user names in the same or a later
- * layer takes precedence; then nothing is pending.
+ * layer takes precedence; then nothing is pending. A layer's pipeline becomes a pending Secret, too.
  *
  * @param layers not changed
  * @param secretName returns the name of the Secret for a backend
  */
 export function extractSecrets(
   layers: Layers,
-  secretName: (backend: ServerName) => string,
+  secretName: (backend: PendingSecret['backend']) => string,
 ): ExtractedSecrets {
-  return serverNames.reduce<ExtractedSecrets>(
+  const urls = serverNames.reduce<ExtractedSecrets>(
     (before, backend) => extractFrom(before, backend, secretName(backend)),
     { layers, pending: [], taken: [] },
   );
+  return extractPipeline(urls, secretName('pipeline'));
+}
+
+function extractPipeline(before: ExtractedSecrets, name: string): ExtractedSecrets {
+  const pipeline = before.layers.findLast((layer) => layer.pipeline)?.pipeline;
+  if (!pipeline) return before;
+  const reference: Layer = {
+    origin: { kind: 'secret', secret: name },
+    values: { pipeline: { existingSecret: name } },
+    replaces: [['pipeline']],
+  };
+  return {
+    ...before,
+    layers: [...before.layers.filter((layer) => !layer.pipeline), reference],
+    pending: [...before.pending, pendingPipeline(pipeline, name)],
+  };
+}
+
+export function pendingPipeline(pipeline: Pipeline, name: string): PendingSecret {
+  return { backend: 'pipeline', pipeline, name, key: pipelineKey, material: pipeline.definition };
 }
 
 function extractFrom(
@@ -120,7 +146,7 @@ export function backendOfSecret(name: string): ServerName | undefined {
   return serverNames.find((backend) => new RegExp(`-${backend}-[0-9a-f]{8}$`).test(name));
 }
 
-/** A Secret for a connection that must not be in the values. */
+/** A Secret for a connection or a pipeline that must not be in the values. */
 export interface PlannedSecret {
   readonly name: string;
   readonly pending: PendingSecret;

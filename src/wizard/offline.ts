@@ -7,7 +7,7 @@ import { reviewRows } from '../questions/describe.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { writeValuesFile } from '../release/steps/write-values.ts';
-import { secretCommand } from '../secret-command.ts';
+import { pipelineCommand, secretCommand } from '../secret-command.ts';
 import { userValues } from '../values/layers.ts';
 import { extractSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';
@@ -39,6 +39,9 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
     title: 'Write the values file?',
     lines: [
       ...reviewRows(values),
+      ...all.flatMap(({ pipeline }) =>
+        pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
+      ),
       { text: '' },
       { label: 'Values file', text: shown },
       ...(notice === undefined ? [] : [{ text: notice, sign: 'warning' as const }]),
@@ -78,6 +81,8 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
           ? [`If the namespace is new, create it: ${createNamespace(target)}`]
           : []),
         ...pending.map((secret) => {
+          if (secret.backend === 'pipeline')
+            return `Create the Secret with the pipeline: ${pipelineCommand(target, secret)}`;
           const { text, how } = secretCommand(target, secret);
           const { product } = servers[secret.backend];
           return `Create the Secret with the URL of ${product}, whose password is not in the file. ${how}\n  ${text}`;

@@ -3,6 +3,7 @@ import type { PlanInput } from '../deploy/plan.ts';
 import type { ValuesInput } from '../deploy/values-input.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { parseValuesFile } from '../values/values-file.ts';
+import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, type WizardState } from './state.ts';
 
 /** The choices as input for the plan, in the form that `install` and `upgrade` use. */
@@ -13,7 +14,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
     chart: chartOf(context, []),
     skips: new Map(Object.entries(choices.skips)),
     input: {
-      layers: currentValues(state).layers,
+      layers: await withCurrentPipeline(context, currentValues(state).layers),
       presets: [],
       topmostFile: await readTopmostFile(state),
       warnings: [],

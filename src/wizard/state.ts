@@ -8,6 +8,7 @@ import type { Session } from '../deploy/session.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { questions } from '../questions/catalogue.ts';
 import { isInstalled } from '../release/release-state.ts';
+import type { Layers } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
@@ -48,6 +49,8 @@ export interface WizardState {
   readonly choices: Choices;
   /** URLs that were typed, by question; never saved. */
   readonly secrets: Readonly<Record<string, SecretMaterial>>;
+  /** What `--pipeline` or `--no-pipeline` says; never saved. */
+  readonly pipeline?: Layers;
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;
   /** The user has chosen to start without a preset and values file. */
@@ -126,6 +129,7 @@ export function knownOf(state: WizardState): Known {
     presets,
     files,
     secrets,
+    pipeline: state.pipeline ?? [],
     live: live && { revision: live.revision, values: live.values as Tree },
     facts: cluster?.facts ?? {},
   };

@@ -19,6 +19,8 @@ export interface Known {
   readonly files: Readonly<Record<string, Tree>>;
   /** Passwords and URLs that were typed, by question; never saved. */
   readonly secrets: Readonly<Record<string, SecretMaterial>>;
+  /** What `--pipeline` or `--no-pipeline` says. */
+  readonly pipeline?: Layers;
   /** The release that a change starts from. */
   readonly live: { readonly revision: number; readonly values: Tree } | undefined;
   readonly facts: ClusterFacts;
@@ -118,6 +120,7 @@ function startLayers({ presets, files }: Choices, known: Known): Layers {
       const values = known.files[path];
       return values ? [{ origin: { kind: 'file', path }, values }] : [];
     }),
+    ...(known.pipeline ?? []),
   ];
 }
 

@@ -18,6 +18,7 @@ import { connect } from './connect.ts';
 import { completeEnding } from './follow.ts';
 import { install } from './install.ts';
 import { manage } from './manage.ts';
+import { readGivenPipeline } from './pipeline.ts';
 import { recover } from './recover.ts';
 import { offerSession, resumeAsFlagged } from './resume.ts';
 import { readFiles } from './start.ts';
@@ -86,6 +87,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
     else answers[id] = text;
   }
   const sets = userValues(await readSets(context, [], problems));
+  const pipeline = await readGivenPipeline(context, problems);
   const skips = readSkips(context, problems);
   const choices: Choices = {
     intent: invocation.command === 'uninstall' ? 'uninstall' : 'install',
@@ -116,6 +118,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
     cluster: undefined,
     choices,
     secrets,
+    pipeline,
     files: read.files,
     ended: [],
   };

@@ -50,7 +50,13 @@ XERV stops on SIGINT. As process 1 it ignores the SIGTERM that Kubernetes sends.
 Services and load balancers time to stop sending requests.
 */}}
 {{- define "xerv.lifecycle" -}}
-{{- if .Values.lifecycle }}{{ toYaml .Values.lifecycle }}{{ else -}}
+{{- $hooks := .Values.lifecycle | default dict -}}
+{{- if (.Values.pipeline).existingSecret -}}
+{{- $hooks = omit $hooks "postStart" -}}
+postStart:
+  {{- include "xerv.pipeline.hook" . | nindent 2 }}
+{{ end -}}
+{{- if $hooks }}{{ toYaml $hooks }}{{ else -}}
 preStop:
   exec:
     command:

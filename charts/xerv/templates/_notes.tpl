@@ -39,7 +39,11 @@ WARNING: XERV 0.1.0 gives each pod its own queue and pipelines, whatever the bac
 
 {{- define "xerv.notes.data" -}}
 {{- $data := include "xerv.dataVolume" . }}
+{{- with (.Values.pipeline).existingSecret }}
+  Every pod loads the pipeline in Secret {{ . }} when it starts.
+{{- else }}
   Every restart forgets the deployed pipelines. Deploy them again.
+{{- end }}
 {{- if eq $data "scratch" }}
   /data is scratch space: it is lost with its pod.
 {{- if (.Values.persistence).enabled }}

@@ -27,6 +27,7 @@ XERV locks its log, so two pods never get the same directory.
 {{- $source := eq $data "scratch" | ternary (dict "emptyDir" dict) $claim -}}
 {{- $own = append $own (merge (dict "name" "data") $source) -}}
 {{- end -}}
+{{- if (.Values.pipeline).existingSecret }}{{ $own = append $own (include "xerv.pipeline.volume" . | fromYaml) }}{{ end -}}
 {{- include "xerv.mergeLists" (dict "key" "name" "ours" $own "theirs" .Values.extraVolumes) -}}
 {{- end -}}
 
@@ -42,6 +43,7 @@ XERV locks its log, so two pods never get the same directory.
 {{- else -}}
 {{- $own = append $own (dict "name" "state" "mountPath" "/var/lib/xerv") -}}
 {{- end -}}
+{{- if (.Values.pipeline).existingSecret }}{{ $own = append $own (include "xerv.pipeline.mount" . | fromYaml) }}{{ end -}}
 {{- include "xerv.mergeLists" (dict "key" "mountPath" "ours" $own "theirs" .Values.extraVolumeMounts) -}}
 {{- end -}}
 

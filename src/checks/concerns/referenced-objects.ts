@@ -7,6 +7,7 @@ import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
 import { environmentVariable } from '../../environment-variable.ts';
 import type { Problem } from '../../errors.ts';
+import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { serverOf, servers } from '../../values/servers.ts';
 import { getNode } from '../../values/tree.ts';
@@ -45,13 +46,17 @@ export async function referenceProblems(
   );
   const problems = await Promise.all(
     needed.map(async (one): Promise<Verdict[]> => {
-      if (namespaceState === 'absent') return [report('fail', withoutNamespace(one, target))];
+      const isPipeline =
+        one.kind === 'Secret' && one.name === getNode(effective, pipelineSecretPath);
+      const gone = (problem: Problem) =>
+        report('fail', isPipeline ? { ...problem, next: givePipelineAgain } : problem);
+      if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
       const found = await api.get(path, dataHolder);
       if (!found.ok)
         return [
           found.failure.kind === 'not-found'
-            ? report('fail', missing(one, namespace))
+            ? gone(missing(one, namespace))
             : report('unknown', unseen(one, namespace, found.failure)),
         ];
       const there = Object.keys({ ...found.value.data, ...found.value.binaryData });
@@ -71,6 +76,9 @@ export async function referenceProblems(
   );
   return problems.flat();
 }
+
+const givePipelineAgain =
+  'It is the Secret of the pipeline. Run the command again with --pipeline FILE to create a new Secret, or with --no-pipeline.';
 
 /** Without the namespace, the object cannot exist. */
 function withoutNamespace({ kind, name }: NeededObject, target: CommandTarget): Problem {

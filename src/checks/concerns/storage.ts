@@ -119,11 +119,14 @@ export const storageChecks: readonly Check[] = [
     id: 'XV-305',
     category: 'storage',
     title: 'Data outlives the pod',
-    why: 'XERV 0.1.0 holds deployed pipelines, queued work and workflow runs in the process, with every backend and with a volume too. After a restart all of them are gone. Before an upgrade or rollback, the review names the pipelines that it would forget, and the change saves them to files.',
-    reads: 'image.tag; context and namespace names that look like production',
+    why: 'XERV 0.1.0 holds deployed pipelines, queued work and workflow runs in the process, with every backend and with a volume too. After a restart all of them are gone. A pipeline that is part of the release (--pipeline FILE) is loaded again at every start.',
+    reads:
+      'image.tag, pipeline.existingSecret; context and namespace names that look like production',
     applies: ({ action }) => action !== 'upgrade',
     run: ({ values, target }) => {
       if (hasFeature('keptPipelines', values.image)) return pass('Pipelines outlive the pod.');
+      if (values.pipeline.existingSecret)
+        return pass('Every pod loads the pipeline when it starts.');
       if (!looksLikeProduction([target.context, target.namespace]))
         return pass('Neither context nor namespace looks like production.');
       return warn(

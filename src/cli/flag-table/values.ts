@@ -46,6 +46,19 @@ export const valuesFlags: readonly Flag[] = [
     help: "the same, but the value is a file's content",
   },
   {
+    name: 'pipeline',
+    kind: 'text',
+    placeholder: 'FILE',
+    group: 'values',
+    help: 'a pipeline that every pod loads when it starts; stored in a Secret',
+  },
+  {
+    name: 'no-pipeline',
+    kind: 'boolean',
+    group: 'values',
+    help: "remove the release's pipeline",
+  },
+  {
     name: 'reset-values',
     kind: 'boolean',
     group: 'values',

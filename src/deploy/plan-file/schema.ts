@@ -75,6 +75,10 @@ export const planFile = z.strictObject({
       url: text,
     }),
   ),
+  /** The pipeline of `--pipeline`. The install reads its file again and compares the hash. */
+  pipeline: z.optional(
+    z.strictObject({ secret: text, exists: z.boolean(), file: text, hash: text }),
+  ),
   /** Checks that were skipped, and why. */
   skips: z.record(text, text),
 });

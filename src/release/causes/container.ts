@@ -3,6 +3,7 @@ import { kubectlCommand, ownCommand } from '../../command-text.ts';
 import { bundledServerOf, resourcesPath } from '../../values/bundled-server.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';
+import { pipelineCause } from './pipeline.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 
 /** After this many restarts, another failure is final. */
@@ -14,6 +15,7 @@ export function findContainerCauses(pod: Pod, context: CauseContext): Suspicion[
     const found =
       configCause(pod, status, context) ??
       memoryCause(pod, status, context) ??
+      pipelineCause(pod, status, context) ??
       crashCause(pod, status, context);
     return found ? [found] : [];
   });

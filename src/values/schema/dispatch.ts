@@ -2,11 +2,9 @@ import * as z from 'zod/mini';
 import { xervFeatures } from '../../xerv-features.ts';
 import { type ServerName, serverNames, servers, urlKey } from '../servers.ts';
 import { section, value } from './documented.ts';
-import { object, optionalImage, optionalName, whole } from './formats.ts';
+import { object, optionalImage, optionalName, secretKey, whole } from './formats.ts';
 
 export const backends = ['memory', 'raft', ...serverNames] as const;
-
-const secretKey = z.string().check(z.regex(/^[-._a-zA-Z0-9]+$/));
 
 /** The server's address: a URL, a Secret that holds one, or the bundled server. */
 const addressOf = (name: ServerName) => ({

@@ -83,3 +83,5 @@ export const imageDigest = z.string().check(z.regex(new RegExp(`^${digestPattern
 
 /** An image with tag or digest; the empty string means "not set". */
 export const optionalImage = z.string().check(z.regex(new RegExp(`^(${imagePattern})?$`)));
+
+export const secretKey = z.string().check(z.regex(/^[-._a-zA-Z0-9]+$/));

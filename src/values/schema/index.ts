@@ -11,7 +11,7 @@ import { networkPolicy } from './network-policy.ts';
 import { probes } from './probes.ts';
 import { disruption, scheduling } from './scheduling.ts';
 import { security } from './security.ts';
-import { executor, server } from './server.ts';
+import { executor, pipeline, server } from './server.ts';
 import { service } from './service.ts';
 import { serviceMesh } from './service-mesh.ts';
 import { persistence, storage } from './storage.ts';
@@ -27,6 +27,7 @@ export const groups = [
   { title: 'Common', shape: common },
   { title: 'Dispatch backend', shape: dispatch },
   { title: 'Server', shape: server },
+  { title: 'Pipeline', shape: pipeline },
   { title: 'Concurrency and performance', shape: executor },
   { title: 'Storage (raft backend)', shape: storage },
   { title: 'Persistence (other backends)', shape: persistence },
@@ -58,6 +59,7 @@ export const valuesSchema = z.strictObject({
   ...common,
   ...dispatch,
   ...server,
+  ...pipeline,
   ...executor,
   ...storage,
   ...persistence,

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
+import { pipelineKey } from '../pipeline.ts';
 import { section, value } from './documented.ts';
-import { port, whole } from './formats.ts';
+import { optionalName, port, secretKey, whole } from './formats.ts';
 
 export const server = {
   server: section('Where the server listens.', {
@@ -11,6 +12,21 @@ export const server = {
     ),
     apiPort: value(port, 8080, 'HTTP API port, of the container and of the Service.'),
     grpcPort: value(port, 5000, 'gRPC port between raft peers. Opened with backend raft only.'),
+  }),
+};
+
+export const pipeline = {
+  pipeline: section('A pipeline that every pod loads when it starts.', {
+    existingSecret: value(
+      optionalName,
+      '',
+      "Name of a Secret in the release's namespace that holds the definition. Empty: no pipeline.",
+    ),
+    existingSecretKey: value(
+      secretKey,
+      pipelineKey,
+      'Key of that Secret that holds the definition.',
+    ),
   }),
 };
 

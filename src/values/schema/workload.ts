@@ -35,7 +35,11 @@ export const workload = {
     5,
     'Seconds that a stopping pod still serves while clients are directed elsewhere. Then it gets SIGINT: XERV ends at once on it and ignores SIGTERM.',
   ),
-  lifecycle: value(object, {}, "Container lifecycle hooks; they replace the chart's preStop hook."),
+  lifecycle: value(
+    object,
+    {},
+    "Container lifecycle hooks; they replace the chart's preStop hook. With a pipeline, postStart runs after it is loaded and replaces nothing.",
+  ),
   command: value(
     strings,
     [],

@@ -3,7 +3,7 @@ import { Xerv } from './xerv.mjs';
 
 /**
  * How the process of a container ends.
- * @typedef {{exitCode: number, reason: string, lastWords?: string}} Ending
+ * @typedef {{exitCode: number, reason: string, lastWords?: string, message?: string}} Ending
  */
 
 /** A container of a pod, with its status in the API. */
@@ -58,12 +58,12 @@ export class Container {
   }
 
   /** @param {Ending} ending */
-  end({ exitCode, reason, lastWords }) {
+  end({ exitCode, reason, lastWords, message }) {
     const { containerID, state } = this.status;
     const { startedAt } = state.running;
     if (lastWords) this.write(lastWords);
     const finishedAt = new Date().toISOString();
-    const terminated = { exitCode, reason, startedAt, finishedAt, containerID };
+    const terminated = { exitCode, reason, message, startedAt, finishedAt, containerID };
     Object.assign(this.status, { ready: false, started: false, state: { terminated } });
   }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Container } from './container.mjs';
+import { loadPipeline, readPipeline } from './pipeline.mjs';
 import { isRestarted, makePodStatus } from './pod-status.mjs';
 import { finishGrowth } from './volumes.mjs';
 import { createRecorder, write } from './write.mjs';
@@ -116,9 +117,13 @@ export class Pod {
     }
     if (!(await this.#pull(container))) return;
     const { restartPolicy } = this.object.spec;
-    const ending = BEHAVIOURS[word] ?? SUCCESS;
     for (;;) {
+      const pipeline = await this.#mountPipeline(container);
       container.start();
+      const failedHook = pipeline === undefined ? undefined : loadPipeline(container, pipeline);
+      if (failedHook)
+        this.#event('Warning', 'FailedPostStartHook', 'PostStartHook failed', container);
+      const ending = failedHook ?? BEHAVIOURS[word] ?? SUCCESS;
       this.#event('Normal', 'Started', `Started container ${container.spec.name}`, container);
       await this.#report();
       if (ending === SUCCESS) {
@@ -146,6 +151,21 @@ export class Pod {
     }
     container.status.ready = true;
     await this.#report();
+  }
+
+  /** Waits until the Secret with the release's pipeline exists. @param {Container} container */
+  async #mountPipeline(container) {
+    for (;;) {
+      const { definition, missing } = await readPipeline(this.client, this.object, container);
+      if (!missing) return definition;
+      this.#event(
+        'Warning',
+        'FailedMount',
+        `MountVolume.SetUp failed for volume "pipeline" : ${missing}`,
+        container,
+      );
+      await this.#pause(RETRY);
+    }
   }
 
   /** @param {Container} container */

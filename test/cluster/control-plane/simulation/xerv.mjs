@@ -1,6 +1,21 @@
-import { parse } from 'yaml';
+import { isDeepStrictEqual } from 'node:util';
+import { parse, stringify } from 'yaml';
 
 /** @typedef {{status: number, body: object | string}} Answer */
+
+const KNOWN_KEYS = ['name', 'version', 'description', 'triggers', 'nodes', 'edges', 'settings'];
+
+/**
+ * These only change a pipeline's state: nothing runs.
+ * @type {Record<string, {from?: string, to: string, says: string}>}
+ */
+const ACTIONS = {
+  start: { from: 'initializing', to: 'running', says: 'started' },
+  pause: { from: 'running', to: 'paused', says: 'paused' },
+  resume: { from: 'paused', to: 'running', says: 'running' },
+  drain: { to: 'stopped', says: 'drained' },
+  stop: { to: 'stopped', says: 'stopped' },
+};
 
 /**
  * One process of XERV 0.1.0, as its HTTP API shows it to those who deploy it. It keeps its pipeline
@@ -10,6 +25,7 @@ export class Xerv {
   #startedAt = Date.now();
   /** Definitions by id. @type {Map<string, string>} */
   #pipelines = new Map();
+  #state = 'initializing';
 
   /**
    * @param {Pick<import('node:http').IncomingMessage, 'method' | 'url'>} request
@@ -17,15 +33,21 @@ export class Xerv {
    * @returns {Answer}
    */
   answer({ method, url = '' }, sent) {
-    const [, path, id = ''] = /^\/api\/v1\/([^/?]+)\/?([^?]*)/.exec(url) ?? [];
+    // XERV never decodes the path.
+    const [, path, id = '', action = ''] =
+      /^\/api\/v1\/([^/?]+)\/?([^/?]*)\/?([^?]*)/.exec(url) ?? [];
     const what = `${method} ${path}${id && '/ID'}`;
     const definition = this.#pipelines.get(id);
     if (what === 'GET health') return ok({ status: 'healthy', service: 'xerv' });
     if (what === 'GET status') return ok(this.#status());
     if (what === 'GET pipelines') return ok(this.#list());
     if (what === 'POST pipelines') return this.#deploy(sent);
+    if (what === 'POST traces') return { status: 201, body: { status: 'running' } };
     if (path !== 'pipelines' || !definition) return fail(404, 'E000', 'Not found');
-    if (method === 'GET') return ok(definition);
+    if (method === 'POST') return this.#act(id, action);
+    if (what === 'GET pipelines/ID' && !action) return ok(definition);
+    if (method === 'PUT') return this.#deploy(sent, id);
+    if (method !== 'DELETE' || action) return fail(404, 'E000', 'Not found');
     this.#pipelines.delete(id);
     return { status: 204, body: '' };
   }
@@ -43,22 +65,62 @@ export class Xerv {
     const pipelines = [...this.#pipelines].map(([id, definition]) => ({
       name: parse(definition).name,
       pipeline_id: id,
-      status: 'initializing',
+      status: this.#state,
     }));
     return { count: pipelines.length, pipelines };
   }
 
-  /** @param {string} definition @returns {Answer} */
-  #deploy(definition) {
+  /** @param {string} id @param {string} name @returns {Answer} */
+  #act(id, name) {
+    const action = ACTIONS[name];
+    if (!action) return fail(404, 'E000', 'Not found');
+    if (action.from && action.from !== this.#state)
+      return fail(503, 'E504', `Circuit breaker open for pipeline '${id}'`);
+    this.#state = action.to;
+    return ok({ pipeline_id: id, status: action.says });
+  }
+
+  /** @param {string} sent @param {string} [replaced] its id @returns {Answer} */
+  #deploy(sent, replaced) {
+    const mistake = findMistake(sent);
+    if (mistake) return fail(400, 'E801', `failed to parse YAML: ${mistake}`);
+    const definition = normalise(sent);
     const { name, version } = parse(definition);
-    const id = `${name}@v1`;
+    const id = `${name}@v${/^v?(\d+)(?:[.-]|$)/i.exec(version)?.[1] ?? 1}`;
+    if (replaced) this.#pipelines.delete(replaced);
     if (this.#pipelines.has(id)) return fail(409, 'E502', `Pipeline '${id}' already exists`);
     // The first one has the write-ahead log until it is deleted.
     if (this.#pipelines.size > 0)
       return fail(500, 'E601', 'WAL write failed: Failed to lock WAL file');
     this.#pipelines.set(id, definition);
-    return { status: 201, body: { name, pipeline_id: id, status: 'deployed', version } };
+    this.#state = 'initializing';
+    return {
+      status: replaced ? 200 : 201,
+      body: { name, pipeline_id: id, status: 'deployed', version },
+    };
   }
+}
+
+/** A few of XERV's reasons to reject a definition. @param {string} sent */
+function findMistake(sent) {
+  if (sent.startsWith('\ufeff')) return 'unexpected byte order mark';
+  try {
+    const { name, triggers } = parse(sent) ?? {};
+    if (name === undefined) return 'missing field `name`';
+    return Array.isArray(triggers ?? [])
+      ? undefined
+      : `triggers: invalid type: ${typeof triggers}, expected a sequence`;
+  } catch {
+    return 'invalid syntax';
+  }
+}
+
+/** XERV keeps the meaning: comments and unknown keys go, defaults are added. @param {string} sent */
+function normalise(sent) {
+  const given = parse(sent);
+  const known = Object.entries(given).filter(([key]) => KNOWN_KEYS.includes(key));
+  const kept = { name: given.name, version: '1.0', ...Object.fromEntries(known) };
+  return isDeepStrictEqual(kept, given) && !sent.includes('#') ? sent : stringify(kept);
 }
 
 /** @param {object | string} body */

@@ -1,0 +1,55 @@
+import { scryptSync } from 'node:crypto';
+import type { CommandContext } from '../command-context.ts';
+import { readPipeline } from '../deploy/pipeline-input.ts';
+import type { PlanFile } from '../deploy/plan-file/schema.ts';
+import { collect } from '../deploy/refuse.ts';
+import { DeployError, type Problem } from '../errors.ts';
+import { exitCodes } from '../exit-codes.ts';
+import type { Pipeline } from '../values/pipeline.ts';
+import { type PlannedSecret, pendingPipeline } from '../values/secrets.ts';
+
+/** What a saved plan keeps of its pipeline: enough to recognise the file, but not the definition. */
+export function savedPipeline(secrets: readonly PlannedSecret[]): Pick<PlanFile, 'pipeline'> {
+  for (const { name, exists, pending } of secrets) {
+    if (pending.backend !== 'pipeline') continue;
+    const { pipeline } = pending;
+    return {
+      pipeline: { secret: name, exists, file: pipeline.file, hash: hashOf(pipeline, name) },
+    };
+  }
+  return {};
+}
+
+/**
+ * The Secret of a saved plan's pipeline, from `--pipeline` or else from the file that the plan names.
+ * @throws DeployError (2) unless that is exactly the planned pipeline
+ */
+export async function plannedPipeline(
+  context: CommandContext,
+  { pipeline: saved }: PlanFile,
+): Promise<PlannedSecret[]> {
+  const given = context.flags.text('pipeline');
+  if (!saved || (saved.exists && given === undefined)) return [];
+  const { secret: name, exists } = saved;
+  const file = given ?? saved.file;
+  const unread: Problem[] = [];
+  const pipeline =
+    given === undefined && file === '-'
+      ? undefined
+      : await collect(() => readPipeline(context, file), unread);
+  if (pipeline && hashOf(pipeline, name) === saved.hash)
+    return [{ name, pending: pendingPipeline(pipeline, name), exists }];
+  throw new DeployError(exitCodes.usage, {
+    message: pipeline
+      ? `The pipeline in ${file} has changed since the plan was made.`
+      : 'The plan needs its pipeline again: a plan file holds no definition.',
+    ...(unread[0] && { why: unread[0].message }),
+    next: 'Name the planned file with --pipeline FILE, or make a new plan.',
+    where: '--pipeline',
+  });
+}
+
+/** Slow and salted, because a reader of the plan could test guesses of a password against it. */
+function hashOf({ definition }: Pipeline, salt: string): string {
+  return scryptSync(definition.reveal(), salt, 32).toString('hex');
+}

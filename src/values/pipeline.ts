@@ -1,0 +1,23 @@
+import type { SecretMaterial } from './secret-material.ts';
+import type { Path } from './tree.ts';
+
+/** A pipeline that becomes part of the release. Its definition may hold passwords. */
+export interface Pipeline {
+  readonly name: string;
+  /** As the user typed it; `-` is standard input. */
+  readonly file: string;
+  readonly definition: SecretMaterial;
+}
+
+export const pipelineKey = 'pipeline.yaml';
+export const pipelineSecretPath: Path = ['pipeline', 'existingSecret'];
+
+/** The middle of its Secret's name, so that reviews and kubectl show which pipeline it holds. */
+export function pipelineSecretStem({ name }: Pipeline): string {
+  const words =
+    name
+      .slice(0, 30)
+      .toLowerCase()
+      .match(/[a-z0-9]+/g) ?? [];
+  return [...words, 'pipeline'].join('-');
+}

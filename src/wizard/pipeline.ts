@@ -1,0 +1,34 @@
+import { stat } from 'node:fs/promises';
+import type { CommandContext } from '../command-context.ts';
+import { readPipeline, readPipelineFlags } from '../deploy/pipeline-input.ts';
+import type { Problem } from '../errors.ts';
+import { type Layers, pipelineLayer } from '../values/layers.ts';
+
+/** Reads `--pipeline` and `--no-pipeline` before the first screen. */
+export async function readGivenPipeline(
+  context: CommandContext,
+  problems: Problem[],
+): Promise<Layers> {
+  if (context.flags.text('pipeline') !== '-') return readPipelineFlags(context, problems);
+  problems.push({
+    message: 'The wizard needs standard input for the keyboard.',
+    next: 'Name the file of the pipeline.',
+    where: '--pipeline',
+  });
+  return [];
+}
+
+/**
+ * Reads the pipeline again, which the user may have corrected. A pipe can be read only once.
+ * @throws DeployError (2) if the file is no pipeline any more
+ */
+export function withCurrentPipeline(context: CommandContext, layers: Layers): Promise<Layers> {
+  return Promise.all(
+    layers.map(async (layer) => {
+      if (!layer.pipeline) return layer;
+      const { file } = layer.pipeline;
+      const found = await stat(file).catch(() => undefined);
+      return found?.isFile() ? pipelineLayer(await readPipeline(context, file)) : layer;
+    }),
+  );
+}

@@ -1,0 +1,40 @@
+// Plays the chart's postStart hook, files/load-pipeline.sh.
+
+/** @typedef {import('./container.mjs').Container} Container */
+
+/**
+ * The file that the hook would post; nothing if the container has no such hook.
+ * @param {import('../api.mjs').Client} client
+ * @param {any} pod
+ * @param {Container} container
+ * @returns {Promise<{definition?: string, missing?: string}>}
+ */
+export async function readPipeline(client, { metadata, spec }, container) {
+  if (!container.spec.lifecycle?.postStart?.exec?.command.includes('load-pipeline')) return {};
+  const { secretName, items } = spec.volumes.find(
+    (/** @type {any} */ { name }) => name === 'pipeline',
+  ).secret;
+  const { status, body } = await client.get(
+    `/api/v1/namespaces/${metadata.namespace}/secrets/${secretName}`,
+  );
+  if (status !== 200) return { missing: `secret "${secretName}" not found` };
+  const [{ key }] = items;
+  const encoded = body.data?.[key];
+  if (encoded === undefined) return { missing: `references non-existent secret key: ${key}` };
+  return { definition: Buffer.from(encoded, 'base64').toString() };
+}
+
+/**
+ * @param {Container} container
+ * @param {string} definition
+ * @returns {import('./container.mjs').Ending | undefined} how the container ends if XERV rejects it
+ */
+export function loadPipeline({ xerv }, definition) {
+  const { status, body } = xerv.answer({ method: 'POST', url: '/api/v1/pipelines' }, definition);
+  if (status === 201) return undefined;
+  return {
+    exitCode: 0,
+    reason: 'Completed',
+    message: `Pipeline not loaded: ${JSON.stringify(body)}\n`,
+  };
+}

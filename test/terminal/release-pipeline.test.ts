@@ -1,0 +1,90 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
+import { runWizard } from '../support/wizard.ts';
+
+const password = 'correct-horse';
+const orders = (version: number) =>
+  `name: orders\nversion: "${version}.0"\nnodes: {db: {type: "std::log", config: {login: ${password}}}}\n`;
+const flag = ['--pipeline', 'orders.yaml'];
+
+describeCluster('--pipeline', (cluster) => {
+  async function open() {
+    const place = await openWorkplace(cluster, await makeNamespace(cluster));
+    const write = (text: string) => writeFile(join(place.directory, 'orders.yaml'), text);
+    await write(orders(1));
+    return {
+      place,
+      write,
+      read: (name: string) => readFile(join(place.directory, name), 'utf8'),
+      /** Runs the program, which must end with this code and never show the definition. */
+      run: async (code: number, ...args: string[]) => {
+        const result = await place.run(args);
+        const output = result.stdout + result.stderr;
+        expect(result.code, output).toBe(code);
+        expect(output).not.toContain(password);
+        return output;
+      },
+      loaded: async () => {
+        const path = `/api/v1/namespaces/${place.namespace}/services/xerv:http/proxy/api/v1/status`;
+        return JSON.parse((await place.kubectl('get', '--raw', path)).stdout).pipelines.ids;
+      },
+    };
+  }
+
+  test('is installed, changed, rolled back and removed with the release', async () => {
+    const { run, write, read, loaded } = await open();
+    expect(await run(0, 'install', ...flag, '--yes')).toMatch(
+      /Pipeline +every pod loads Secret xerv-orders-pipeline-/,
+    );
+    expect(await loaded()).toEqual(['orders@v1']);
+    expect(await read('xerv-values.yaml')).not.toContain(password);
+    expect(await run(0, 'upgrade', ...flag, '--yes')).toContain('Nothing would change');
+
+    await write(orders(2));
+    await run(0, 'upgrade', ...flag, '--yes');
+    expect(await loaded()).toEqual(['orders@v2']);
+
+    await write('name: orders\ntriggers: daily\n');
+    expect(await run(4, 'upgrade', ...flag, '--yes')).toMatch(
+      /rejected the pipeline: E801.*expected a sequence/,
+    );
+    await run(0, 'rollback', '1', '--yes');
+    expect(await loaded()).toEqual(['orders@v1']);
+
+    expect(await run(0, 'upgrade', '--no-pipeline', '--yes')).toMatch(/Pipeline +none \(was/);
+    expect(await loaded()).toEqual([]);
+  });
+
+  test('in a saved plan is applied only as it was planned', async () => {
+    const { place, run, write, read, loaded } = await open();
+    await run(0, 'plan', ...flag, '--out', 'plan.json');
+    expect(await read('plan.json')).not.toContain(password);
+    await write(orders(2));
+    expect(await run(2, 'install', '--plan', 'plan.json', '--yes')).toContain('has changed since');
+    await write(orders(1));
+    await run(0, 'install', '--plan', 'plan.json', ...flag, '--yes');
+    expect(await loaded()).toEqual(['orders@v1']);
+
+    await place.kubectl('delete', 'secret', JSON.parse(await read('plan.json')).pipeline.secret);
+    expect(await run(3, 'check', '-f', 'xerv-values.yaml')).toContain('--pipeline FILE');
+  });
+
+  test('is rendered as a reference, and only once', async () => {
+    const { run } = await open();
+    const output = await run(0, 'render', ...flag);
+    expect(output).toContain('secretName: xerv-pipeline');
+    expect(output).toContain('generic xerv-pipeline --from-file=pipeline.yaml=orders.yaml');
+    expect(await run(2, 'render', ...flag, '--pipeline', 'b.yaml')).toContain('only one pipeline');
+  });
+
+  test('is installed by the wizard', async () => {
+    const { place, loaded } = await open();
+    const wizard = runWizard(place, ['--preset', 'evaluation', ...flag]);
+    await wizard.on(/y install/, 'y');
+    await wizard.until(/XERV is running/, 60_000);
+    expect(await loaded()).toEqual(['orders@v1']);
+  });
+});

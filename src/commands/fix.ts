@@ -48,6 +48,7 @@ export async function fixValues(
     const written = await writeFileAtomically(file.path, file.text, {
       mode: 0o600,
       backup: true,
+      keepsEncoding: true,
       cleanup,
     });
     const kept = written.backup

@@ -1,5 +1,6 @@
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { askToChange, type Consent, misnamedConsent, unconfirmed } from '../deploy/consent.ts';
+import { keptValuesLines, planKeptValues } from '../deploy/kept-values.ts';
 import { refuseProblems } from '../deploy/refuse.ts';
 import { repairRelease } from '../deploy/repair.ts';
 import { createReporter, reportAll, showReview } from '../deploy/report.ts';
@@ -7,12 +8,12 @@ import { uninstallLines } from '../deploy/review.ts';
 import { openSession } from '../deploy/session.ts';
 import { readTargetFlags } from '../deploy/target-flags.ts';
 import { uninstallEffects } from '../deploy/typed-name.ts';
-import { findValuesFile } from '../deploy/values-path.ts';
 import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { conclude, notice } from '../release/outcome.ts';
 import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
+import type { KeptValues } from '../release/uninstall/messages.ts';
 import { missingDeletePermission } from '../release/uninstall/protect.ts';
 import { uninstallRelease } from '../release/uninstall.ts';
 
@@ -29,7 +30,8 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
       plan = await planUninstall(session, session.target, context.signal);
     context.signal.throwIfAborted();
     refuseProblems(exitCodes.unfit, plan.problems);
-    show(context, reporter, plan);
+    const kept = context.flags.isOn('delete-data') ? {} : await planKeptValues(context, plan);
+    show(context, reporter, plan, kept);
     const forbidden = context.flags.isOn('delete-data')
       ? await missingDeletePermission(session, plan)
       : undefined;
@@ -49,7 +51,7 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
         plan,
         {
           deleteData,
-          valuesFile: await findValuesFile(context, session.target),
+          ...kept,
           ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
         },
         context.signal,
@@ -71,14 +73,23 @@ function flagProblems(context: CommandContext): Problem[] {
   return problems;
 }
 
-function show(context: CommandContext, reporter: Reporter, plan: UninstallPlan): void {
+function show(
+  context: CommandContext,
+  reporter: Reporter,
+  plan: UninstallPlan,
+  kept: KeptValues,
+): void {
   const deletes = context.flags.isOn('delete-data');
   if (!wantsJson(context)) {
-    showReview(context, 'uninstall', plan.target, uninstallLines(plan, deletes));
+    showReview(context, 'uninstall', plan.target, [
+      ...uninstallLines(plan, deletes),
+      ...keptValuesLines(kept),
+    ]);
     return;
   }
   reporter.event({ type: 'target', target: plan.target, action: 'uninstall' });
   for (const warning of plan.warnings) reporter.event(notice(warning, 'warning'));
+  if (kept.unsaved) reporter.event(notice(kept.unsaved, 'warning'));
   const { removes, secrets, claims } = plan;
   context.print(
     `${JSON.stringify({ type: 'uninstall-plan', removes, secrets, ledger: claims })}\n`,

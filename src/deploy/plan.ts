@@ -34,6 +34,7 @@ import { typedValuesFor } from './chart.ts';
 import type { LiveObject } from './compare/objects.ts';
 import { compareWithLive } from './compare.ts';
 import type { Draft, DraftInput } from './draft.ts';
+import { findCompleteFiles } from './edit-files.ts';
 import { recordSkips } from './finding-problems.ts';
 import { type Judgement, judge } from './judge.ts';
 import { makeKeepingDraft } from './manual-changes.ts';
@@ -111,11 +112,12 @@ export async function makePlan(
   const before = (live ?? copy)?.values as Tree | undefined;
   const action = live ? 'upgrade' : 'install';
   const problems: Problem[] = [];
+  const complete = await findCompleteFiles(context, draft, input.input);
   const [judgement, others, written] = await Promise.all([
     judge(context, draft, input.action ?? action),
     live || isTargetTyped(context) ? [] : describeOtherInstalls(draft.api, target, context.signal),
     input.writesValuesFile
-      ? planValuesFile(context, target, input.input, values, problems, { live: before })
+      ? planValuesFile(context, target, input.input, values, problems, { live: before, complete })
       : undefined,
   ]);
   refuseProblems(exitCodes.usage, [...judgement.problems, ...problems]);
@@ -152,6 +154,7 @@ export async function makePlan(
     draft,
     ...plan,
     steps: compared.steps,
+    editFiles: written?.editFiles ?? [],
     ranBefore: fallback,
     forgotten: compared.preview.forgotten,
     preview: {

@@ -119,6 +119,7 @@ export async function makeRollbackPlan(
     forceConflicts: tried.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
     valuesFile: written.file,
+    editFiles: written.editFiles,
   };
   const compared = await compareWithLive(
     { ...session, api },

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { stat } from 'node:fs/promises';
 import { formatIdentity } from '../cluster/identity.ts';
 import type { CommandContext } from '../command-context.ts';
 import { ownCommand } from '../command-text.ts';
@@ -9,10 +9,12 @@ import type { Target } from '../release/target.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { diffTrees } from '../values/diff.ts';
 import { ValuesDocument } from '../values/document.ts';
-import { formatHeader, parseHeader, withoutHeader } from '../values/header.ts';
+import { formatHeader, parseHeader, withHeader, withoutHeaders } from '../values/header.ts';
 import { parseDocument } from '../values/parse-document.ts';
 import { printPath } from '../values/path.ts';
+import { findComments } from '../values/source-text.ts';
 import { areEqual, getNode, type Tree } from '../values/tree.ts';
+import { includesFile, isStream } from './edit-files.ts';
 import type { ValuesInput } from './values-input.ts';
 import { choosePath, defaultName, describeOther, pathOf } from './values-path.ts';
 
@@ -23,7 +25,7 @@ export interface ValuesFile {
   /** The path as the user sees it. */
   readonly shown: string;
   readonly text: string;
-  /** Whether the old file holds something that the release's record does not: then a copy stays. */
+  /** Whether the old file holds something that would be lost: then a copy stays. */
   readonly keepsOld: boolean;
 }
 
@@ -32,14 +34,23 @@ export interface PlannedValuesFile {
   /** Undefined to write none. */
   readonly file: ValuesFile | undefined;
   readonly notices: readonly string[];
+  /** See `ChangePlan`. */
+  readonly editFiles: readonly string[];
+}
+
+interface FileOptions {
+  /** The live values; undefined without a release. */
+  readonly live?: Tree | undefined;
+  /** The path without --values-out. */
+  readonly name?: string;
+  /** The given files, if they alone make these values. */
+  readonly complete?: readonly string[];
 }
 
 /**
- * Plans the values file: the topmost given file with its comments, changed to the new values; without
- * one, a new document.
+ * Plans the values file. An existing one changes only where its values do; a new one starts from the
+ * topmost given file.
  * @param problems receives a conflict with the file of another release
- * @param live the live values; undefined without a release
- * @param name the path without --values-out
  */
 export async function planValuesFile(
   context: CommandContext,
@@ -47,30 +58,38 @@ export async function planValuesFile(
   { topmostFile }: Pick<ValuesInput, 'topmostFile'>,
   values: Tree,
   problems: Problem[],
-  { live, name = defaultName }: { readonly live?: Tree | undefined; readonly name?: string } = {},
+  { live, name = defaultName, complete = [] }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
   const { path, notice } =
     name === defaultName ? await choosePath(context, target) : { path: pathOf(context, name) };
   const shown = shownPath(path, context.workingDirectory);
-  const old = path === '-' ? nothing : await readWritten(context, path);
-  const { owner, values: written } = old;
+  const old = await readWritten(context, path);
+  const { owner } = old;
+  const written = old.document?.toTree();
+  const isNamed = context.flags.text('values-out') !== undefined || name !== defaultName;
+  const isAmongGiven = await includesFile(context, complete, path);
+  const none = { file: undefined, editFiles: complete };
+  // Merging the other files into one of them would hide their later edits.
+  const isNeedless = isAmongGiven
+    ? complete.length > 1
+    : complete.length > 0 && !owner && !mayBeScript(context);
+  if (isNeedless && !isNamed) return { ...none, notices: [] };
   const notices = notice === undefined ? [] : [notice];
   const message = owner && describeOther(context, path, owner, target);
   if (message !== undefined) {
     const next = 'Name another file with --values-out, or move this one.';
     if (context.flags.isOn('dry-run'))
-      return { file: undefined, notices: [...notices, `${message} ${next}`] };
+      return { ...none, notices: [...notices, `${message} ${next}`] };
     problems.push({ message, next, where: '--values-out' });
   }
   const given = topmostFile && topmostFile.path !== '-' ? topmostFile.document.toTree() : {};
-  const isNamed = context.flags.text('values-out') !== undefined || name !== defaultName;
   if (!isNamed && holdsNewPassword(values, [given, written ?? {}])) {
     notices.push(
       'The values hold a password that is in none of your files: no values file is written. To have one, name it with --values-out.',
     );
-    return { file: undefined, notices };
+    return { ...none, notices };
   }
-  const isGiven = topmostFile && resolve(context.workingDirectory, topmostFile.path) === path;
+  const isGiven = topmostFile && (await includesFile(context, [topmostFile.path], path));
   // A file that equals the live values was not edited since this program wrote it.
   const isEdited = !areEqual(written, live);
   if (written && !isGiven && isEdited) {
@@ -84,44 +103,65 @@ export async function planValuesFile(
         `${shown} has other values, which are not used: ${[first, second, others.length > 0 && `${others.length} more`].filter(Boolean).join(', ')}. To use them, start from this file. Otherwise it is replaced, and a copy stays.`,
       );
   }
-  const { context: contextName, namespace, release } = target;
-  const header = formatHeader(
-    { context: contextName, cluster: formatIdentity(target), namespace, release },
+  const base =
+    (owner && !isGiven ? old.document : undefined) ?? topmostFile?.document ?? old.document;
+  const isSame = areEqual(written, values);
+  let text: string;
+  if (isSame && (owner || !isEdited)) text = old.text;
+  else if (owner && base?.toString() === old.text)
+    text = withoutHeaders(base.with(values).toString(), 1);
+  else text = fileText(base, values, headerFor(target, shown));
+  const keepsOld = !written || losesEdits(written, values, live) || losesComments(old.text, text);
+  const staysComplete = complete.length > 0 && (!isAmongGiven || isSame);
+  const editFiles = staysComplete ? complete : [shown].filter(() => !isStream(path));
+  return { file: { path, shown, text, keepsOld }, notices, editFiles };
+}
+
+/** Scripts may read the file afterwards: every release has written it. */
+function mayBeScript({ terminal, flags }: CommandContext): boolean {
+  return !terminal.interactive || flags.isOn('yes') || flags.text('confirm') !== undefined;
+}
+
+/** Whether the file has a value that is neither in the new values nor in the release's record. */
+function losesEdits(written: Tree, values: Tree, live: Tree | undefined): boolean {
+  return diffTrees(written, values).some(({ path }) => {
+    const value = getNode(written, path);
+    return value !== undefined && !areEqual(value, getNode(live, path));
+  });
+}
+
+function losesComments(before: string, after: string): boolean {
+  return findComments(withoutHeaders(before)).some(([, , text]) => !after.includes(text.trimEnd()));
+}
+
+export function headerFor(target: Target, shown: string): string {
+  return formatHeader(
+    { ...target, cluster: formatIdentity(target) },
     ownCommand(target, 'install', '-f', shown === '-' ? 'FILE' : shown),
   );
-  const text = fileText(topmostFile, values, header);
-  return { file: { path, shown, text, keepsOld: isEdited || old.hasComments }, notices };
 }
 
 /** Whether the file would hold a password that no given file holds. */
-function holdsNewPassword(values: Tree, files: readonly Tree[]): boolean {
+export function holdsNewPassword(values: Tree, files: readonly Tree[]): boolean {
   return findCredentials(values).some(
     ({ path }) => !files.some((file) => getNode(file, path) === getNode(values, path)),
   );
 }
 
-/** @param header replaces that of the topmost file; without one, the file belongs to no release */
-export function fileText(
-  topmostFile: ValuesInput['topmostFile'],
-  values: Tree,
-  header?: string,
-): string {
-  const document = topmostFile?.document ?? ValuesDocument.of({});
-  const comment = withoutHeader(document.header);
-  const lines = [...(header === undefined ? [] : [header]), ...(comment.trim() ? [comment] : [])];
-  return document.with(values, lines.join('\n')).toString();
+/** @param header replaces that of the base; without one, the file belongs to no release */
+export function fileText(base: ValuesDocument | undefined, values: Tree, header?: string): string {
+  return withHeader((base?.with(values) ?? ValuesDocument.of(values)).toString(), header);
 }
 
-const nothing = { owner: undefined, values: undefined, hasComments: false };
-
 /** The values file at a path, and the release that it belongs to. */
-async function readWritten({ stdin }: CommandContext, path: string) {
-  const text = await readTextFile(path, { stdin }).catch(() => undefined);
-  const owner = text === undefined ? undefined : parseHeader(text);
-  const parsed = text === undefined ? undefined : parseDocument(text, path);
+export async function readWritten(context: CommandContext, path: string) {
+  const found = isStream(path) ? undefined : await stat(path).catch(() => undefined);
+  const text = found?.isFile() ? await readTextFile(path, context).catch(() => '') : '';
+  const parsed = text === '' ? undefined : parseDocument(text, path);
   return {
-    owner,
-    values: parsed?.ok ? parsed.document.toTree() : undefined,
-    hasComments: text !== undefined && /(^|\s)#/m.test(withoutHeader(text)),
+    exists: found !== undefined,
+    text,
+    owner: parseHeader(text),
+    document: parsed?.ok ? parsed.document : undefined,
   };
 }

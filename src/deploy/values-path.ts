@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { isSameCluster, parseIdentity } from '../cluster/identity.ts';
 import { listContexts } from '../cluster/kubeconfig.ts';
 import type { CommandContext } from '../command-context.ts';
-import { environmentVariable } from '../environment-variable.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { shownPath } from '../files/shown-path.ts';
 import type { ReleaseName, Target } from '../release/target.ts';
@@ -40,9 +39,7 @@ export async function choosePath(
   // Two clusters can have the same name, such as one that was deleted and made anew.
   const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
   // Releases up to 0.2.0 named the file after the namespace alone.
-  const names = [name, `${name}-${id}`, place].map(
-    (suffix) => `xerv-values-${suffix.replaceAll(/[^\w.-]+/g, '-')}.yaml`,
-  );
+  const names = [name, `${name}-${id}`, place].map(fileNameWith);
   const files = await Promise.all(
     [usual, ...names.map((one) => pathOf(context, one))].map(async (path) => {
       const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
@@ -57,17 +54,8 @@ export async function choosePath(
   return { path, notice: `${taken} Those of this one go to ${shown}.` };
 }
 
-/** The values file that the program wrote for a release, as the user sees its path; undefined without one. */
-export async function findValuesFile(
-  context: CommandContext,
-  target: Seeker,
-): Promise<string | undefined> {
-  // An uninstall has no such flag, but its variable counts for the next install.
-  const named = context.env[environmentVariable({ name: 'values-out' })];
-  const path = named ? pathOf(context, named) : (await choosePath(context, target)).path;
-  const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
-  const isOwn = owner && describeOther(context, path, owner, target) === undefined;
-  return isOwn ? shownPath(path, context.workingDirectory) : undefined;
+export function fileNameWith(suffix: string): string {
+  return `xerv-values-${suffix.replaceAll(/[^\w.-]+/g, '-')}.yaml`;
 }
 
 /** Says to which other cluster or release a values file belongs; undefined if it is the target's own. */

@@ -91,6 +91,16 @@ export function decodeText(bytes: Uint8Array): string {
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
+/** Encodes a text like the bytes that it replaces, with their byte order mark. */
+export function encodeLike(before: Uint8Array, text: string): Buffer {
+  const encoding = encodingOf(before);
+  const old = new TextDecoder(encoding, { ignoreBOM: true }).decode(before);
+  const lines = old.includes('\r') && !old.includes('\n') ? text.replace(/\r?\n/g, '\r') : text;
+  const marked = old.startsWith('\ufeff') ? `\ufeff${lines}` : lines;
+  const bytes = Buffer.from(marked, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  return encoding === 'utf-16be' ? bytes.swap16() : bytes;
+}
+
 /**
  * PowerShell's `>` writes UTF-16. Without a byte order mark, the NUL in every letter reveals it.
  */

@@ -17,12 +17,15 @@ import { DeployError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Cleanup } from './cleanup.ts';
 import { describeFileProblem, errorCode } from './file-problem.ts';
+import { encodeLike } from './read-text.ts';
 
 export interface WriteOptions {
   /** Permissions of the file and its backup. */
   readonly mode: number;
   /** Keeps the old content as `<path>.1`, `<path>.2`, …; the highest number is the newest. */
   readonly backup: boolean;
+  /** For files that users edit: keeps the encoding that their editor chose. */
+  readonly keepsEncoding?: boolean;
   /** Removes the temporary file if the process ends too early. */
   readonly cleanup: Cleanup;
 }
@@ -53,14 +56,15 @@ export async function writeFileAtomically(
       return { action: 'created', path };
     }
     const before = await readIfExists(target);
-    if (before?.equals(Buffer.from(text))) return { action: 'unchanged', path };
+    const bytes = before && options.keepsEncoding ? encodeLike(before, text) : Buffer.from(text);
+    if (before?.equals(bytes)) return { action: 'unchanged', path };
     const temporary = join(
       dirname(target),
       `.${basename(target)}.${randomBytes(6).toString('hex')}.tmp`,
     );
     const done = options.cleanup.add(() => rmSync(temporary, { force: true }));
     try {
-      await writeAndFlush(temporary, text, options.mode);
+      await writeAndFlush(temporary, bytes, options.mode);
       const backup =
         before !== undefined && options.backup ? await keepBackup(target, options.mode) : undefined;
       await rename(temporary, target);
@@ -102,10 +106,10 @@ async function readIfExists(path: string): Promise<Buffer | undefined> {
   }
 }
 
-async function writeAndFlush(path: string, text: string, mode: number): Promise<void> {
+async function writeAndFlush(path: string, bytes: Buffer, mode: number): Promise<void> {
   const file = await open(path, 'wx', mode);
   try {
-    await file.writeFile(text);
+    await file.writeFile(bytes);
     await file.sync();
   } finally {
     await file.close();

@@ -31,6 +31,7 @@ import {
   type UninstallChoices,
 } from './uninstall/messages.ts';
 import { missingDeletePermission, protect } from './uninstall/protect.ts';
+import { saveValues } from './uninstall/save-values.ts';
 import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
 
 /**
@@ -70,6 +71,7 @@ export async function* uninstallRelease(
       object: `pipeline ${pipeline} of ${pod}`,
       why: `saved to ${fileOf({ pod, pipeline })}`,
     };
+  const valuesFile = yield* saveValues(deps, options);
   if (plan.release && !signal.aborted) {
     const removed = yield* uninstallWithHelm(deps, plan, signal);
     if (removed) return removed;
@@ -126,7 +128,7 @@ export async function* uninstallRelease(
       : `Release ${target.release} was already gone from namespace ${target.namespace}; ${options.deleteData ? 'its leftovers are removed too' : 'its data is kept'}`,
     state: finalState(plan, options),
     next: [
-      ...nextSteps(plan, options),
+      ...nextSteps(plan, { ...options, valuesFile }),
       ...saved
         .slice(0, 1)
         .map((one) => `To install it with a saved pipeline, add --pipeline ${fileOf(one)}`),

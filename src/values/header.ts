@@ -1,3 +1,5 @@
+import { lineBreakOf } from './format.ts';
+
 /** The release that a values file belongs to, from the file's first lines. */
 export interface FileTarget {
   readonly context: string;
@@ -11,36 +13,69 @@ const marker = 'create-xerv-deploy:';
 const fields = ['context', 'cluster', 'namespace', 'release'] as const;
 
 /**
- * The header of the values files that this program writes, without the `#`.
+ * The header of the values files that this program writes.
  * @param command installs the release with this file
  */
 export function formatHeader(target: FileTarget, command: string): string {
   return [
-    ` ${marker} values of this release. To use them: ${command}`,
-    ...fields.map((field) => `   ${field}: ${target[field]}`),
+    `# ${marker} values of this release. To use them: ${command}`,
+    ...fields.map((field) => `#   ${field}: ${target[field]}`),
   ].join('\n');
+}
+
+interface Header {
+  readonly target: FileTarget | undefined;
+  /** The indexes of its lines. The user's comments may stand between them. */
+  readonly lines: readonly number[];
+}
+
+const splitLines = (text: string): string[] => text.split(/(?<=\n)/);
+
+/** Releases up to 0.3.0 could write several headers. The first is the newest. */
+function findHeaders(text: string): Header[] {
+  const lines = splitLines(text).map((line) => line.trimEnd());
+  const isFirst = (line: string) => line.startsWith('#') && line.includes(marker);
+  return lines.flatMap((first, start) => {
+    if (!isFirst(first)) return [];
+    const found = new Map<string, { value: string; index: number; isIndented: boolean }>();
+    for (let index = start + 1; index < lines.length; index += 1) {
+      const line = lines[index] ?? '';
+      if (isFirst(line) || /^\s*[^\s#]/.test(line)) break;
+      const [, gap = '', field = '', value = ''] = /^#(\s+)(\w+):(.*)$/.exec(line) ?? [];
+      // Our indented line wins over a note such as "# release: on Fridays".
+      const isIndented = gap.length > 1;
+      if (!found.has(field) || (isIndented && !found.get(field)?.isIndented))
+        found.set(field, { value: value.replace(/\s# .*/, '').trim(), index, isIndented });
+    }
+    const [context, cluster, namespace, release] = fields.map((field) => found.get(field)?.value);
+    const isWhole = context !== undefined && cluster !== undefined && namespace && release;
+    if (!isWhole && !first.includes('values of this release')) return [];
+    return {
+      target: isWhole ? { context, cluster, namespace, release } : undefined,
+      lines: [start, ...fields.flatMap((field) => found.get(field)?.index ?? [])],
+    };
+  });
 }
 
 /** Reads the header; undefined if the file has none and so belongs to no release. */
 export function parseHeader(text: string): FileTarget | undefined {
-  const lines = text.split(/\r?\n/);
-  const start = lines.findIndex((line) => line.startsWith('#') && line.includes(marker));
-  if (start === -1) return undefined;
-  const found = new Map(
-    lines.slice(start + 1, start + 1 + fields.length).flatMap((line) => {
-      const match = /^#\s+(\w+): (.*)$/.exec(line);
-      return match ? [[match[1], match[2]] as const] : [];
-    }),
-  );
-  const [context, cluster, namespace, release] = fields.map((field) => found.get(field));
-  if (context === undefined || cluster === undefined || !namespace || !release) return undefined;
-  return { context, cluster, namespace, release };
+  return findHeaders(text)[0]?.target;
 }
 
-/** Removes this program's header from a comment. */
-export function withoutHeader(comment: string): string {
-  const lines = comment.split('\n');
-  const start = lines.findIndex((line) => line.includes(marker));
-  if (start === -1) return comment;
-  return [...lines.slice(0, start), ...lines.slice(start + 1 + fields.length)].join('\n');
+/** @param kept how many of this program's headers stay, from the top */
+export function withoutHeaders(text: string, kept = 0): string {
+  const removed = new Set(
+    findHeaders(text)
+      .slice(kept)
+      .flatMap(({ lines }) => lines),
+  );
+  return splitLines(text)
+    .filter((_, index) => !removed.has(index))
+    .join('');
+}
+
+/** Replaces the header of a text; without a new one, the file belongs to no release. */
+export function withHeader(text: string, header: string | undefined): string {
+  const rest = withoutHeaders(text).replace(/^\r?\n/, '');
+  return header === undefined ? rest : `${header}\n\n`.replaceAll('\n', lineBreakOf(text)) + rest;
 }

@@ -10,9 +10,9 @@ import {
   type YAMLMap,
 } from 'yaml';
 import type { Problem } from '../errors.ts';
-import { styleOf, ValuesDocument } from './document.ts';
+import { ValuesDocument } from './document.ts';
 import type { Tree } from './tree.ts';
-import { helmYaml, unreadableCharacter } from './yaml.ts';
+import { helmYaml, maxAliasCount, unreadableCharacter } from './yaml.ts';
 
 export type ParsedDocument =
   | {
@@ -90,7 +90,7 @@ export function parseDocument(text: string, name: string): ParsedDocument {
     if (unreadable.length > 0) return { ok: false, problems: unreadable.map(located) };
     const { mistakes, warnings } = inspect(parsed);
     if (mistakes.length > 0) return { ok: false, problems: mistakes.map(located) };
-    const document = new ValuesDocument(parsed, styleOf(content));
+    const document = new ValuesDocument(content, (parsed.toJS({ maxAliasCount }) ?? {}) as Tree);
     // Throws if a value contains itself or is nested too deeply for helm.
     JSON.stringify(document.toTree());
     return { ok: true, document, warnings: warnings.map(located) };

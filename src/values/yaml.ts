@@ -23,6 +23,9 @@ export const helmYaml: DocumentOptions & SchemaOptions = {
   ],
 };
 
+/** Only nested aliases expand to more, as in a "billion laughs" file. */
+export const maxAliasCount = 10_000;
+
 /** Parses machine-written YAML, such as manifests, leniently. */
 export function readYaml(text: string): readonly unknown[] {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });

@@ -1,6 +1,8 @@
 import { looksLikeProduction } from '../checks/production.ts';
 import { readFacts } from '../cluster/facts.ts';
 import { listContexts } from '../cluster/kubeconfig.ts';
+import { persistentVolumeClaim } from '../cluster/objects.ts';
+import { paths } from '../cluster/paths.ts';
 import { openCluster } from '../cluster/reads.ts';
 import { shareReads } from '../cluster/share-reads.ts';
 import { subjectOf } from '../cluster/subject.ts';
@@ -12,7 +14,9 @@ import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Line } from '../plain/line.ts';
 import { questions } from '../questions/catalogue.ts';
+import { findReleaseClaims } from '../release/claims.ts';
 import { findInContextNamespace, needsContextNamespace } from '../release/context-namespace.ts';
+import { isInstalled } from '../release/release-state.ts';
 import type { TargetState } from '../release/target-state.ts';
 import { contextFor } from './context-for.ts';
 import { type ConnectedCluster, type WizardState, withChoices } from './state.ts';
@@ -160,11 +164,32 @@ async function connectTo(
       return offer;
     }
     if (state.problems.length > 0) throw new DeployError(exitCodes.unfit, state.problems);
-    return { session, history: state.history, ...(await readCluster(session, api, signal)) };
+    const mayHaveKept = state.namespace !== 'absent' && !isInstalled(state.history);
+    const [cluster, keptVolumes] = await Promise.all([
+      readCluster(session, api, signal),
+      mayHaveKept ? countVolumes(session, api, signal) : 0,
+    ]);
+    return { session, history: state.history, keptVolumes, ...cluster };
   } catch (error) {
     await session.close();
     throw error;
   }
+}
+
+/** The release's volumes with data; 0 if the user may not list them. */
+async function countVolumes(
+  { target }: Session,
+  api: ReadApi,
+  signal: AbortSignal,
+): Promise<number> {
+  const found = await api.list(paths.claims(target.namespace), persistentVolumeClaim, signal);
+  return findReleaseClaims({
+    release: target.release,
+    claims: found.ok ? found.value : [],
+    manifest: undefined,
+    pods: undefined,
+    volumes: new Map(),
+  }).filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none').length;
 }
 
 async function readCluster({ target }: Session, api: ReadApi, signal: AbortSignal) {

@@ -1,6 +1,6 @@
-import { access } from 'node:fs/promises';
 import { type CommandTarget, kubectlCommand, ownCommand } from '../command-text.ts';
-import { fileText } from '../deploy/values-file.ts';
+import { includesFile } from '../deploy/edit-files.ts';
+import { fileText, readWritten } from '../deploy/values-file.ts';
 import { choosePath } from '../deploy/values-path.ts';
 import { shownPath } from '../files/shown-path.ts';
 import { reviewRows } from '../questions/describe.ts';
@@ -11,6 +11,7 @@ import { pipelineCommand, secretCommand } from '../secret-command.ts';
 import { userValues } from '../values/layers.ts';
 import { extractSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';
+import { areEqual } from '../values/tree.ts';
 import { validateLayers } from '../values/validate.ts';
 import { limitsNote } from '../xerv-features.ts';
 import { problemLines } from './connect.ts';
@@ -30,10 +31,8 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
   const problems = validateLayers(layers);
   const { path, notice } = await choosePath(contextFor(context, choices), choices);
   const shown = shownPath(path, context.workingDirectory);
-  const exists = await access(path).then(
-    () => true,
-    () => false,
-  );
+  const old = await readWritten(context, path);
+  const isSame = areEqual(old.document?.toTree(), given);
   const limits = limitsNote(values.image);
   const reply = await ui.review({
     title: 'Write the values file?',
@@ -45,7 +44,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
       { text: '' },
       { label: 'Values file', text: shown },
       ...(notice === undefined ? [] : [{ text: notice, sign: 'warning' as const }]),
-      ...(exists
+      ...(old.exists && !isSame
         ? [{ text: `${shown} exists. It is replaced, and a copy stays.`, sign: 'warning' as const }]
         : []),
       { text: 'No cluster was checked.', sign: 'warning' },
@@ -60,7 +59,11 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
   if (reply.kind === 'back') return state;
   if (reply.kind === 'action') return reviewOffline((await changeSetting(state)) ?? state);
   const { input } = await planInput(state);
-  const file = { path, shown, text: fileText(input.topmostFile, given) };
+  // Without a cluster, only a file that the user chose is known to deserve its header.
+  const chosen = (await includesFile(context, choices.files, path)) ? old.document : undefined;
+  const edited =
+    chosen?.with(given).toString() ?? fileText(input.topmostFile?.document ?? old.document, given);
+  const file = { path, shown, text: isSame ? old.text : edited };
   const target = targetOf(state);
   const result = await follow(state, 'Writing the values file', write());
   return 'event' in result ? recover(state, result) : result;

@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { CommandContext } from '../command-context.ts';
 import { defaultName } from '../deploy/values-path.ts';
 import { DeployError, type Problem } from '../errors.ts';
@@ -10,11 +10,13 @@ import { parseValuesFile } from '../values/values-file.ts';
 import { limitsNote } from '../xerv-features.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease } from './choose-release.ts';
+import { findKeptData } from './kept-data.ts';
 import { currentValues, forgetAnswers, type WizardState, withChoices } from './state.ts';
 import { summarise, topics } from './topics.ts';
 
 const custom = '(custom)';
 const file = '(file)';
+const reinstall = '(reinstall)';
 const other = '(other)';
 
 /** Evaluation and values files leave nothing to decide, so they lead straight to the review. */
@@ -44,19 +46,27 @@ function withFittingAnswers(state: WizardState, chosen: WizardState): WizardStat
 }
 
 async function chooseStart(state: WizardState): Promise<WizardState | undefined> {
+  const kept = await findKeptData(state);
+  const again = kept?.path === undefined ? undefined : await startFromKept(state, kept.path);
+  const chosenFile = again?.choices.files[0] === state.choices.files[0] ? reinstall : file;
+  const startWith = (value: string) => (value === reinstall && again) || withPreset(state, value);
   for (;;) {
     const { choices, ui, presets } = state;
     const limits = limitsNote();
     const reply = await ui.choose({
       title: 'How do you want to run XERV?',
+      ...(kept && { lines: [kept.line] }),
       backLabel: 'quit',
       offersReview: true,
       preview: (value) =>
         value === file
           ? topics.map(({ label }) => ({ label, answer: 'from your file' }))
-          : summarise(currentValues(withFittingAnswers(state, withPreset(state, value)))),
+          : summarise(currentValues(withFittingAnswers(state, startWith(value)))),
       footer: limits ? [{ text: limits, sign: 'warning' }] : [],
       options: [
+        ...(again
+          ? [{ value: reinstall, label: 'Reinstall', hint: `On that data, with ${kept?.path}.` }]
+          : []),
         ...presets
           .filter(({ isAddition }) => !isAddition)
           .map(({ name, title, summary }) => ({ value: name, label: title, hint: summary })),
@@ -67,15 +77,24 @@ async function chooseStart(state: WizardState): Promise<WizardState | undefined>
         },
         { value: file, label: 'Values file', hint: 'Start from an existing one.' },
       ],
-      selected: state.isCustom ? custom : choices.files.length > 0 ? file : choices.presets[0],
+      selected: state.isCustom
+        ? custom
+        : choices.files.length > 0
+          ? chosenFile
+          : choices.presets[0],
     });
     if (reply.kind !== 'chosen') return undefined;
     if (reply.value !== file)
-      return { ...withPreset(state, reply.value), skipsToReview: reply.skipsToReview === true };
+      return { ...startWith(reply.value), skipsToReview: reply.skipsToReview === true };
     const read = await askFile(state);
     const meant = read && (await chooseRelease(read, 'back'));
     if (meant) return meant;
   }
+}
+
+async function startFromKept(state: WizardState, path: string): Promise<WizardState | undefined> {
+  const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
+  return typeof values === 'string' ? undefined : startFrom(state, path, values);
 }
 
 /** Offers the values files of the folder; the path of another one is typed. */

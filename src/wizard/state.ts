@@ -22,6 +22,8 @@ export interface ConnectedCluster {
   readonly session: Session;
   /** helm's record of the release; undefined where there is none. */
   readonly history: ReleaseHistory | undefined;
+  /** How many volumes an uninstall of this release has left. */
+  readonly keptVolumes: number;
   /** Tells which options can work. "Check again" replaces it and the facts, for all states. */
   reads: Cluster;
   /** The options are made from these. */

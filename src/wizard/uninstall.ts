@@ -1,7 +1,7 @@
 import { consentGiven } from '../deploy/consent.ts';
+import { keptValuesLines, planKeptValues } from '../deploy/kept-values.ts';
 import { uninstallLines } from '../deploy/review.ts';
 import { typedNameFor, uninstallEffects } from '../deploy/typed-name.ts';
-import { findValuesFile } from '../deploy/values-path.ts';
 import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
 import { missingDeletePermission } from '../release/uninstall/protect.ts';
 import { uninstallRelease } from '../release/uninstall.ts';
@@ -24,9 +24,14 @@ export async function uninstall(state: WizardState): Promise<Ending | Failure | 
     const deletes = choice === 'delete';
     const forbidden = deletes ? await missingDeletePermission(session, plan) : undefined;
     const problems = [...plan.problems, ...(forbidden ? [forbidden] : [])];
+    const kept = deletes ? {} : await planKeptValues(context, plan);
     const reply = await ui.review({
       title: `Uninstall ${target.release === 'xerv' ? 'XERV' : target.release} from ${target.context}?`,
-      lines: [...problems.flatMap(problemLines), ...uninstallLines(plan, deletes)],
+      lines: [
+        ...problems.flatMap(problemLines),
+        ...uninstallLines(plan, deletes),
+        ...keptValuesLines(kept),
+      ],
       verb: 'uninstall',
       refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
       typed: typedNameFor([], target, uninstallEffects(plan, deletes)),
@@ -34,7 +39,7 @@ export async function uninstall(state: WizardState): Promise<Ending | Failure | 
     if (reply.kind === 'chosen') {
       const options = {
         deleteData: deletes,
-        valuesFile: await findValuesFile(context, target),
+        ...kept,
         ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
       };
       const changing = session.withConsent(consentGiven);

@@ -42,6 +42,7 @@ export async function* writeValuesFile(
     const written = await writeFileAtomically(path, text, {
       mode: 0o600,
       backup: keepsOld,
+      keepsEncoding: true,
       cleanup,
     });
     // The backup is beside the file, and its name starts with the file's name.

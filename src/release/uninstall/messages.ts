@@ -1,13 +1,27 @@
 import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { environmentVariable } from '../../environment-variable.ts';
+import { pipelineSecretPath } from '../../values/pipeline.ts';
+import { connectionPaths } from '../../values/secrets.ts';
+import { serverNames, servers } from '../../values/servers.ts';
+import { getNode } from '../../values/tree.ts';
 import type { ReleaseEvent } from '../events.ts';
 import { namespaceEnding, ownClaims, type UninstallPlan } from '../plan-uninstall.ts';
+import type { PlannedFile } from '../types.ts';
 import type { Deletion } from './delete-claims.ts';
 
-export interface UninstallChoices {
+/** The values that fit the kept data. */
+export interface KeptValues {
+  /** Their file, as the user sees its path. */
+  readonly valuesFile?: string | undefined;
+  /** Set unless that file has them already. */
+  readonly toWrite?: PlannedFile;
+  /** Why they cannot be saved. */
+  readonly unsaved?: string;
+}
+
+export interface UninstallChoices extends KeptValues {
   /** Whether to delete the release's PVCs. PVCs of the user always stay. */
   readonly deleteData: boolean;
-  /** The release's values file, as the user sees its path. */
-  readonly valuesFile?: string | undefined;
   /**
    * How long pods, and then PVCs, may take to disappear. By default it depends on the pods' grace
    * periods.
@@ -49,7 +63,7 @@ export function stateUnderPods(
 }
 
 /** The release's PVCs with data, and those without a volume. */
-function keptClaims(plan: UninstallPlan) {
+export function keptClaims(plan: UninstallPlan) {
   const all = ownClaims(plan);
   const names = (isEmpty: boolean) =>
     all.filter(({ volume }) => (volume.kind === 'none') === isEmpty).map(({ name }) => name);
@@ -87,10 +101,31 @@ export function nextSteps(
     ...(withData.length > 0
       ? [
           `Install again on the kept data${valuesFile ? '' : ', from your values FILE'}: ${ownCommand(plan.target, 'install', '-f', valuesFile ?? 'FILE')}`,
+          ...describeRemovedUrls(plan),
+          ...(removesPipeline(plan) ? ['To load its pipeline again, add --pipeline FILE.'] : []),
           `Delete the data: ${ownCommand(plan.target, 'uninstall', '--delete-data')}`,
         ]
       : []),
   ];
+}
+
+/** Whether the uninstall deletes the Secret with the release's pipeline. */
+export function removesPipeline({ release, secrets }: UninstallPlan): boolean {
+  return secrets.some((name) => name === getNode(release?.values, pipelineSecretPath));
+}
+
+/** The values still name the Secrets with URLs, which an uninstall deletes. */
+function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
+  return serverNames
+    .filter((server) =>
+      secrets.some(
+        (name) => name === getNode(release?.values, connectionPaths(server).existingSecret),
+      ),
+    )
+    .map(
+      (server) =>
+        `That install needs the ${servers[server].product} URL again, in ${environmentVariable({ name: `${server}-url` })}.`,
+    );
 }
 
 /** Reports the deleted PVCs, and the volumes that stay. */

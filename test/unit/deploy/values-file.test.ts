@@ -71,7 +71,8 @@ describe('the values file', () => {
   it.each([
     ['what the release has', (text: string) => text, false],
     ['another value', (text: string) => text.replace('3', '7'), true],
-    ['a comment', (text: string) => `${text}# seven on Mondays\n`, true],
+    ['a comment that stays', (text: string) => `${text}# seven on Mondays\n`, false],
+    ['broken YAML', (text: string) => `${text}a: [`, true],
   ])('keeps a copy of a file with more than the release has: %s', async (_, edit, keepsOld) => {
     const before = await plan({ replicaCount: 3 });
     write('xerv-values.yaml', edit(before.file?.text ?? ''));

@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { diffTrees, formatChanges } from '../../../src/values/diff.ts';
-import { formatHeader, parseHeader, withoutHeader } from '../../../src/values/header.ts';
-import { parseDocument } from '../../../src/values/parse-document.ts';
+import {
+  formatHeader,
+  parseHeader,
+  withHeader,
+  withoutHeaders,
+} from '../../../src/values/header.ts';
 import type { Tree } from '../../../src/values/tree.ts';
-
-const document = (text: string) => {
-  const parsed = parseDocument(text, 'test.yaml');
-  if (!parsed.ok) throw new Error(parsed.problems[0]?.message);
-  return parsed.document;
-};
 
 describe('diffTrees', () => {
   it('names each leaf that came, went or changed', () => {
@@ -38,13 +36,13 @@ describe('header', () => {
   const target = { context: 'prod-eu', cluster: 'uid-1', namespace: 'xerv', release: 'xerv-2' };
 
   it('is read back from the file', () => {
-    const written = document('a: 1\n').with({ a: 1 }, formatHeader(target, 'xerv-values.yaml'));
-    expect(parseHeader(written.toString())).toEqual(target);
+    const written = withHeader('a: 1\n', formatHeader(target, 'xerv-values.yaml'));
+    expect(parseHeader(written)).toEqual(target);
     expect(parseHeader('# nothing of ours\na: 1\n')).toBeUndefined();
   });
 
   it('is replaced, and the comments around it stay', () => {
-    const comment = ` mine\n${formatHeader(target, 'xerv-values.yaml')}\n and mine`;
-    expect(withoutHeader(comment)).toBe(' mine\n and mine');
+    const comment = `# mine\n${formatHeader(target, 'xerv-values.yaml')}\n# and mine`;
+    expect(withoutHeaders(comment)).toBe('# mine\n# and mine');
   });
 });

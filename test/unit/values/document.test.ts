@@ -42,7 +42,7 @@ unknownToUs:
 
 describe('a values document', () => {
   it('keeps comments, order, layout and unknown keys', () => {
-    expect(parse(commented).toString()).toBe(commented.replace('MODE   #', 'MODE #'));
+    expect(parse(commented).toString()).toBe(commented);
   });
 
   it('takes a change in its place and nothing else', () => {
@@ -67,8 +67,7 @@ replicaCount: 5 # odd for raft
 image: {repository: example.com/xerv, tag: "1.1"}
 dispatch:
   backend: raft
-  redis:
-    # later
+  redis: # later
     url: redis://cache:6379
 extraEnv:
 # for the database

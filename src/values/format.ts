@@ -1,0 +1,63 @@
+import { Document, isCollection, Scalar, visit } from 'yaml';
+import type { Node } from './tree.ts';
+import { escapeUnreadable, helmYaml, unreadableCharacter } from './yaml.ts';
+
+/** The author's YAML formatting, so that new lines look like the others. */
+export interface Style {
+  /** Spaces per level. */
+  readonly indent: number;
+  /** Whether lists are indented below their key. */
+  readonly indentSeq: boolean;
+  /** Whether there are spaces inside brackets: `{ a: 1 }`. */
+  readonly flowCollectionPadding: boolean;
+}
+
+/** Detects the formatting from the first line that shows it. */
+export function styleOf(text: string): Style {
+  const bare = text.replace(/(?:^| )#.*/gm, '').replace(/^\s*\n/gm, '\n');
+  return {
+    indent: /^[^\s-].*:[ \t]*[\r\n]+( {2,8})[^\s-]/m.exec(bare)?.[1]?.length ?? 2,
+    indentSeq: !/^( *)[^\s-].*:[ \t]*[\r\n]+\1- /m.test(bare),
+    flowCollectionPadding: !/[:,[{-] *[{[][^\s\]}]/.test(bare),
+  };
+}
+
+export function lineBreakOf(text: string): string {
+  return /\r?\n/.exec(text)?.[0] ?? '\n';
+}
+
+interface Form {
+  /** On one line, in brackets. */
+  readonly flow?: boolean;
+  /** The quotes of the text that this replaces. */
+  readonly quotes?: Scalar.Type | undefined;
+}
+
+/** Values as YAML from which helm reads the same. */
+export function formatYaml(value: Node, style: Style, { flow = false, quotes }: Form = {}): string {
+  const document = new Document(value, { ...helmYaml, aliasDuplicateObjects: false });
+  if (flow && isCollection(document.contents)) document.contents.flow = true;
+  visit(document, {
+    Scalar(position, node) {
+      if (typeof node.value !== 'string') return;
+      const hasLines = node.value.includes('\n');
+      if (mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
+      else if (quotes && position !== 'key' && !hasLines) node.type = quotes;
+    },
+  });
+  return escapeUnreadable(
+    document.toString({
+      ...style,
+      lineWidth: 0,
+      doubleQuotedMinMultiLineLength: Number.MAX_SAFE_INTEGER,
+    }),
+  );
+}
+
+/** Whether helm would misread the text, or refuse it, without double quotes. */
+function mustBeQuoted(text: string): boolean {
+  // helm drops every underscore before it looks for a number.
+  const mayBeNumber = text.includes('_') && /^[-+.\d][-+.\da-fox_]*$/i.test(text);
+  const hasOpenEdge = text.includes('\n') && /^\s|\n\n$/.test(text);
+  return mayBeNumber || hasOpenEdge || unreadableCharacter.test(text);
+}

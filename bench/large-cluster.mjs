@@ -1,3 +1,4 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { createClient } from '../test/cluster/control-plane/api.mjs';
 import { readKubeconfig } from '../test/cluster/control-plane/kubeconfig.mjs';
 import { DEFAULT_NODES, makeNodes } from '../test/cluster/control-plane/nodes.mjs';
@@ -9,18 +10,8 @@ import { DEFAULT_NODES, makeNodes } from '../test/cluster/control-plane/nodes.mj
  * @param {{nodes: number, pods: number}} count
  * @returns {Promise<() => void>} resumes the paused processes, so that they can exit
  */
-export async function fillCluster({ pids, kubeconfig }, count) {
-  // These would schedule, change or delete the new objects.
-  const roles = ['simulation', 'kube-scheduler', 'kube-controller-manager'];
-  const signal = (/** @type {NodeJS.Signals} */ name) => {
-    for (const role of roles) process.kill(pids[role] ?? Number.NaN, name);
-  };
-  signal('SIGSTOP');
-  const client = createClient(await readKubeconfig(kubeconfig));
-  const create = async (/** @type {string} */ path, /** @type {object} */ body) => {
-    const answer = await client.send('POST', path, { body, timeout: 60_000 });
-    if (answer.status >= 300) throw new Error(`${path}: ${JSON.stringify(answer.body)}`);
-  };
+export async function fillCluster(controlPlane, count) {
+  const { client, create, resume } = await pause(controlPlane);
   const images = Array.from({ length: 40 }, (_, index) => ({
     names: [`registry.example/team/image-${index}@sha256:${'0'.repeat(64)}`],
     sizeBytes: 100_000_000 + index,
@@ -33,7 +24,50 @@ export async function fillCluster({ pids, kubeconfig }, count) {
     create('/api/v1/namespaces/default/pods', podOn(`node-${(index % count.nodes) + 1}`, index)),
   );
   client.close();
-  return () => signal('SIGCONT');
+  return resume;
+}
+
+/**
+ * Copies helm's record and the Deployment of release xerv in namespace default into new namespaces.
+ * @param {import('../test/cluster/control-plane/start.mjs').ControlPlane} controlPlane
+ * @param {{secret: any, deployment: any}} original
+ * @param {number} count
+ * @returns {Promise<() => void>} resumes the paused processes
+ */
+export async function copyRelease(controlPlane, { secret, deployment }, count) {
+  const { client, create, resume } = await pause(controlPlane);
+  const record = JSON.parse(
+    gunzipSync(Buffer.from(atob(secret.data.release), 'base64')).toString(),
+  );
+  await inParallel(Array.from({ length: count }), async (_, index) => {
+    const namespace = `team-${index}`;
+    const copy = (/** @type {any} */ { metadata: { name, labels, annotations }, ...rest }) => ({
+      ...rest,
+      metadata: { name, labels, annotations },
+    });
+    const release = btoa(gzipSync(JSON.stringify({ ...record, namespace })).toString('base64'));
+    await create('/api/v1/namespaces', { metadata: { name: namespace } });
+    await create(`/api/v1/namespaces/${namespace}/secrets`, { ...copy(secret), data: { release } });
+    await create(`/apis/apps/v1/namespaces/${namespace}/deployments`, copy(deployment));
+  });
+  client.close();
+  return resume;
+}
+
+/** @param {import('../test/cluster/control-plane/start.mjs').ControlPlane} controlPlane */
+async function pause({ pids, kubeconfig }) {
+  // These would schedule, change or delete the new objects.
+  const roles = ['simulation', 'kube-scheduler', 'kube-controller-manager'];
+  const signal = (/** @type {NodeJS.Signals} */ name) => {
+    for (const role of roles) process.kill(pids[role] ?? Number.NaN, name);
+  };
+  signal('SIGSTOP');
+  const client = createClient(await readKubeconfig(kubeconfig));
+  const create = async (/** @type {string} */ path, /** @type {object} */ body) => {
+    const answer = await client.send('POST', path, { body, timeout: 60_000 });
+    if (answer.status >= 300) throw new Error(`${path}: ${JSON.stringify(answer.body)}`);
+  };
+  return { client, create, resume: () => signal('SIGCONT') };
 }
 
 /** @param {string} nodeName @param {number} index */

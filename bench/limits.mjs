@@ -1,5 +1,5 @@
 // Measures speed and size of the program, and prints the table of docs/performance.md:
-// node bench/limits.mjs [ROUNDS]. Takes about 4 minutes on an otherwise idle machine.
+// node bench/limits.mjs [ROUNDS [PART]]. Takes about 4 minutes on an otherwise idle machine.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { startControlPlane } from '../test/cluster/control-plane/start.mjs';
 import { addLatency } from './far-server.mjs';
-import { fillCluster } from './large-cluster.mjs';
+import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
 
 /** @typedef {import('./measure.mjs').Contender} Contender */
@@ -191,6 +191,40 @@ async function measureLarge() {
   }
 }
 
+async function measureList() {
+  const cluster = await start('releases');
+  const env = environment(cluster.kubeconfig);
+  let resume = () => {};
+  try {
+    const chart = [join(root, 'charts/xerv'), '-f', join(root, 'presets/evaluation.yaml')];
+    await runQuietly(helm4, ['install', 'xerv', ...chart, '-n', 'default'], env);
+    const get = [
+      'get',
+      'secret/sh.helm.release.v1.xerv.v1',
+      'deployment/xerv',
+      '-n',
+      'default',
+      '-o',
+      'json',
+    ];
+    const [secret, deployment] = JSON.parse(await runOrThrow(kubectl, get, { env })).items;
+    resume = await copyRelease(cluster, { secret, deployment }, 199);
+    const { releases } = JSON.parse(
+      await runOrThrow(node, [program, 'list', '-o', 'json'], { env }),
+    );
+    if (releases.length !== 200) throw new Error(`list found ${releases.length} of 200 releases`);
+    const byHelm = { name: 'helm list -A', run: () => runQuietly(helm4, ['list', '-A'], env) };
+    const byUs = {
+      name: '`list` of 200 releases',
+      run: () => runQuietly(node, [program, 'list'], env),
+    };
+    addRows(1, await compare(byHelm, [byUs], times(5)));
+  } finally {
+    resume();
+    await cluster.stop();
+  }
+}
+
 async function measurePackage() {
   const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const [{ size }] = JSON.parse(await runOrThrow('npm', args, { cwd: root }));
@@ -201,8 +235,10 @@ try {
   for (const [what, measure] of /** @type {const} */ ([
     ['start-up, check and install', measureLocal],
     ['a large cluster', measureLarge],
+    ['list', measureList],
     ['the package', measurePackage],
   ])) {
+    if (!what.includes(process.argv[3] ?? '')) continue;
     say(`Measuring ${what}`);
     await measure();
   }

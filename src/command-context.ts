@@ -20,6 +20,8 @@ export interface CommandContext {
   /** The folder with `charts/` and `presets/` of this package. */
   readonly packageRoot: string;
   readonly stdin: NodeJS.ReadStream;
+  /** `closed` aborts when nobody reads any more, as after `| head`. */
+  readonly stdout: { readonly isTerminal: boolean; readonly closed: AbortSignal };
   /** JSON and other data on standard output. */
   readonly print: (text: string) => void;
   /** YAML on standard output; a pipe or a file gets it unchanged. */

@@ -59,6 +59,8 @@ async function main(proc: NodeJS.Process): Promise<void> {
     : { ...parsed, problems: [...parsed.problems, ...withoutWizard(parsed)] };
   const { signal } = cancellation;
   const show = sayOn(proc.stdout, terminal);
+  const output = new AbortController();
+  proc.stdout.once('error', () => output.abort());
   let concluded: ExitCode | undefined;
   const context: CommandContext = {
     invocation,
@@ -70,6 +72,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     workingDirectory: proc.cwd(),
     packageRoot,
     stdin: proc.stdin,
+    stdout: { isTerminal: proc.stdout.isTTY === true, closed: output.signal },
     print: printOn(proc.stdout),
     printYaml: printYamlOn(proc.stdout),
     show,

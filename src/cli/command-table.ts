@@ -26,6 +26,8 @@ export type FlagGroup =
   | 'base'
   | 'planning'
   | 'planned'
+  | 'listing'
+  | 'logs'
   | 'wizard'
   | 'screen';
 
@@ -39,6 +41,10 @@ export const commandNames = [
   'plan',
   'explain',
   'status',
+  'list',
+  'history',
+  'logs',
+  'port-forward',
   'render',
   'presets',
   'completion',
@@ -138,6 +144,35 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     groups: ['target', 'structured', 'screen'],
     examples: ['create-xerv-deploy status -n xerv', 'create-xerv-deploy status -o json'],
   },
+  list: {
+    name: 'list',
+    summary: 'list the XERV releases in all namespaces that you may see',
+    groups: ['listing', 'target', 'structured', 'screen'],
+    examples: ['create-xerv-deploy list', 'create-xerv-deploy list -n shop -o json'],
+  },
+  history: {
+    name: 'history',
+    summary: 'list the revisions: when each was made, whether it ran, and what it changed',
+    groups: ['target', 'structured', 'screen'],
+    examples: ['create-xerv-deploy history', 'create-xerv-deploy history -n shop -o json'],
+  },
+  logs: {
+    name: 'logs',
+    summary: 'print the logs of all pods, each line with its pod',
+    groups: ['logs', 'target', 'screen'],
+    examples: [
+      'create-xerv-deploy logs --follow --tail 20',
+      'create-xerv-deploy logs --since 1h | grep ERROR',
+      'create-xerv-deploy logs --previous',
+    ],
+  },
+  'port-forward': {
+    name: 'port-forward',
+    summary: 'open the API on a local port until Ctrl+C (default: 8080, or a free one)',
+    operand: '[PORT]',
+    groups: ['target', 'screen'],
+    examples: ['create-xerv-deploy port-forward', 'create-xerv-deploy port-forward 9000 -n shop'],
+  },
   render: {
     name: 'render',
     summary: 'print the values and the manifests, for GitOps; needs no cluster',
@@ -168,4 +203,9 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
 /** Whether a command can change the cluster. */
 export function changesCluster(command: CommandName): boolean {
   return commandTable[command].groups.includes('apply');
+}
+
+/** The first word that names a command: a later one may be a value, as in `-n logs`. */
+export function findCommand(words: readonly string[]): CommandName | undefined {
+  return words.find((word): word is CommandName => Object.hasOwn(commandTable, word));
 }

@@ -1,4 +1,4 @@
-import { type CommandName, commandNames, commandTable } from './command-table.ts';
+import { type CommandName, commandNames, commandTable, findCommand } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf } from './flag-table.ts';
 import { defaultCommand } from './parse.ts';
@@ -18,7 +18,7 @@ export type Operands = Readonly<Partial<Record<CommandName, readonly Candidate[]
 export function candidatesFor(line: string, operands: Operands): readonly Candidate[] | undefined {
   const words = line.split(/\s/);
   const last = words.pop() ?? '';
-  const command = commandNames.find((name) => words.includes(name));
+  const command = findCommand(words);
   const flags = flagsOf(commandTable[command ?? defaultCommand].groups);
   // A value follows its flag after a space or "=".
   const [start = '', attached] = /^(--[^=]+)=/.exec(last) ?? [];

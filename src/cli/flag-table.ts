@@ -4,6 +4,7 @@ import type { FlagGroup } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { changeFlags } from './flag-table/change.ts';
 import { checkFlags } from './flag-table/check.ts';
+import { readingFlags } from './flag-table/reading.ts';
 import { screenFlags } from './flag-table/screen.ts';
 import { targetFlags } from './flag-table/target.ts';
 import { valuesFlags } from './flag-table/values.ts';
@@ -19,6 +20,7 @@ export const flagTable: readonly Flag[] = [
   ...changeFlags,
   ...checkFlags,
   ...targetFlags.filter(isRendered).map((flag) => ({ ...flag, group: 'render' }) as const),
+  ...readingFlags,
   ...screenFlags,
   ...questions.map(questionFlag),
 ];

@@ -62,7 +62,8 @@ const foreignFlags: readonly ForeignFlag[] = [
     names: ['force-conflicts', 'server-side'],
     instead: 'To replace what was changed with kubectl: --manual-changes overwrite',
   },
-  { names: ['all-namespaces', 'A'], instead: 'Name one with -n. To see all: helm list -A' },
+  { names: ['all-namespaces'], instead: 'Name one with -n. The command list shows all releases.' },
+  { names: ['prefix', 'all-pods'], needless: 'logs shows all pods, each line with its pod.' },
   {
     names: [
       ...['server', 's', 'token', 'user', 'cluster', 'certificate-authority'],
@@ -88,8 +89,7 @@ export const foreignCommands: Readonly<Record<string, CommandName>> = {
   diff: 'plan',
   get: 'status',
   lint: 'check',
-  list: 'status',
-  ls: 'status',
+  ls: 'list',
   template: 'render',
 };
 
@@ -143,6 +143,8 @@ function readNames(
   operands: ReturnType<typeof positionalsOf>,
   hasForeignFlags: boolean,
 ) {
+  // kubectl's `svc/xerv` and `pod/xerv-0` are no charts.
+  if (command === 'logs' || command === 'port-forward') return [];
   const isChart = (word: string) => /^[\w.-]*\/|^oci:|\.tgz$/.test(word);
   const isRevision = (word: string) => command === 'rollback' && /^\d+$/.test(word);
   const isOfHelm =

@@ -1,5 +1,11 @@
 import { exitCodeMeanings } from '../exit-codes.ts';
-import { type CommandName, commandNames, commandTable, type FlagGroup } from './command-table.ts';
+import {
+  type CommandName,
+  commandNames,
+  commandTable,
+  type FlagGroup,
+  findCommand,
+} from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagText } from './flag-table.ts';
 
@@ -20,6 +26,8 @@ export const groupTitles: Readonly<Record<FlagGroup, string>> = {
   base: 'If a release is already running',
   planning: 'Plan',
   planned: 'A saved plan',
+  listing: 'Which releases',
+  logs: 'Which lines',
   wizard: 'The wizard (on a terminal, without a command or for an uninstall)',
   screen: 'Screen',
 };
@@ -27,7 +35,7 @@ export const groupTitles: Readonly<Record<FlagGroup, string>> = {
 /** The help for a command or the program; undefined if none was requested. */
 export function helpFor(args: readonly string[]): string | undefined {
   if (args[0] !== 'help' && !args.includes('--help') && !args.includes('-h')) return undefined;
-  const command = commandNames.find((name) => args.includes(name));
+  const command = findCommand(args);
   return command ? commandHelp(command) : programHelp();
 }
 
@@ -38,7 +46,7 @@ function programHelp(): string {
     'Usage: create-xerv-deploy [COMMAND] [FLAGS]',
     '',
     'Commands:',
-    ...commandNames.map((name) => `  ${name.padEnd(11)}${commandTable[name].summary}`),
+    ...commandNames.map((name) => `  ${name.padEnd(14)}${commandTable[name].summary}`),
     '',
     'Without a command: the wizard on a terminal, otherwise the same as install.',
     'Flags of a command: create-xerv-deploy COMMAND --help',

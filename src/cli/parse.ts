@@ -244,6 +244,8 @@ function explainOperand(operand: string, { flags, seeHelp }: Omit<Known, 'comman
   // PowerShell splits `a=1,b=2` at the comma.
   if (operand.includes('='))
     return "If it belongs to --set, quote the whole value: --set 'a=1,b=2'";
+  if (/^(?:svc|service|pods?|deploy(?:ment)?|sts|statefulset)\//.test(operand))
+    return 'Leave it out: the command finds the pods of the release.';
   // helm expects the release's name there.
   if (flags.some(({ name }) => name === 'release'))
     return `Name the release with --release ${operand}, and the namespace with -n NAMESPACE.`;

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
-import { flagTable } from './flag-table.ts';
+import type { Flag } from './flag.ts';
+import { flagsOf, flagTable } from './flag-table.ts';
 
 interface Option {
   readonly type: 'boolean' | 'string';
@@ -7,16 +8,27 @@ interface Option {
 }
 
 /** An argument, as Node's parser splits it. */
-export type Token = ReturnType<typeof readTokens>[number];
+export type Token = ReturnType<typeof split>[number];
 
 /** @param others flags that are not ours, by name */
 export function readTokens(args: readonly string[], others: Readonly<Record<string, Option>> = {}) {
   // Skip the parser for the most common case, the wizard: Node loads it on first use.
   if (args.length === 0) return [];
+  const tokens = split(args, others, flagTable);
+  // As in kubectl, -f means --follow for logs. The first flag with a letter gets it.
+  const isLogs = positionalsOf(tokens)[0]?.value === 'logs';
+  return isLogs ? split(args, others, [...flagsOf(['logs']), ...flagTable]) : tokens;
+}
+
+function split(
+  args: readonly string[],
+  others: Readonly<Record<string, Option>>,
+  flags: readonly Flag[],
+) {
   const options: Record<string, Option & { multiple: true }> = {};
   for (const [name, option] of Object.entries(others))
     options[name] = { ...option, multiple: true };
-  for (const { name, kind, short } of flagTable)
+  for (const { name, kind, short } of flags)
     options[name] = {
       type: kind === 'boolean' ? 'boolean' : 'string',
       multiple: true,

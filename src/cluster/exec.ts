@@ -93,3 +93,46 @@ function toExecResult(result: Awaited<Child>, isStarted: boolean): ExecResult {
     ...(result.isMaxBuffer && { outputTooLong: true }),
   };
 }
+
+interface StreamOptions extends Pick<ExecOptions, 'env'> {
+  readonly signal: AbortSignal;
+  readonly onLine: (line: string) => void;
+  readonly onStderr: (chunk: string) => void;
+}
+
+/**
+ * Becomes the program in its arguments, and leaves a watcher on our pipe. The pipe closes when the
+ * program ends or we die, even by SIGKILL. Then the watcher ends the process group.
+ */
+const endWithParent = `
+exec 3<&0 </dev/null
+(read -r line <&3; kill -s KILL 0) >/dev/null 2>&1 &
+exec "$@" 3<&-
+`;
+
+/**
+ * Runs a program without a time limit, and passes its output on as it comes. It never outlives us.
+ * @returns whether it succeeded
+ */
+export async function streamLines(
+  file: string,
+  args: readonly string[],
+  { env, signal, onLine, onStderr }: StreamOptions,
+): Promise<boolean> {
+  if (signal.aborted) return false;
+  const options = {
+    ...ownProcess,
+    env,
+    cancelSignal: signal,
+    killSignal: 'SIGKILL',
+    buffer: false,
+  } as const;
+  // On Windows, Node's job object ends the children.
+  const child =
+    process.platform === 'win32'
+      ? execa(file, args, options)
+      : execa('/bin/sh', ['-c', endWithParent, 'xerv-kubectl', file, ...args], options);
+  child.stderr.setEncoding('utf8').on('data', onStderr);
+  if (child.pid !== undefined) for await (const line of child) onLine(line);
+  return !(await child).failed;
+}

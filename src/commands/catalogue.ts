@@ -4,8 +4,12 @@ import type { ExitCode } from '../exit-codes.ts';
 import { check } from './check.ts';
 import { completion } from './completion.ts';
 import { explain } from './explain.ts';
+import { history } from './history.ts';
 import { install, upgrade } from './install.ts';
+import { list } from './list.ts';
+import { logs } from './logs.ts';
 import { plan } from './plan.ts';
+import { portForward } from './port-forward.ts';
 import { presets } from './presets.ts';
 import { render } from './render.ts';
 import { restart } from './restart.ts';
@@ -26,6 +30,10 @@ export const commands: Readonly<Record<CommandName, Command>> = {
   plan,
   explain,
   status,
+  list,
+  history,
+  logs,
+  'port-forward': portForward,
   render,
   presets,
   completion,

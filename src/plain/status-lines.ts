@@ -14,6 +14,7 @@ import { formatXerv } from './xerv-lines.ts';
  * XERV: release xerv in namespace xerv on playground (https://127.0.0.1:6443)
  * ✓ Release xerv is deployed in namespace xerv. 5 of 5 pods are ready.
  *   revision 1, chart xerv 0.2.0, XERV 0.1.0, backend raft
+ *   image ghcr.io/ml-rust/xerv:0.1.0, mesh none, autoscaler none
  *
  *   ✓ xerv-0  ready  node-1  7s
  *
@@ -46,6 +47,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
           `  revision ${release.revision}, chart ${release.chartName} ${release.chartVersion}, XERV ${release.appVersion}${backend ? `, backend ${backend}` : ''}`,
         ]
       : []),
+    ...describeSetup(status),
     ...section(pods.map((pod) => formatPod(pod, palette, width))),
     ...section(formatXerv(xerv, palette, width)),
     ...section([
@@ -73,6 +75,16 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
     ...section(advice.flatMap((text) => indented(text, 2))),
     ...section(next.map((line) => `  ${line}`)),
   ];
+}
+
+function describeSetup({ images = [], mesh, autoscaler }: ReleaseStatus): readonly string[] {
+  const [image, ...others] = images;
+  const parts = [
+    image && `image ${image}${others.length > 0 ? ` (some pods run ${others.join(', ')})` : ''}`,
+    mesh && `mesh ${mesh}`,
+    autoscaler && `autoscaler ${autoscaler}`,
+  ].filter(Boolean);
+  return parts.length > 0 ? [`  ${parts.join(', ')}`] : [];
 }
 
 function headline({ health, summary }: ReleaseStatus, { good, bad, careful, signs }: Palette) {

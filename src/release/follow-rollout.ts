@@ -1,6 +1,6 @@
 import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
-import { helmCommand, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import { askXerv, hasPipelines } from './ask-xerv.ts';
 import { rollBackTo } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
@@ -189,31 +189,35 @@ function rollbackSteps(change: Change): string[] {
   if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
   return [
     ...(live
-      ? [
-          `No earlier revision is known to have run; what helm keeps: ${helmCommand(target, 'history', target.release)}`,
-        ]
+      ? [`No earlier revision is known to have run. See them all: ${ownCommand(target, 'history')}`]
       : []),
     `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`,
   ];
 }
 
-/** More would push the outcome off a screen of 24 rows. */
-const mostNextSteps = 8;
+/** `status` names those that do not fit. */
+const mostCommands = 4;
 
 function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Addresses): string[] {
-  const { target, manifest, valuesFile, closedWays: closed, forgotten } = plan;
+  const { target, manifest, closedWays: closed, forgotten } = plan;
   const isPastFirst = forgotten !== undefined || hasPipelines(done.xerv ?? []);
-  const rows = [
-    ...describeAddresses(manifest.objects, target, { closed, addresses }),
-    ...(done.rollout && done.rollout.wanted > 0
+  const first =
+    done.rollout && done.rollout.wanted > 0
       ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: isPastFirst })
-      : []),
-    row('Status', ownCommand(target, 'status')),
+      : [];
+  const always = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];
+  return [
+    ...describeAddresses(manifest.objects, target, { closed, addresses }),
+    ...first.slice(0, mostCommands - always.length),
+    ...always,
   ];
+}
+
+function afterAnEdit({ target, valuesFile }: ChangePlan): string[] {
   // Nobody edits /dev/null or a pipe.
-  if (!valuesFile || valuesFile.path.startsWith('/dev/') || rows.length >= mostNextSteps)
-    return rows;
-  return [...rows, row('After an edit', ownCommand(target, 'install', '-f', valuesFile.shown))];
+  const written = valuesFile && !valuesFile.path.startsWith('/dev/') ? [valuesFile.shown] : [];
+  const args = written.flatMap((file) => ['-f', file]);
+  return args.length > 0 ? [row('After an edit', ownCommand(target, 'install', ...args))] : [];
 }
 
 /** The dispatch backend in the pods' environment variables. */

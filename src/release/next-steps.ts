@@ -3,7 +3,7 @@ import steps from '../../charts/xerv/files/next-steps.json' with { type: 'json' 
 import { type Exposure, findExposures } from '../checks/exposures.ts';
 import { keyOf, type ManifestObject } from '../cluster/manifest.ts';
 import { service } from '../cluster/objects.ts';
-import { addClusterFlags, type CommandTarget, kubectlCommand } from '../command-text.ts';
+import { type CommandTarget, kubectlCommand, ownCommand } from '../command-text.ts';
 import type { Address, Addresses } from './read-addresses.ts';
 
 /** Where an Ingress, HTTPRoute or VirtualService publishes the API. */
@@ -39,7 +39,9 @@ export function describeAddresses(
   const { closed = {} } = ways;
   const api = findApi(objects);
   if (!api) return [];
-  const inside = closed.Service ? `not yet: ${closed.Service}` : fill(steps.address, target, api);
+  const inside = closed.Service
+    ? `not yet: ${closed.Service}`
+    : `http://${api.name}.${target.namespace}.svc:${api.port}`;
   const exposures = closed.Service ? [] : findExposures(objects);
   return [
     row('In the cluster', inside),
@@ -59,22 +61,21 @@ export function describeAddresses(
 
 /**
  * What to try first with a running release, as commands. They also work where no address does.
- * @param hasPipelines whether it is past its first one: a pod of XERV 0.1.0 takes no second pipeline
+ * @param hasPipelines a pod of XERV 0.1.0 takes no second pipeline
  */
 export function firstCommands(
   objects: readonly ManifestObject[],
   target: CommandTarget,
   { hasPipelines, ...ways }: Ways & { readonly hasPipelines: boolean },
 ): string[] {
-  const api = findApi(objects);
-  if (!api) return [];
   const isOpen = findExposures(objects).some((one) => addressOf(one, ways).state === 'exists');
-  return [...(isOpen ? [] : [['From your machine', steps.forward]]), ...steps.commands].flatMap(
-    ([label = '', command = '']) =>
-      hasPipelines && command.includes('/pipelines')
-        ? []
-        : [row(label, addClusterFlags(target, fill(command, target, api)))],
-  );
+  return [
+    ...(isOpen ? [] : [row('Open the API', ownCommand(target, 'port-forward'))]),
+    ...(hasPipelines
+      ? []
+      : [row('Add a pipeline', ownCommand(target, 'upgrade', '--pipeline', 'FILE'))]),
+    row('Logs', ownCommand(target, 'logs')),
+  ];
 }
 
 /** Warns if more than the cluster can reach the API. */
@@ -100,14 +101,6 @@ function findApi(objects: readonly ManifestObject[]): ApiService | undefined {
       return { name: data.metadata.name, port };
   }
   return undefined;
-}
-
-function fill(text: string, { namespace, release }: CommandTarget, api: ApiService): string {
-  return text
-    .replaceAll('SERVICE', api.name)
-    .replaceAll('PORT', String(api.port))
-    .replaceAll('NAMESPACE', namespace)
-    .replaceAll('RELEASE', release);
 }
 
 function describeExposure({ kind, name, object }: Exposure, target: CommandTarget): string {

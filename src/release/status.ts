@@ -21,12 +21,14 @@ import { describeAddresses, firstCommands, warnOfOpenApi } from './next-steps.ts
 import { objectProblems, readObjectStates } from './object-states.ts';
 import { namespaceEnding } from './plan-uninstall.ts';
 import { readAddresses } from './read-addresses.ts';
+import { contextNamespaceNotice } from './read-errors.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from './read-snapshot.ts';
 import { isInstalled, nothingInstalled, releaseStateProblems } from './release-state.ts';
 import { countPods, type RolloutState, rolloutState } from './rollout-state.ts';
 import { isPodReady, type Snapshot, type WorkloadSnapshot, xervWorkloads } from './snapshot.ts';
 import { findOutdated } from './start-inputs/outdated.ts';
 import { judgeRevision, type RevisionStatus } from './status-revision.ts';
+import { autoscalerOf, imagesOf, meshOf } from './status-setup.ts';
 import { readWithoutRecord } from './status-without-record.ts';
 import type { Target } from './target.ts';
 import { readTargetState, type TargetState } from './target-state.ts';
@@ -54,6 +56,10 @@ export interface ReleaseStatus {
   /** How the newest revision fared; absent if its pods cannot be read. */
   readonly rollout?: RevisionStatus;
   readonly backend: string | undefined;
+  /** The workload's image, then those of pods that differ. */
+  readonly images?: readonly string[];
+  readonly mesh?: string;
+  readonly autoscaler?: string;
   readonly workloads: readonly WorkloadStatus[];
   readonly pods: readonly PodState[];
   /** What XERV in each pod says about itself. */
@@ -90,7 +96,7 @@ export async function readStatus(
   if (namespace !== undefined) {
     const there = { ...deps, contextNamespace: undefined };
     const status = await readStatus(there, { ...target, namespace }, signal);
-    const notice = `${namespace} is the namespace of your context. In namespace ${target.namespace} there is no release ${target.release}, or you may not read it.`;
+    const notice = contextNamespaceNotice(target, namespace);
     return { ...status, notices: [notice, ...status.notices] };
   }
   const empty: ReleaseStatus = {
@@ -124,6 +130,8 @@ export async function readStatus(
     ...empty,
     release: { revision, status, chartName, chartVersion, appVersion, updated },
     backend: backendOf(objects),
+    mesh: meshOf(newest),
+    autoscaler: autoscalerOf(objects),
     ledger: allClaims.ok ? allClaims.value : [],
     notices: [
       ...(state.namespace === 'terminating'
@@ -174,6 +182,7 @@ export async function readStatus(
     rollout: verdict.rollout,
     outdated: outdated.notices,
     workloads: snapshot.workloads.map(toWorkloadStatus),
+    images: imagesOf(snapshot),
     pods: rollout.pods,
     xerv,
     claims: rollout.claims,
@@ -246,6 +255,7 @@ async function readUnrecordedRelease(
     ...empty,
     xerv: await askXerv(deps, target.namespace, podsOf(snapshot), signal),
     summary: `${empty.summary} ${counted}.`,
+    images: imagesOf(snapshot),
     workloads: snapshot.workloads.map(toWorkloadStatus),
     pods,
     claims,

@@ -40,8 +40,14 @@ describeCluster('with real containers', (cluster) => {
       const test = ['test', 'xerv', '--namespace', namespace];
       const tested = await runCommand(cluster.tools.helm4, test, { env });
       expect(tested.stdout).toContain('Succeeded');
+      // The chart's notes, for users of plain helm.
+      const notes = await runCommand(
+        cluster.tools.helm4,
+        ['get', 'notes', 'xerv', '--namespace', namespace],
+        { env },
+      );
       const tryStep = (label: string) =>
-        paste(new RegExp(`${label} +(kubectl .*)`).exec(installed)?.[1] ?? 'false');
+        paste(new RegExp(`${label} +(kubectl .*)`).exec(notes.stdout)?.[1] ?? 'false');
       expect(await tryStep('First request')).toContain('"status":"running"');
       expect(await tryStep('First pipeline')).toContain('"status":"deployed"');
       expect(await tryStep('Then delete it')).toBe('');

@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeCluster, makeNamespace, type SharedCluster } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
+import { pipeline } from '../support/pipeline.ts';
 import { type CommandResult, runCommand } from '../support/run-command.ts';
 import { program } from '../support/terminal.ts';
 
 /** A printed command: it goes on to the end of its line. */
 const commands =
-  /(?<=^|\s)(?:(?:kubectl|helm) (?:-|get|history|describe)|create-xerv-deploy [a-z]+ (?:-|\d)).*$/gm;
+  /(?<=^|\s)(?:(?:kubectl|helm) (?:-|get|history|describe)|create-xerv-deploy [a-z-]+ (?:-|\d)).*$/gm;
 
 const kubeconfig = 'site one.yaml';
 const user = ['--as', 'deployer', '--as-group', 'system:masters'];
@@ -55,23 +56,23 @@ describeCluster('printed commands', (cluster) => {
     expect(asked()).toBeGreaterThan(0);
   });
 
-  test('at the end of an install ask XERV, post a pipeline, delete it and show the logs', async () => {
-    const { run, paste } = await openSite(cluster);
+  test('at the end of an install are four, and lead to a pipeline and the logs', async () => {
+    const { run, paste, directory } = await openSite(cluster);
     const raft = ['--preset', 'production-raft', '--replicas', '3'];
     const printed = await run(['install', ...raft, '--yes'], 0);
-    const find = (pattern: RegExp) => printed.find((line) => pattern.test(line));
-    const answer = async (pattern: RegExp) => {
-      const { code, stdout } = await paste(find(pattern));
-      expect(code).toBe(0);
-      return stdout;
-    };
+    const last = printed.slice(printed.findIndex((line) => line.includes(' port-forward ')));
+    expect(last.map((line) => line.split(' ')[1])).toEqual([
+      'port-forward',
+      'upgrade',
+      'status',
+      'install',
+    ]);
+    const [, upgrade, status] = last;
 
-    expect(await answer(/\/status$/)).toMatch(/"status":"running".*"total":0/);
-    expect(await answer(/\/pipelines -d /)).toContain('"status":"deployed"');
-    expect(await answer(/\/status$/)).toContain('"ids":["hello@v1"]');
-    expect(await answer(/ -X DELETE$/)).toBe('');
-    expect(await answer(/\/status$/)).toContain('"total":0');
-    expect((await answer(/ logs /)).match(/^\[pod\/xerv-\d\/xerv] .*listening/gm)).toHaveLength(3);
+    await writeFile(join(directory, 'FILE'), pipeline);
+    expect(await paste(`${upgrade} --dry-run`)).toMatchObject({ code: 0 });
+    const logs = (await paste(status)).stdout.match(commands)?.find((line) => / logs /.test(line));
+    expect((await paste(logs)).stdout.match(/^\[xerv-\d] .*listening/gm)).toHaveLength(3);
   });
 
   test('install without a values file where none can be written', async () => {

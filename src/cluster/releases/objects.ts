@@ -2,42 +2,30 @@ import * as z from 'zod/mini';
 import { optional } from '../api-result.ts';
 import { inParallel } from '../in-parallel.ts';
 import { configMap, objectMetadata, secret } from '../objects.ts';
-import { labelQuery, paths } from '../paths.ts';
+import { paths } from '../paths.ts';
 import type {
   Api,
   ApiResult,
-  ObjectMetadata,
   ReleaseHistory,
   ReleaseStorage,
-  RevisionMark,
   RevisionName,
   StoredRelease,
 } from '../types.ts';
+import {
+  labelOf,
+  listStored,
+  marked,
+  marks,
+  newestOfEach,
+  objectPrefix,
+  type RecordKind,
+  type StoredRevision,
+} from './labels.ts';
 import { changeRecord, decodeChart, decodeRelease, parseJson } from './record.ts';
 import { sortReleases } from './sort.ts';
 
 /** Number of parallel requests when we list releases. */
 const parallelReads = 8;
-
-/** helm names its objects `sh.helm.release.v1.RELEASE.vREVISION`. */
-const objectPrefix = 'sh.helm.release.v1.';
-
-/**
- * Says how the rollout of a revision ended, on helm's object of that revision. helm 3.13+ copies
- * labels to later revisions, so the value names the revision that is meant.
- */
-const labelOf = (mark: RevisionMark) => `create-xerv-deploy/${mark}-revision`;
-const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable'];
-
-/** A stored revision, read from the labels of its object. Source: helm, pkg/storage/driver. */
-interface StoredRevision {
-  readonly object: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly revision: number;
-  readonly status: string;
-  readonly labels: ObjectMetadata['labels'];
-}
 
 type RevisionObject = Pick<StoredRevision, 'object' | 'namespace' | 'name' | 'revision'>;
 
@@ -54,20 +42,12 @@ const labelled = z.looseObject({ metadata: objectMetadata });
  * Reads and changes helm's release records through the API, which is faster than starting helm.
  * Lists only the objects' metadata, and reads a whole record only if its content is needed.
  */
-export function createObjectStorage(api: Api, kind: 'secrets' | 'configmaps'): ReleaseStorage {
-  const listRevisions = async (
+export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage {
+  const listRevisions = (
     namespace: string | undefined,
     name: string | undefined,
     signal: AbortSignal | undefined,
-  ): Promise<ApiResult<StoredRevision[]>> => {
-    const query = labelQuery({ owner: 'helm', ...(name !== undefined && { name }) });
-    const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-    const path = `/api/v1${scope}/${kind}${query}`;
-    const listed = await api.listMetadata(path, signal);
-    if (!listed.ok) return listed;
-    const revisions = listed.value.flatMap((metadata) => toRevision(metadata, namespace));
-    return { ok: true, value: revisions.sort((a, b) => b.revision - a.revision) };
-  };
+  ) => listStored(api, kind, namespace, name === undefined ? [] : [`name=${name}`], signal);
 
   const pathOf = ({ namespace, object }: RevisionObject) =>
     `/api/v1/namespaces/${encodeURIComponent(namespace)}/${kind}/${encodeURIComponent(object)}`;
@@ -215,22 +195,6 @@ function toObject({ name, namespace, revision }: RevisionName): RevisionObject {
   return { object: `${objectPrefix}${name}.v${revision}`, namespace, name, revision };
 }
 
-function toRevision(metadata: ObjectMetadata, namespace: string | undefined): StoredRevision[] {
-  const { name, version, status = 'unknown' } = metadata.labels ?? {};
-  const revision = Number(version);
-  const where = metadata.namespace ?? namespace;
-  if (!metadata.name.startsWith(objectPrefix) || !name || !where || !Number.isInteger(revision))
-    return [];
-  return [
-    { object: metadata.name, namespace: where, name, revision, status, labels: metadata.labels },
-  ];
-}
-
-const marked = (revisions: readonly StoredRevision[], mark: RevisionMark): number[] =>
-  revisions.flatMap(({ revision }) =>
-    revisions.some(({ labels }) => labels?.[labelOf(mark)] === String(revision)) ? [revision] : [],
-  );
-
 function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]): ReleaseHistory {
   return {
     newest,
@@ -240,14 +204,4 @@ function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]):
     unwritableRevisions: marked(revisions, 'unwritable'),
     revisions: revisions.map(({ revision, status }) => ({ revision, status })),
   };
-}
-
-/** @param revisions newest first */
-function newestOfEach(revisions: readonly StoredRevision[]): StoredRevision[] {
-  const newest = new Map<string, StoredRevision>();
-  for (const revision of revisions) {
-    const key = `${revision.namespace}/${revision.name}`;
-    if (!newest.has(key)) newest.set(key, revision);
-  }
-  return [...newest.values()];
 }

@@ -1,4 +1,5 @@
 import type { ContainerStatus, Pod } from '../../cluster/objects.ts';
+import { xervContainer } from '../../cluster/xerv-workloads.ts';
 import { kubectlCommand, ownCommand } from '../../command-text.ts';
 import { bundledServerOf, resourcesPath } from '../../values/bundled-server.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
@@ -107,7 +108,7 @@ function crashCause(
       object: `Pod ${name}`,
       message: `${name} keeps restarting (${countRestarts(restarts)}${code === undefined || code === null ? '' : `, exit code ${explainExit(code)}`})`,
       evidence: endEvidence(pod, status, context),
-      next: `See why it exited: ${kubectlCommand(context.target, 'logs', name, '-c', status.name, '--previous')}`,
+      next: `See why it exited: ${ownCommand(context.target, 'logs', '--previous', ...(status.name === xervContainer ? [] : ['-c', status.name]))}`,
     },
   };
 }

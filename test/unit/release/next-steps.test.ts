@@ -21,21 +21,18 @@ const parse = (...objects: string[]) => parseManifest(objects.join('\n---\n'));
 const none = { addresses: new Map() };
 const columns = (rows: readonly string[]) => rows.map((one) => one.split(/ {2,}/));
 
-test('the commands lead to the Service of the API, wherever it stands', () => {
+test('the commands lead to the release, and offer only a first pipeline', () => {
   const commands = columns(
     firstCommands(parse(...services), target, { ...none, hasPipelines: false }),
   );
-  expect(commands).toContainEqual([
-    'From your machine',
-    'kubectl --context lab -n flows port-forward svc/xerv 8080',
+  const where = '--context lab -n flows --release shop';
+  expect(commands).toEqual([
+    ['Open the API', `create-xerv-deploy port-forward ${where}`],
+    ['Add a pipeline', `create-xerv-deploy upgrade --pipeline FILE ${where}`],
+    ['Logs', `create-xerv-deploy logs ${where}`],
   ]);
-  expect(commands).toContainEqual([
-    'Logs',
-    'kubectl --context lab -n flows logs -l app.kubernetes.io/instance=shop --prefix',
-  ]);
-  expect(commands.flat().join()).not.toMatch(/SERVICE|PORT|NAMESPACE|RELEASE/);
   const later = columns(firstCommands(parse(...services), target, { ...none, hasPipelines: true }));
-  expect(later).toEqual(commands.filter(([label]) => !/pipeline|delete/.test(label ?? '')));
+  expect(later).toEqual(commands.filter(([label]) => label !== 'Add a pipeline'));
 });
 
 describe('the addresses', () => {

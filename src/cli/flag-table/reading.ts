@@ -1,0 +1,48 @@
+import type { Flag } from '../flag.ts';
+
+/** Flags of `list` and `logs`, named as in helm and kubectl. */
+export const readingFlags: readonly Flag[] = [
+  {
+    name: 'all-namespaces',
+    short: 'A',
+    kind: 'boolean',
+    group: 'listing',
+    help: 'look in all namespaces (the default, unless --namespace names one)',
+  },
+  {
+    name: 'follow',
+    short: 'f',
+    kind: 'boolean',
+    group: 'logs',
+    help: 'keep printing new lines until Ctrl+C, also of pods that start later',
+  },
+  {
+    name: 'since',
+    kind: 'text',
+    placeholder: 'DURATION',
+    group: 'logs',
+    help: 'only lines newer than this, such as 90s or 2h',
+  },
+  {
+    name: 'tail',
+    kind: 'text',
+    placeholder: 'LINES',
+    group: 'logs',
+    help: 'only the last lines of each pod (default: all)',
+  },
+  {
+    name: 'previous',
+    short: 'p',
+    kind: 'boolean',
+    group: 'logs',
+    help: "the lines from before each container's last restart",
+  },
+  {
+    name: 'container',
+    short: 'c',
+    kind: 'text',
+    placeholder: 'NAME',
+    group: 'logs',
+    help: 'another container of the release, such as a sidecar (default: xerv)',
+  },
+];

@@ -1,0 +1,96 @@
+import { parseDuration } from '../cli/duration.ts';
+import type { FlagValues } from '../cli/flag-values.ts';
+import { createStreamKubectl } from '../cluster/stream-kubectl.ts';
+import { xervContainer } from '../cluster/xerv-workloads.ts';
+import type { CommandContext } from '../command-context.ts';
+import { ownCommand, typedCommand } from '../command-text.ts';
+import { refuseProblems } from '../deploy/refuse.ts';
+import { openSession } from '../deploy/session.ts';
+import { DeployError, type Problem } from '../errors.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { formatLog, formatRawLog } from '../plain/log-lines.ts';
+import { findPods, type ReleasePods } from '../release/find-pods.ts';
+import {
+  containerNames,
+  followLogs,
+  type LogLine,
+  type LogRequest,
+  readLogs,
+} from '../release/logs.ts';
+
+/** `logs`: the logs of all pods, each line with its pod. */
+export async function logs(context: CommandContext): Promise<ExitCode> {
+  const { flags, stdout, palette, signal } = context;
+  const problems = [...context.invocation.problems];
+  const request = readRequest(flags, problems);
+  const session = await openSession(context, problems);
+  const notify = (notice: string) => context.say(`${notice}\n`);
+  const onLine = (line: LogLine) =>
+    context.print(`${stdout.isTerminal ? formatLog(line, palette) : formatRawLog(line)}\n`);
+  try {
+    const release = await findPods(session, notify, signal);
+    refuseUnknownContainer(release, request);
+    // A previous log gets no more lines.
+    if (flags.isOn('follow') && !request.previous) {
+      const kubectl = createStreamKubectl(context.env, session.access, notify);
+      await followLogs(
+        release,
+        request,
+        { kubectl, onLine, notify },
+        AbortSignal.any([signal, stdout.closed]),
+      );
+      return exitCodes.done;
+    }
+    const read = await readLogs(release, request, signal);
+    signal.throwIfAborted();
+    if (!read.hasLog) throw new DeployError(exitCodes.failure, noLog(release, request));
+    read.lines.forEach(onLine);
+    read.notices.forEach(notify);
+    refuseProblems(exitCodes.unfit, read.problems);
+    return exitCodes.done;
+  } finally {
+    await session.close();
+  }
+}
+
+function readRequest(flags: FlagValues, problems: Problem[]): LogRequest {
+  const [since, tail = '-1'] = [flags.text('since'), flags.text('tail')];
+  const milliseconds = since === undefined ? undefined : parseDuration(since);
+  if (since !== undefined && milliseconds === undefined)
+    problems.push({
+      message: `--since cannot be "${since}"`,
+      next: 'Give a duration such as 90s, 10m or 48h.',
+    });
+  if (!/^(?:-1|\d{1,15})$/.test(tail))
+    problems.push({
+      message: `--tail cannot be "${tail}"`,
+      next: 'Give a number of lines, or -1 for all.',
+    });
+  return {
+    container: flags.text('container') ?? xervContainer,
+    sinceSeconds: milliseconds && Math.ceil(milliseconds / 1000),
+    tail: tail === '-1' ? undefined : Number(tail),
+    previous: flags.isOn('previous'),
+  };
+}
+
+function refuseUnknownContainer({ pods, target }: ReleasePods, { container }: LogRequest): void {
+  const names = new Set([xervContainer, ...pods.flatMap(containerNames)]);
+  if (pods.length === 0 || names.has(container)) return;
+  throw new DeployError(exitCodes.usage, {
+    message: `No pod of release ${target.release} has a container "${container}".`,
+    next: `One of: ${[...names].join(', ')}`,
+  });
+}
+
+function noLog({ target }: ReleasePods, { container, previous }: LogRequest): Problem {
+  return previous
+    ? {
+        message: `There is no previous log: container ${container} has not restarted in any pod.`,
+        next: `See the current logs: ${typedCommand(target, { previous: [] })}`,
+      }
+    : {
+        message: `There is no log: container ${container} has not started in any pod.`,
+        next: `See why: ${ownCommand(target, 'status')}`,
+      };
+}

@@ -1,0 +1,55 @@
+import { createStreamKubectl } from '../cluster/stream-kubectl.ts';
+import type { CommandContext } from '../command-context.ts';
+import { openSession } from '../deploy/session.ts';
+import type { Problem } from '../errors.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { describeTarget } from '../plain/event-lines.ts';
+import { findPods } from '../release/find-pods.ts';
+import { cannotListen, forwardApi } from '../release/forward-api.ts';
+
+const whoReachesIt =
+  'The API has no password: every user and program on this machine can control XERV, and so can web pages in your browser.';
+
+/** `port-forward [PORT]`: the API on a local port, until Ctrl+C. */
+export async function portForward(context: CommandContext): Promise<ExitCode> {
+  const { invocation, palette, show, signal } = context;
+  const [port] = invocation.operands;
+  const session = await openSession(context, [...invocation.problems, ...checkPort(port)]);
+  const notify = (notice: string) => context.say(`${notice}\n`);
+  try {
+    const release = await findPods(session, notify, signal);
+    const kubectl = createStreamKubectl(context.env, session.access, (line) => {
+      if (!cannotListen.test(line)) notify(line);
+    });
+    show(`${palette.strong(`XERV: ${describeTarget(release.target)}`)}\n`);
+    const onOpen = (url: string, pod: string) => {
+      const lines = [
+        palette.good(
+          `${palette.signs.done} The API of ${pod} is at ${url} until you press Ctrl+C.`,
+        ),
+        `${palette.careful(palette.signs.warning)} ${whoReachesIt}`,
+        `  Try it: curl ${url}/api/v1/status`,
+      ];
+      show(`${lines.join('\n')}\n`);
+    };
+    await forwardApi(
+      release,
+      port === undefined ? undefined : Number(port),
+      { kubectl, onOpen, notify },
+      signal,
+    );
+    return exitCodes.done;
+  } finally {
+    await session.close();
+  }
+}
+
+function checkPort(port: string | undefined): Problem[] {
+  if (port === undefined || (/^\d+$/.test(port) && Number(port) <= 65_535)) return [];
+  return [
+    {
+      message: `The port cannot be "${port}"`,
+      next: 'Give only the local port: a number up to 65535, or 0 for any free one.',
+    },
+  ];
+}

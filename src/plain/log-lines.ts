@@ -1,0 +1,58 @@
+import * as z from 'zod/mini';
+import type { LogLine } from '../release/logs.ts';
+import { maskUrl } from '../values/mask.ts';
+import type { Palette } from './palette.ts';
+
+const span = z.looseObject({ name: z.string() });
+
+/** XERV's JSON format: the fields of an event stand beside its message. */
+const event = z.looseObject({
+  timestamp: z.optional(z.string()),
+  level: z.string(),
+  message: z.optional(z.string()),
+  span: z.optional(span),
+  spans: z.optional(z.array(span)),
+});
+
+function parseEvent(text: string): z.infer<typeof event> | undefined {
+  try {
+    return z.safeParse(event, JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}
+
+/** One URL at a time: the @ of a later `orders@v1` ends no password. */
+function hidePasswords(text: string): string {
+  return text.includes('://') ? text.replaceAll(/[^\s"]+/g, (word) => maskUrl(word)) : text;
+}
+
+/** A line for a pipe: the pod, then what XERV wrote. */
+export function formatRawLog({ pod, text }: LogLine): string {
+  return `[${pod}] ${hidePasswords(text)}`;
+}
+
+/** A line for people: `[xerv-0] 2026-01-31T10:00:00Z INFO  Started port=8080`. */
+export function formatLog({ pod, text }: LogLine, { faint, bad, careful }: Palette): string {
+  const prefix = faint(`[${pod}]`);
+  const parsed = text.startsWith('{') ? parseEvent(text) : undefined;
+  if (!parsed) return `${prefix} ${hidePasswords(text)}`;
+  const { timestamp, level, message = '', span: inner, spans = [], ...own } = parsed;
+  // The spans name the pipeline, the workflow run and the node.
+  const { name, ...inherited } = Object.assign({}, ...spans, inner);
+  const fields = { ...inherited, ...own, ...(name && { span: name }) };
+  const style = level === 'ERROR' ? bad : level === 'WARN' ? careful : String;
+  const details = Object.entries(fields).map(
+    ([key, value]) =>
+      `${key}=${typeof value === 'string' && /^\S+$/.test(value) ? value : JSON.stringify(value)}`,
+  );
+  const parts = [
+    prefix,
+    timestamp && faint(timestamp.replace(/\.\d+/, '')),
+    style(level.padEnd(5)),
+    hidePasswords(message),
+    details.length > 0 && faint(hidePasswords(details.join(' '))),
+  ];
+  // A line break in a message must not pass for a line of another pod.
+  return parts.filter(Boolean).join(' ').replaceAll(/\r?\n/g, `\n${prefix}   `);
+}

@@ -4,14 +4,16 @@ import { type ReleaseStatus, readStatus } from '../release/status.ts';
 import { chooseRevision } from './choose-revision.ts';
 import { problemLines } from './connect.ts';
 import type { Failure } from './follow.ts';
+import { showHistory, showLogs } from './inspect.ts';
 import { recover } from './recover.ts';
+import { restart } from './restart.ts';
 import { reviewPlan } from './review-plan.ts';
 import { rollBack } from './roll-back.ts';
 import { changeSetting } from './settings.ts';
 import { type Ending, left, type WizardState, withChoices } from './state.ts';
 import { uninstall } from './uninstall.ts';
 
-/** Offers to change, upgrade, roll back or uninstall the running release. */
+/** Offers to inspect, change, restart, roll back or uninstall the running release. */
 export async function manage(start: WizardState): Promise<Ending> {
   let state = withChoices(start, { intent: 'change' });
   let selected: string | undefined;
@@ -40,6 +42,9 @@ export async function manage(start: WizardState): Promise<Ending> {
           label: 'Roll back',
           hint: back === undefined ? 'to an earlier revision' : `to revision ${back}, which ran`,
         },
+        { value: 'restart', label: 'Restart', hint: 'so that the pods read a changed Secret' },
+        { value: 'history', label: 'History', hint: 'what each revision changed' },
+        { value: 'logs', label: 'Logs', hint: 'the last lines of each pod' },
         { value: 'uninstall', label: 'Uninstall', hint: 'You decide about the data.' },
       ],
     });
@@ -66,6 +71,12 @@ async function carryOut(
       const revision = await chooseRevision(state);
       return revision === undefined ? undefined : rollBack(state, revision);
     }
+    case 'restart':
+      return restart(state);
+    case 'history':
+      return showHistory(state);
+    case 'logs':
+      return showLogs(state);
     case 'uninstall':
       return uninstall(state);
     default:

@@ -3,6 +3,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { untilNoneRuns } from '../support/processes.ts';
 import { program } from '../support/terminal.ts';
+import { newPlace, runWizard } from '../support/wizard.ts';
 
 const image = 'ghcr.io/ml-rust/xerv:0.1.0';
 const broken = 'ghcr.io/ml-rust/xerv:x-crash-loop';
@@ -60,6 +61,19 @@ describeCluster('the week after an install', (cluster) => {
 
     await kubectl('delete', 'deployments', '--all');
     expect((await json('list')).releases).toMatchObject([{ revision: 2, state: 'no-pods' }]);
+  });
+
+  test('the wizard shows history and logs, and restarts the pods', async () => {
+    const place = await newPlace(cluster);
+    await place.run(['install', '--preset', 'evaluation', '--yes']);
+    const wizard = runWizard(place, []);
+    await wizard.on(/❯ Change settings/, 'down', 'down', 'down', 'down', 'enter');
+    await wizard.on(/ran +the first install/, 'escape');
+    await wizard.on(/❯ History/, 'down', 'enter');
+    await wizard.on(/\[xerv-\S+] [\s\S]*listening/, 'escape');
+    await wizard.on(/❯ Logs/, 'up', 'up', 'enter');
+    await wizard.on(/y restart/, 'y');
+    expect(await wizard.exit).toMatchObject({ code: 0 });
   });
 
   test('list says which namespaces it could read, and fails if there is none', async () => {

@@ -11,6 +11,7 @@ const records: Readonly<Record<number, object>> = {
   3: { values: { ...replicas(5), podLabels: { team: 'blue' } } },
   4: { values: replicas(5), description: 'Rollback to 2' },
   5: { values: replicas(5), chartVersion: '0.4.0' },
+  6: { values: replicas(7), chartVersion: '0.4.0' },
 };
 
 test('the list of revisions says when each was made, whether it ran, and what it changed', async () => {

@@ -213,10 +213,8 @@ function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Add
   ];
 }
 
-function afterAnEdit({ target, valuesFile }: ChangePlan): string[] {
-  // Nobody edits /dev/null or a pipe.
-  const written = valuesFile && !valuesFile.path.startsWith('/dev/') ? [valuesFile.shown] : [];
-  const args = written.flatMap((file) => ['-f', file]);
+function afterAnEdit({ target, editFiles = [] }: ChangePlan): string[] {
+  const args = editFiles.flatMap((file) => ['-f', file]);
   return args.length > 0 ? [row('After an edit', ownCommand(target, 'install', ...args))] : [];
 }
 

@@ -19,6 +19,7 @@ import { backendOf } from './follow-rollout.ts';
 import { type Health, judgeHealth, type ReleaseHealth } from './health.ts';
 import { describeAddresses, firstCommands, warnOfOpenApi } from './next-steps.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
+import { describeWaitingPipelines } from './pipelines/stash.ts';
 import { namespaceEnding } from './plan-uninstall.ts';
 import { readAddresses } from './read-addresses.ts';
 import { contextNamespaceNotice } from './read-errors.ts';
@@ -153,7 +154,7 @@ export async function readStatus(
     };
   }
   const now = deps.now();
-  const [snapshot, xerv, revisions, addresses, outdated] = await Promise.all([
+  const [snapshot, xerv, revisions, addresses, outdated, waiting] = await Promise.all([
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
@@ -161,6 +162,7 @@ export async function readStatus(
     readRevisions(deps, state.history, signal, read.value),
     readAddresses(deps.api, target.namespace, objects, signal),
     findOutdated(deps.api, target, newest, signal, read.value.workloads),
+    describeWaitingPipelines(deps.api, target, signal),
   ]);
   const rollout = rolloutState(snapshot, now);
   const suspicions = findSuspicions(snapshot, { target, now });
@@ -192,6 +194,7 @@ export async function readStatus(
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
       ...verdict.notices,
+      ...waiting,
       ...outdated.notices,
       ...outdated.movingTags,
       ...sizeNotices(target, objects, rollout.claims),

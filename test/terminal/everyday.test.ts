@@ -73,6 +73,7 @@ describeCluster('the week after an install', (cluster) => {
     await wizard.on(/\[xerv-\S+] [\s\S]*listening/, 'escape');
     await wizard.on(/❯ Logs/, 'up', 'up', 'enter');
     await wizard.on(/y restart/, 'y');
+    await wizard.until(/1 of 1 ready/);
     expect(await wizard.exit).toMatchObject({ code: 0 });
   });
 

@@ -14,6 +14,8 @@ export interface Choices {
   readonly presets: readonly string[];
   /** Paths of values files to start from; the later one wins. */
   readonly files: readonly string[];
+  /** The file of `--pipeline`, or false for `--no-pipeline`. */
+  readonly pipeline?: string | false | undefined;
   /** A change that leaves the live values out. */
   readonly resetValues: boolean;
   /** By question id, written as for its flag. Answers to hidden questions stay here, unused. */

@@ -18,7 +18,7 @@ export function commandOf(state: WizardState, needsName: boolean): string {
 }
 
 /** Flags that no screen asks about; the command repeats them. */
-const passedOn = ['pipeline', 'timeout'];
+const passedOn = ['timeout'];
 
 /** The choices, as if the user had typed them; without URLs that have a password. */
 export function chosenCommand(state: WizardState): TypedCommand {
@@ -41,7 +41,8 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ['set-json', pairs(choices.edits)],
       ['skip-check', pairs(choices.skips)],
       ['manual-changes', state.manualChanges ? [state.manualChanges] : []],
-      ['no-pipeline', context.flags.isOn('no-pipeline') ? [true] : []],
+      ['pipeline', choices.pipeline ? [choices.pipeline] : []],
+      ['no-pipeline', choices.pipeline === false ? [true] : []],
       ...passedOn.map((name) => [name, context.flags.list(name)] as const),
     ]),
   };

@@ -1,8 +1,10 @@
 import { stat } from 'node:fs/promises';
 import type { CommandContext } from '../command-context.ts';
 import { readPipeline, readPipelineFlags } from '../deploy/pipeline-input.ts';
+import { collect } from '../deploy/refuse.ts';
 import type { Problem } from '../errors.ts';
 import { type Layers, pipelineLayer } from '../values/layers.ts';
+import type { Choices } from './choices.ts';
 
 /** Reads `--pipeline` and `--no-pipeline` before the first screen. */
 export async function readGivenPipeline(
@@ -16,6 +18,18 @@ export async function readGivenPipeline(
     where: '--pipeline',
   });
   return [];
+}
+
+/** Reads the pipeline that a saved session names. */
+export async function readSavedPipeline(
+  context: CommandContext,
+  { pipeline: file }: Choices,
+  problems: Problem[],
+): Promise<Layers> {
+  if (file === undefined) return [];
+  if (file === false) return [pipelineLayer()];
+  const pipeline = await collect(() => readPipeline(context, file), problems);
+  return pipeline ? [pipelineLayer(pipeline)] : [];
 }
 
 /**

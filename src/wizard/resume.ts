@@ -1,6 +1,7 @@
 import { refuseProblems } from '../deploy/refuse.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Choices } from './choices.ts';
+import { readSavedPipeline } from './pipeline.ts';
 import { forgetSession, readSession } from './saved-session.ts';
 import { readFiles } from './start.ts';
 import { currentValues, type WizardState } from './state.ts';
@@ -31,18 +32,30 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
   const startsAnew = given.presets.length > 0 || given.files.length > 0 || given.resetValues;
   const { presets, files, resetValues } = startsAnew ? given : kept;
   const read = await readFiles(context, files);
-  refuseProblems(exitCodes.usage, read.problems);
+  const problems = [...read.problems];
+  const pipeline = start.pipeline?.length
+    ? start.pipeline
+    : await readSavedPipeline(context, kept, problems);
+  refuseProblems(exitCodes.usage, problems);
   const choices: Choices = {
     ...kept,
     context: kept.context ?? given.context,
     presets,
     files,
+    pipeline: given.pipeline ?? kept.pipeline,
     resetValues,
     answers: { ...kept.answers, ...given.answers },
     edits: { ...kept.edits, ...given.edits },
     skips: { ...kept.skips, ...given.skips },
   };
-  return { ...start, choices, files: read.files, isResumed: true, isCustom: isCustom(choices) };
+  return {
+    ...start,
+    choices,
+    pipeline,
+    files: read.files,
+    isResumed: true,
+    isCustom: isCustom(choices),
+  };
 }
 
 /**
@@ -55,15 +68,25 @@ export async function offerSession(state: WizardState): Promise<WizardState | un
     return state;
   const saved = await readSession(context, (kept) => isAbout(kept, choices));
   if (!saved) return state;
-  const { files, problems } = await readFiles(context, saved.files);
+  const { files, problems: unread } = await readFiles(context, saved.files);
+  const problems = [...unread];
+  const pipeline = await readSavedPipeline(context, saved, problems);
   if (problems.length > 0) return state;
   const kept: Choices = { ...saved, intent: 'install', context: choices.context };
-  const resumed = { ...state, choices: kept, files, isResumed: true, isCustom: isCustom(kept) };
+  const resumed = {
+    ...state,
+    choices: kept,
+    files,
+    pipeline,
+    isResumed: true,
+    isCustom: isCustom(kept),
+  };
   const reply = await ui.choose({
     title: 'Resume your last session?',
     backLabel: 'quit',
     lines: [
       ...summarise(currentValues(resumed)).map(({ label, answer }) => ({ label, text: answer })),
+      ...(kept.pipeline ? [{ label: 'Pipeline', text: kept.pipeline }] : []),
       { text: '' },
       { text: 'Passwords were not saved.' },
     ],
@@ -87,7 +110,8 @@ function isAbout(kept: Choices, { context, namespace, release }: Choices): boole
   return isSame && kept.intent !== 'uninstall' && isAnyChosen(kept);
 }
 
-function isAnyChosen(choices: Pick<Choices, 'presets' | 'files' | 'answers' | 'edits'>): boolean {
-  const { presets, files, answers, edits } = choices;
+function isAnyChosen(choices: Choices): boolean {
+  const { presets, files, answers, edits, pipeline } = choices;
+  if (pipeline !== undefined) return true;
   return [presets, files, Object.keys(answers), Object.keys(edits)].flat().length > 0;
 }

@@ -34,6 +34,7 @@ const fileSchema = z.object({
       release: z.string(),
       presets: z.array(z.string()),
       files: z.array(z.string()),
+      pipeline: z.optional(z.union([z.string(), z.literal(false)])),
       resetValues: z.boolean(),
       answers: texts,
       edits: texts,

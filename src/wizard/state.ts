@@ -51,7 +51,7 @@ export interface WizardState {
   readonly choices: Choices;
   /** URLs that were typed, by question; never saved. */
   readonly secrets: Readonly<Record<string, SecretMaterial>>;
-  /** What `--pipeline` or `--no-pipeline` says; never saved. */
+  /** The layer of `choices.pipeline`, with the definition; never saved. */
   readonly pipeline?: Layers;
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;

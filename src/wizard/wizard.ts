@@ -96,6 +96,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
     release,
     presets: named,
     files: flags.list('values'),
+    pipeline: flags.isOn('no-pipeline') ? false : flags.text('pipeline'),
     resetValues: flags.isOn('reset-values'),
     answers,
     edits: Object.fromEntries(

@@ -80,9 +80,13 @@ describeCluster('--pipeline', (cluster) => {
     expect(await run(2, 'render', ...flag, '--pipeline', 'b.yaml')).toContain('only one pipeline');
   });
 
-  test('is installed by the wizard', async () => {
+  test('is installed by the wizard, also in a resumed session', async () => {
     const { place, loaded } = await open();
-    const wizard = runWizard(place, ['--preset', 'evaluation', ...flag]);
+    const first = runWizard(place, flag);
+    await first.on(/How do you want to run XERV/, 'tab');
+    await first.on(/Pipeline +every pod loads/, 'ctrl-c');
+    await first.exit;
+    const wizard = runWizard(place, ['--resume']);
     await wizard.on(/y install/, 'y');
     await wizard.until(/XERV is running/, 60_000);
     expect(await loaded()).toEqual(['orders@v1']);

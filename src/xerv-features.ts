@@ -73,9 +73,14 @@ const limits: readonly (readonly [keyof typeof xervFeatures, string])[] = [
 ];
 
 /** One short note on what XERV cannot do; empty once it can do all of it. */
-export function limitsNote(image?: { readonly tag: string | number }): string {
+export function limitsNote(values?: {
+  readonly image: { readonly tag: string | number };
+  readonly pipeline: { readonly existingSecret: string };
+}): string {
   const [largest, ...others] = limits.flatMap(([name, text]) =>
-    hasFeature(name, image) ? [] : text,
+    hasFeature(name, values?.image) || (name === 'keptPipelines' && values?.pipeline.existingSecret)
+      ? []
+      : text,
   );
   if (largest === undefined) return '';
   const rest =

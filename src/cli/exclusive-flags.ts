@@ -17,6 +17,7 @@ export const exclusions: readonly Exclusion[] = [
   { flag: 'expose', value: 'none', other: 'ingress-host' },
   { flag: 'expose', value: 'none', other: 'gateway' },
   { flag: 'reset-values', other: 'reuse-values' },
+  { flag: 'no-pipeline', other: 'pipeline' },
   { flag: 'resume', other: 'fresh' },
   // Deleted data is gone.
   { flag: 'delete-data', other: 'keep-data', always: true },

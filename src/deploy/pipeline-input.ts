@@ -30,11 +30,6 @@ export async function readPipelineFlags(
 }
 
 function findMisuse({ flags }: CommandContext, file: string): Problem | undefined {
-  if (flags.isOn('no-pipeline'))
-    return {
-      message: '--pipeline and --no-pipeline exclude each other.',
-      next: 'Leave one of them out.',
-    };
   if (new Set(flags.list('pipeline')).size > 1)
     return {
       message: 'A release can have only one pipeline.',

@@ -172,7 +172,7 @@ export async function makePlan(
     totals: await describeTotals(plan.manifest.objects, judgement.cluster),
     ...(!live &&
       draft.chart.bundled && {
-        limits: limitsNote(typedValuesFor(draft.chart, draft.effective).image),
+        limits: limitsNote(typedValuesFor(draft.chart, draft.effective)),
       }),
     findings,
     noEffect,

@@ -227,9 +227,10 @@ function describeChange({ deps, plan, done }: Change, left: UndoResult): string 
           ...plan.secrets
             .filter(({ pending }) => !pending.isGenerated)
             .filter(({ name }) => done.secrets.includes(name) && !left.secrets.includes(name))
-            .map(
-              ({ pending: { backend } }) =>
-                `The URL of ${backend} with its password is not in it: set ${environmentVariable({ name: `${backend}-url` })} again.`,
+            .map(({ pending: { backend } }) =>
+              backend === 'pipeline'
+                ? 'The pipeline is not in it: give --pipeline FILE again.'
+                : `The URL of ${backend} with its password is not in it: set ${environmentVariable({ name: `${backend}-url` })} again.`,
             ),
         ]
       : []),

@@ -33,7 +33,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
   const shown = shownPath(path, context.workingDirectory);
   const old = await readWritten(context, path);
   const isSame = areEqual(old.document?.toTree(), given);
-  const limits = limitsNote(values.image);
+  const limits = limitsNote(values);
   const reply = await ui.review({
     title: 'Write the values file?',
     lines: [

@@ -60,6 +60,7 @@ const answer = weighted(
   [3, size],
   [2, flag('replicas', 1, 3, 5)],
   [2, goodImage],
+  [2, oneOf('--pipeline=$PIPELINE', '--no-pipeline')],
   [1, flag('log-level', 'debug', 'warn')],
   [1, oneOf('--backend=raft', ...urls('redis', 6379))],
 );

@@ -54,6 +54,16 @@ const known: Readonly<Record<string, History>> = {
       ['run', 'upgrade --backend=nats --nats-bundled --confirm=xerv'],
     ],
   },
+  'pipelines through a killed restart, an upgrade and a rollback': {
+    helm: 'helm3',
+    moves: [
+      ['run', 'install --yes'],
+      ['deployPipeline'],
+      ['interrupt', 'restart --yes', 'SIGKILL', 'the watch', 'again'],
+      ['run', 'upgrade --pipeline=$PIPELINE --yes'],
+      ['run', 'rollback --yes'],
+    ],
+  },
   'a job that is killed while helm runs': {
     helm: 'helm4',
     moves: [

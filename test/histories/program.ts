@@ -69,7 +69,10 @@ export async function startProgram(
 ): Promise<Started> {
   const { cluster, namespace, directory } = world;
   const { kubeconfig, writes } = await cluster.addUser();
-  const words = line.replaceAll('$NAMESPACE', namespace).split(' ');
+  const words = line
+    .replaceAll('$NAMESPACE', namespace)
+    .split(' ')
+    .map((word) => word.replace('$PIPELINE', join(import.meta.dirname, 'nightly.yaml')));
   const args = words.filter((word) => !isVariable(word));
   const program = join(settings.checkout, 'bin/create-xerv-deploy.js');
   const preload = join(import.meta.dirname, 'preload.mjs');

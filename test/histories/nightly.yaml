@@ -1,0 +1,2 @@
+name: nightly
+description: its password is hunter2secret

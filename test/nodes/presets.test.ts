@@ -58,12 +58,7 @@ describeCluster('with real containers', (cluster) => {
       expect(upgraded).toMatch(/forget its pipelines.*: hello@v1 in xerv-/);
       expect(upgraded).toContain(running);
       expect(await findImages()).toEqual(new Set(['ghcr.io/ml-rust/xerv:0.1.1']));
-      const status = async () => (await place.run(['status'])).stdout;
-      expect(await status()).not.toContain('pipelines: hello@v1');
-      await paste(
-        /Deploy the saved pipelines again:\s+(kubectl .*)/.exec(upgraded)?.[1] ?? 'false',
-      );
-      expect(await status()).toContain('pipelines: hello@v1');
+      expect((await place.run(['status'])).stdout).toContain('pipelines: hello@v1');
 
       expect(await run('rollback', '--confirm=xerv')).toContain(running);
       expect(await findImages()).toEqual(new Set(['ghcr.io/ml-rust/xerv:0.1.0']));

@@ -37,7 +37,11 @@ export async function startAuditedCluster(programs: string) {
 
   async function request(method: string, path: string, body: object | string = '') {
     const contentType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    const answer = await client.send(method, path, { body, contentType, timeout: 120_000 });
+    const send = () => client.send(method, path, { body, contentType, timeout: 120_000 });
+    // The server may close an idle connection just as it is used again.
+    const answer = await send().catch((error) =>
+      error.code === 'ECONNRESET' ? send() : Promise.reject(error),
+    );
     if (answer.status >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer.body)}`);
     return answer.body;
   }

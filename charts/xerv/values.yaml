@@ -38,7 +38,13 @@ commonLabels: {}
 # Annotations for every object (not for the pods).
 commonAnnotations: {}
 
-# Values that a parent chart shares with all its charts. This chart reads none of them.
+# Values that several charts share. This chart reads two: imageRegistry replaces the registry of
+# every image, and imagePullSecrets adds pull secrets to every pod.
+# Example:
+#   global:
+#     imageRegistry: mirror.example.com
+#     imagePullSecrets:
+#       - registry-credentials
 global: {}
 
 ## Dispatch backend
@@ -358,6 +364,9 @@ httpRoute:
     request: ""
     # Timeout of XERV's response. Empty: none.
     backendRequest: ""
+  # Create a HealthCheckPolicy for a GKE Gateway. Without one, the Gateway probes / and finds no
+  # healthy pod.
+  gkeHealthCheck: false
   # Hide /api/v1/metrics with a rule without a backend, which Gateways answer with an error.
   hideMetrics: true
   # More rules, in the format of an HTTPRoute. Rules with neither backendRefs nor a redirect

@@ -7,6 +7,7 @@ import { clusterDomainChecks } from './concerns/cluster-domain.ts';
 import { collectionChecks } from './concerns/collection.ts';
 import { disruptionChecks } from './concerns/disruption.ts';
 import { gatewayChecks } from './concerns/gateway.ts';
+import { ignoredValuesCheck } from './concerns/ignored-values.ts';
 import { imageChecks } from './concerns/image.ts';
 import { immutableFieldCheck } from './concerns/immutable-fields.ts';
 import { ingressChecks } from './concerns/ingress.ts';
@@ -56,6 +57,7 @@ import type { Check } from './types.ts';
 /** Every check, in the order of their ids. */
 export const catalogue: readonly Check[] = [
   manualChangesCheck,
+  ignoredValuesCheck,
   namespaceCheck,
   permissionCheck,
   releaseRecordCheck,

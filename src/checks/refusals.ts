@@ -3,6 +3,8 @@ import type { dryRun } from '../cluster/reads/change.ts';
 import type { workload } from '../cluster/reads/workload.ts';
 import type { ValueOf } from '../cluster/reads.ts';
 import { asClause, explainRefusal, type RefusalReason, readRefusal } from '../cluster/refusal.ts';
+import { typedCommand } from '../command-text.ts';
+import { correctName } from '../values/target-names.ts';
 import type { Remedy, Verdict } from './types.ts';
 import { fail } from './verdicts.ts';
 
@@ -96,5 +98,45 @@ function replicaRemedies(
       text: `${canKeep ? 'Or set' : 'Set'} it to the number in the values:`,
       command: `kubectl -n ${target.namespace} scale ${kind.toLowerCase()}/${name} --replicas=${values.replicaCount}`,
     },
+  ];
+}
+
+/** Whether the API server refuses a Service because the release's name begins with a digit. */
+export const isForReleaseName = (
+  { object, message }: DryRunResult,
+  { target }: Deployment,
+): boolean =>
+  /^\d/.test(target.release) &&
+  object.startsWith(`Service/${target.release.slice(0, 40)}`) &&
+  message.includes('DNS-1035');
+
+/** One verdict for all Services that are named after the release. */
+export function describeReleaseName(
+  refused: readonly DryRunResult[],
+  { target, live }: Deployment,
+): readonly Verdict[] {
+  if (refused.length === 0) return [];
+  const release = correctName('release', target.release);
+  const rename: Remedy = {
+    text: 'Or keep the release name, and give its objects another one.',
+    changes: [{ path: ['fullnameOverride'], value: release }],
+  };
+  return [
+    fail(
+      `Release ${target.release} begins with a digit, but the names of its Services must begin with a letter.`,
+      {
+        evidence: refused.map(({ object }) => `${object}: the API server refuses the name`),
+        // For a running release, another name would mean new, empty volumes.
+        remedies: live
+          ? [{ text: 'Keep the fullnameOverride that the release was installed with.' }]
+          : [
+              {
+                text: 'Choose another release name.',
+                command: typedCommand({ ...target, release }),
+              },
+              rename,
+            ],
+      },
+    ),
   ];
 }

@@ -30,8 +30,22 @@ export async function runChecks(
   function withClusterFlags({ command, ...remedy }: Remedy): Remedy {
     return command === undefined
       ? remedy
-      : { ...remedy, command: addClusterFlags(deployment.target, command) };
+      : {
+          ...remedy,
+          command: addClusterFlags(deployment.target, withNamespace(command, deployment)),
+        };
   }
+}
+
+/** Before the first install, a command that writes to the namespace must create it. */
+function withNamespace(
+  command: string,
+  { target: { namespace }, namespaceState }: Deployment,
+): string {
+  const writes = [`-n ${namespace} create `, `label namespace ${namespace} `];
+  return namespaceState === 'absent' && writes.some((words) => command.includes(words))
+    ? `kubectl create namespace ${namespace}\n${command}`
+    : command;
 }
 
 /**

@@ -80,6 +80,21 @@ const findKnown = ({ key }: Taint): KnownTaint | undefined =>
 /** Whether an admin may have set the taint to reserve nodes, so that XERV could tolerate it. */
 export const isForWorkloads = (taint: Taint): boolean => findKnown(taint) === undefined;
 
+export const isControlPlane = ({ key, effect }: Taint): boolean =>
+  /^node-role\.kubernetes\.io\/(control-plane|master)$/.test(key) && effect !== 'PreferNoSchedule';
+
+/** Like `explainTaints`, where all nodes belong to the control plane, as after `kubeadm init`. */
+export function explainWithoutWorkers(taints: readonly Taint[], nodes: number): readonly Remedy[] {
+  const removals = new Set(taints.filter(isControlPlane).map(({ key }) => `${key}-`));
+  return [
+    {
+      text: `The cluster has only its control plane. To use ${nodes === 1 ? 'this machine' : 'these machines'} for everything:`,
+      command: `kubectl taint nodes --all ${[...removals].join(' ')}`,
+    },
+    ...explainTaints(taints.filter((taint) => !isControlPlane(taint))),
+  ];
+}
+
 /** Explains each known taint that keeps pods away, once. */
 export function explainTaints(taints: readonly Taint[]): readonly Remedy[] {
   const found = new Map<KnownTaint, Taint>();

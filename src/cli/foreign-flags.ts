@@ -2,6 +2,7 @@ import type { Problem } from '../errors.ts';
 import { maskUrl } from '../values/mask.ts';
 import { type CommandName, commandNames, commandTable } from './command-table.ts';
 import { flagsOf } from './flag-table.ts';
+import { joinSplitSets } from './split-sets.ts';
 import { positionalsOf, readTokens, type Token } from './tokens.ts';
 
 /** A flag of helm or kubectl that people type out of habit. */
@@ -104,7 +105,8 @@ interface Translation {
 
 /** Translates what people type out of habit. Any other command line stays as it is. */
 export function translateForeign(given: readonly string[]): Translation {
-  const tokens = readTokens(given, options);
+  const joined = joinSplitSets(given);
+  const tokens = readTokens(joined, options);
   const [word, ...operands] = positionalsOf(tokens, (name) => byName.has(name));
   const command = commandNames.find((name) => name === word?.value) ?? 'install';
   const own = flagsOf(commandTable[command].groups).map(({ name }) => name);
@@ -112,7 +114,7 @@ export function translateForeign(given: readonly string[]): Translation {
     token.kind === 'option' && !own.includes(token.name) ? byName.get(token.name) : undefined;
   const foreign = tokens.flatMap((token) => foreignOf(token) ?? []);
   const names = own.includes('release') ? readNames(command, operands, foreign.length > 0) : [];
-  const changes: string[] = [];
+  const changes = joined === given ? [] : ['Each --set takes one PATH=VALUE, without spaces.'];
   const problems: Problem[] = [];
   const args = tokens.flatMap((token): string[] => {
     const flag = foreignOf(token);

@@ -241,9 +241,7 @@ function describeUnknown(token: OptionToken, { flags, command, seeHelp }: Known)
 
 /** What a user may have meant with an argument that the command does not take. */
 function explainOperand(operand: string, { flags, seeHelp }: Omit<Known, 'command'>): string {
-  // PowerShell splits `a=1,b=2` at the comma.
-  if (operand.includes('='))
-    return "If it belongs to --set, quote the whole value: --set 'a=1,b=2'";
+  if (operand.includes('=')) return 'To set a value, put --set before it.';
   if (/^(?:svc|service|pods?|deploy(?:ment)?|sts|statefulset)\//.test(operand))
     return 'Leave it out: the command finds the pods of the release.';
   // helm expects the release's name there.

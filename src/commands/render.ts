@@ -14,6 +14,7 @@ import { passwordCommand, pipelineCommand, secretCommand } from '../secret-comma
 import { defaultPasswordSecret } from '../values/bundled-server.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/document.ts';
+import { findIgnoredValues } from '../values/foreign-values.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import { extractSecrets } from '../values/secrets.ts';
@@ -25,7 +26,11 @@ import { servers } from '../values/servers.ts';
  */
 export async function render(context: CommandContext): Promise<ExitCode> {
   const { flags, signal } = context;
-  const { namespace, release, problems: targetProblems } = readTargetFlags(flags);
+  const {
+    namespace,
+    release,
+    problems: targetProblems,
+  } = readTargetFlags(flags, context.invocation);
   const problems: Problem[] = [...context.invocation.problems, ...targetProblems];
   const { chart, input, files, layers } = await readRequest(context, problems);
   refuseProblems(exitCodes.usage, problems);
@@ -46,6 +51,8 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
   });
   sayWarnings(context, input);
+  for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
+    context.say(`Warning: ${message} ${next}\n`);
   warnOfOtherRelease(context, files, { namespace, release });
   for (const pending of secrets.pending) {
     const target = commandTarget(context.invocation);

@@ -142,7 +142,7 @@ async function dryRunObject(
   const request = isContested ? { ...asked, force: true } : asked;
   const tried = isContested ? await dryRunAfterSteps(api, request, object, input, signal) : first;
   const answered = (answer: DryRunAnswer): ObjectDryRun => ({
-    ...toResult(name, object, answer, moved),
+    ...toResult(name, object, withOwnName(answer, metadata.name, object.metadata.name), moved),
     ...(isContested && { isContested }),
   });
   if (object.kind === 'StatefulSet' && isRefusedFor(tried, 'immutable')) {
@@ -229,6 +229,17 @@ function toOtherNamespace(object: ManifestObject): ManifestObject {
   const suffix = Math.floor(Math.random() * 2 ** 32).toString(36);
   const name = `${object.metadata.name.slice(0, 40)}-${suffix}`;
   return { ...object, metadata: { ...object.metadata, name, namespace: fallbackNamespace } };
+}
+
+/** The user never gave the name that an object has in the other namespace. */
+function withOwnName({ result, warnings }: DryRunAnswer, sent: string, own: string): DryRunAnswer {
+  const restore = (text: string) => text.replaceAll(sent, () => own);
+  return {
+    result: result.ok
+      ? result
+      : { ok: false, failure: { ...result.failure, message: restore(result.failure.message) } },
+    warnings: warnings.map(restore),
+  };
 }
 
 async function dryRunPod(

@@ -6,7 +6,7 @@ import type { Layers } from '../values/layers.ts';
 import { validateLayers } from '../values/validate.ts';
 import { chartOf } from './chart.ts';
 import { readManualChoice } from './manual-changes.ts';
-import { readSets } from './sets.ts';
+import { readSets, withCorrectedSets } from './sets.ts';
 import { readSkips, type Skips } from './skips.ts';
 import { readValuesInput, type ValuesInput } from './values-input.ts';
 import type { OwnedFile } from './values-owner.ts';
@@ -30,9 +30,11 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
   const chart = chartOf(context, problems);
   const skips = readSkips(context, problems);
   const { files, ...input } = await readValuesInput(context, problems);
+  const canCorrect = chart.bundled && problems.length === 0;
   // An upgrade applies --set again on top of the live values.
   const layers = await readSets(context, input.layers, problems);
   if (chart.bundled && problems.length === 0) problems.push(...validateLayers(layers));
+  if (canCorrect) problems.push(...withCorrectedSets(context, input.layers, problems.splice(0)));
   const manualChanges = readManualChoice(context.flags);
   return { chart, skips, manualChanges, input, files, layers };
 }

@@ -106,7 +106,7 @@ export async function openSession(
  */
 async function findAccess(context: CommandContext, earlier: readonly Problem[]) {
   const { flags, env, homeDirectory, say } = context;
-  const targetFlags = readTargetFlags(flags);
+  const targetFlags = readTargetFlags(flags, context.invocation);
   const problems = [...earlier, ...targetFlags.problems];
   const [helm, kubectl] = [findProgram('helm', env), findProgram('kubectl', env)];
   const missing = [helm, kubectl].flatMap((program) => (program.found ? [] : [program.problem]));

@@ -1,10 +1,12 @@
 import type { CommandContext } from '../command-context.ts';
+import { commandTarget, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { withStartingRange } from '../questions/starting-range.ts';
+import { correctSets } from '../values/correct-sets.ts';
 import { findPasswordsInSets } from '../values/credentials.ts';
 import { type Layers, userValues } from '../values/layers.ts';
-import { applySets, listSetFiles, setKinds } from '../values/set.ts';
+import { applySets, listSetFiles, type SetExpression, setKinds } from '../values/set.ts';
 import { collect } from './refuse.ts';
 
 /**
@@ -16,9 +18,7 @@ export async function readSets(
   layers: Layers,
   problems: Problem[],
 ): Promise<Layers> {
-  const sets = setKinds.flatMap((kind) =>
-    flags.list(kind).map((expression) => ({ kind, expression })),
-  );
+  const sets = setsOf(flags);
   if (sets.length === 0) return layers;
   const contents = new Map(
     await Promise.all(
@@ -42,4 +42,30 @@ export async function readSets(
     ).filter((problem) => !isKnown(problem)),
   );
   return withStartingRange([...layers, ...applied.layers]);
+}
+
+function setsOf(flags: CommandContext['flags']): readonly SetExpression[] {
+  return setKinds.flatMap((kind) => flags.list(kind).map((expression) => ({ kind, expression })));
+}
+
+/**
+ * Adds the corrected command to the last problem, if common mistakes with `--set` explain them all.
+ * @param below the layers below `--set`
+ */
+export function withCorrectedSets(
+  { flags, invocation }: CommandContext,
+  below: Layers,
+  problems: readonly Problem[],
+): readonly Problem[] {
+  const last = problems.at(-1);
+  // A command cannot correct a variable.
+  if (!last || setKinds.some((kind) => invocation.fromEnvironment.has(kind))) return problems;
+  const sets = correctSets(userValues(below), setsOf(flags));
+  if (!sets) return problems;
+  const changes = setKinds.map((kind) => [
+    kind,
+    sets.filter((set) => set.kind === kind).map(({ expression }) => expression),
+  ]);
+  const command = typedCommand(commandTarget(invocation), Object.fromEntries(changes));
+  return problems.with(-1, { ...last, next: `Run this instead: ${command}` });
 }

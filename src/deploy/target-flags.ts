@@ -1,6 +1,9 @@
 import { parseDuration } from '../cli/duration.ts';
 import type { FlagValues } from '../cli/flag-values.ts';
+import type { Invocation } from '../cli/parse.ts';
+import { commandTarget, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { correctName, explainBadName, type NameKind } from '../values/target-names.ts';
 
 export const defaultNamespace = 'xerv';
 const defaultRequestTimeout = '15s';
@@ -15,13 +18,11 @@ export interface TargetFlags {
   readonly problems: readonly Problem[];
 }
 
-export function readTargetFlags(flags: FlagValues): TargetFlags {
-  const problems: Problem[] = [];
+/** @param invocation for the corrected command after an invalid name */
+export function readTargetFlags(flags: FlagValues, invocation?: Invocation): TargetFlags {
   const namespace = flags.text('namespace') ?? defaultNamespace;
   const release = flags.text('release') ?? 'xerv';
-  if (!isDnsLabel(namespace, 63)) problems.push(badName('--namespace', namespace, 63));
-  // helm's own limit, since object names are longer.
-  if (!isDnsLabel(release, 53)) problems.push(badName('--release', release, 53));
+  const problems = findBadNames({ namespace, release }, invocation);
   const duration = (flag: string, fallback?: string) => {
     const text = flags.text(flag) ?? fallback;
     if (text === undefined) return undefined;
@@ -44,18 +45,20 @@ export function readTargetFlags(flags: FlagValues): TargetFlags {
   };
 }
 
-/** Whether a name is an RFC 1123 label, which the API server requires for namespaces. */
-export function isDnsLabel(name: string, limit: number): boolean {
-  return name.length <= limit && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(name);
-}
-
-function badName(flag: string, name: string, limit: number): Problem {
-  return {
-    message: `${flag} cannot be "${name}"`,
-    why:
-      name.length > limit
-        ? `It has ${name.length} characters; ${limit} are the most.`
-        : 'A name has lower-case letters, digits and -, and begins and ends with a letter or digit.',
-    where: flag,
-  };
+function findBadNames(
+  names: Readonly<Record<NameKind, string>>,
+  invocation: Invocation | undefined,
+): Problem[] {
+  const corrected = { ...names };
+  const problems: Problem[] = [];
+  for (const kind of ['namespace', 'release'] as const) {
+    const why = explainBadName(kind, names[kind]);
+    if (why === undefined) continue;
+    problems.push({ message: `--${kind} cannot be "${names[kind]}"`, why, where: `--${kind}` });
+    corrected[kind] = correctName(kind, names[kind]);
+  }
+  const last = problems.at(-1);
+  if (!last || !invocation || Object.values(corrected).includes('')) return problems;
+  const command = typedCommand(commandTarget(invocation, corrected));
+  return problems.with(-1, { ...last, next: `With a valid name: ${command}` });
 }

@@ -130,7 +130,7 @@ function summaryOf(question: Question, values: Values): string | undefined {
   if (answer === undefined || ['', 'none', 'false'].includes(answer)) return undefined;
   const { short = '{}' } = question;
   const name = question.choices === yesNo ? question.id : answerOf(question, values);
-  return typeof short === 'function' ? short(name) : short.replace('{}', () => name);
+  return typeof short === 'function' ? short(name, values) : short.replace('{}', () => name);
 }
 
 /** The option's label, or the typed answer with passwords masked. None has a label, too: `none`, `any`. */

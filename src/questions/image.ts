@@ -1,4 +1,5 @@
 import { bundledServerVersion } from '../bundled-chart.ts';
+import { mirroredImage } from '../values/global.ts';
 import { isImageName } from '../values/image-name.ts';
 import { textQuestion } from './kinds.ts';
 import { knownFact, plainOption } from './options.ts';
@@ -20,9 +21,9 @@ function parseImage(answer: string) {
 export const imageQuestions: readonly Question[] = [
   textQuestion({
     id: 'image',
-    short: (image) => {
+    short: (image, values) => {
       const { tag, digest } = parseImage(image) ?? {};
-      return tag || digest ? image : `${image}:${bundledServerVersion}`;
+      return mirroredImage(tag || digest ? image : `${image}:${bundledServerVersion}`, values);
     },
     section: 'image',
     title: 'Which image?',

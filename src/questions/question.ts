@@ -52,7 +52,7 @@ export interface Question {
    * Its text in the review, with `{}` for the answer. For a yes-or-no question, what is on. If
    * missing, the answer alone.
    */
-  readonly short?: string | ((answer: string) => string);
+  readonly short?: string | ((answer: string, values: Values) => string);
   readonly flag: string;
   readonly placeholder: string;
   /** An answer that it takes, for the wizard. */

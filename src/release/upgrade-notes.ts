@@ -18,6 +18,8 @@ export interface CarriedNote extends UpgradeNote {
    * set. All paths must match.
    */
   readonly when?: Readonly<Record<string, readonly Node[]>>;
+  /** Limits the note to releases that set this value. */
+  readonly whenSet?: string;
 }
 
 /** The notes of the chart in this package. */
@@ -61,8 +63,13 @@ export function notesBetween(
         return allowed.some((one) => areEqual(one, given));
       }),
     );
+  const isSet = ({ whenSet }: CarriedNote): boolean =>
+    !whenSet ||
+    [older, newer].every(({ values }) =>
+      [getNode(values, whenSet.split('.'))].flat().some(Boolean),
+    );
   const found = notes
-    .filter((note) => comes(note) && isFor(note))
+    .filter((note) => comes(note) && isFor(note) && isSet(note))
     .map(({ of, version, note }) => ({ of, version, note }));
   const [before, after] = versions.server;
   const isUndescribed =

@@ -23,3 +23,11 @@ export function isImageName(text: string): boolean {
   const repository = text.replace(/@.*$/s, '').replace(/:[^/]*$/, '');
   return repository.length <= longestRepository && whole.test(text);
 }
+
+/** XERV's own chart names this image. Nothing shows that it was ever published. */
+export const defaultRepository = 'ghcr.io/ml-rust/xerv';
+
+/** The registry's host, if the name has one. */
+export function registryOf(image: string): string | undefined {
+  return /^([^/]*[.:][^/]*|localhost)\//.exec(image)?.[1];
+}

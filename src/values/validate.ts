@@ -3,6 +3,7 @@ import type { Problem } from '../errors.ts';
 import { suggest } from '../suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
+import { ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';
 import { valuesSchema } from './schema/index.ts';
@@ -85,8 +86,10 @@ function describeIssue(issue: z.core.$ZodIssue, node: Node | undefined): Problem
   }
 }
 
-function describeUnknownKey(path: Path, key: string): Problem {
-  const full = printPath([...path, key]);
+/** The value that the user probably meant with an unknown key. */
+export function findMeant(path: Path, key: string): Path | undefined {
+  const ours = ourNameFor([...path, key]);
+  if (ours) return ours;
   const siblings = Object.keys((getNode(chartDefaults, path) as Tree | undefined) ?? {});
   // For example, `storageClass` in the section storage means `class`.
   const ending = siblings.find((name) => key.toLowerCase().endsWith(name.toLowerCase()));
@@ -95,7 +98,12 @@ function describeUnknownKey(path: Path, key: string): Problem {
     (name) => key.length > 4 && name.startsWith(key.replace(/s$/, '')),
   );
   const near = suggest(key, siblings) ?? ending ?? beginning;
-  const meant = near === undefined ? findElsewhere(key, chartDefaults) : [...path, near];
+  return near === undefined ? findElsewhere(key, chartDefaults) : [...path, near];
+}
+
+function describeUnknownKey(path: Path, key: string): Problem {
+  const full = printPath([...path, key]);
+  const meant = findMeant(path, key);
   const newer = 'If a newer version of this program knows it: npx create-xerv-deploy@latest. ';
   return {
     message: `Unknown value ${full}.${meant ? ` Did you mean ${printPath(meant)}?` : ''}`,

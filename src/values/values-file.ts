@@ -1,9 +1,10 @@
 import type { Problem } from '../errors.ts';
 import { chartDefaults } from './chart-values.ts';
+import type { ValuesDocument } from './document.ts';
 import { type OtherFile, recognizeOutput } from './other-file.ts';
 import { type ParsedDocument, parseDocument } from './parse-document.ts';
 import { describeTemplate, findPlaceholders, withoutPlaceholders } from './template-file.ts';
-import { isTree, type Tree } from './tree.ts';
+import { getNode, isTree, type Path, setNode, type Tree } from './tree.ts';
 
 /** The heading in the default output of `helm get values`, below its warnings and the typed line. */
 const helmHeading =
@@ -11,6 +12,12 @@ const helmHeading =
 
 /** The key of this chart's values in the values of a parent chart. */
 const chartKey = 'xerv';
+
+/** The values of a parent chart that this chart reads, too. */
+const sharedPaths: readonly Path[] = [
+  ['global', 'imageRegistry'],
+  ['global', 'imagePullSecrets'],
+];
 
 /** The user's shell, for lines that make a file usable. */
 export interface Shell {
@@ -69,7 +76,8 @@ export function parseValuesFile(
       what: `has values below ${chartKey}:, as for a parent chart, and others of this chart beside them.`,
       print: `yq .${chartKey} ${file}`,
     });
-  const used = isParents ? document.section(chartKey) : document;
+  const shared = sharedPaths.filter((path) => getNode(values, path));
+  const used = isParents ? ownSection(document, shared) : document;
   const placeholders = bundled ? findPlaceholders(used.toTree()) : [];
   if (placeholders.length > 0) return refuse(describeTemplate(placeholders, file, environment));
   const notices = [...warnings];
@@ -81,7 +89,7 @@ export function parseValuesFile(
     });
   if (isParents)
     notices.push({
-      message: `${name} has the values of a parent chart: only those under ${chartKey}: are used.`,
+      message: `${name} has the values of a parent chart: only those under ${chartKey}: are used${shared.map((path) => `, and ${path.join('.')}`).join('')}.`,
       where: name,
     });
   return { ok: true, document: used, warnings: notices };
@@ -91,4 +99,12 @@ export function parseValuesFile(
 function isForParent(values: Tree): boolean {
   const others = Object.keys(values).filter((key) => key !== chartKey && key !== 'global');
   return !others.some((key) => Object.hasOwn(chartDefaults, key));
+}
+
+/** As in helm, the parent's global values win. */
+function ownSection(parent: ValuesDocument, shared: readonly Path[]): ValuesDocument {
+  return shared.reduce(
+    (own, path) => own.with(setNode(own.toTree(), path, getNode(parent.toTree(), path) ?? null)),
+    parent.section(chartKey),
+  );
 }

@@ -1,12 +1,15 @@
 import { withoutOwnCommands } from '../command-text.ts';
 import { readLiveState } from '../deploy/live-state.ts';
 import type { Line } from '../plain/line.ts';
+import { isAboutImage } from '../release/causes/image.ts';
 import { endingOf, type Failure } from './follow.ts';
 import { rollBack } from './roll-back.ts';
 import { askSetting, changeSetting } from './settings.ts';
 import { type Ending, type WizardState, withChoices } from './state.ts';
-import type { Option } from './ui.ts';
+import type { KeyAction, Option } from './ui.ts';
 import { uninstall } from './uninstall.ts';
+
+const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 
 /**
  * After a failure: what happened, whether XERV still serves, and what can be done.
@@ -21,12 +24,15 @@ export async function recover(start: WizardState, failed: Failure): Promise<Endi
       title: `${failure.title} failed`,
       lines: failureLines(failure),
       options: recoveries(failure),
+      actions: failure.event.diagnoses.some(isAboutImage) ? [imageKey] : [],
       backLabel: 'quit',
       selected,
     });
-    if (reply.kind !== 'chosen' || reply.value === 'leave') return endingOf(state.context, failure);
-    const next = await recoverBy(reply.value, state, failure);
-    selected = next ? undefined : reply.value;
+    if (reply.kind === 'back') return endingOf(state.context, failure);
+    const way = reply.kind === 'action' ? reply.id : reply.value;
+    if (way === 'leave') return endingOf(state.context, failure);
+    const next = await recoverBy(way, state, failure);
+    selected = next ? undefined : way;
     if (next && 'event' in next) failure = next;
     else if (next) return next;
   }
@@ -82,7 +88,9 @@ function recoveries({ event, ranBefore }: Failure): readonly Option[] {
     ...(ranBefore === undefined
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${ranBefore}` }]),
-    ...(causes.has('image-pull') ? [{ value: 'image', label: 'Choose another image' }] : []),
+    ...(event.diagnoses.some(isAboutImage)
+      ? [{ value: 'image', label: 'Choose another image' }]
+      : []),
     ...(causes.has('unwritable-data')
       ? [{ value: 'own-volume', label: 'Make XERV the owner of its volume' }]
       : []),

@@ -1,10 +1,10 @@
 import type { Finding } from '../checks/types.ts';
-import { isDnsLabel } from '../deploy/target-flags.ts';
 import { questions } from '../questions/catalogue.ts';
 import { answerOf, describeChoices } from '../questions/describe.ts';
 import { type Section, sections } from '../questions/question.ts';
 import { printPath } from '../values/path.ts';
 import { applySets } from '../values/set.ts';
+import { correctName, explainBadName } from '../values/target-names.ts';
 import { leaves } from '../values/tree.ts';
 import { listOfValues, validateValues } from '../values/validate.ts';
 import { askDecision, isChanged, isWorthAsking } from './ask.ts';
@@ -139,16 +139,14 @@ async function changeName(
   state: WizardState,
   what: 'namespace' | 'release',
 ): Promise<WizardState | undefined> {
-  const limit = what === 'namespace' ? 63 : 53;
   const reply = await state.ui.type({
     title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
     value: state.choices[what],
-    check: (text) =>
-      isDnsLabel(text.trim(), limit)
-        ? undefined
-        : {
-            message: `Use up to ${limit} lower-case letters, digits and -; begin and end with a letter or digit.`,
-          },
+    check: (text) => {
+      const message = explainBadName(what, text.trim());
+      const valid = correctName(what, text.trim());
+      return message ? { message, ...(valid && { next: `Try ${valid}.` }) } : undefined;
+    },
   });
   if (reply.kind !== 'chosen') return undefined;
   return connect(withChoices(state, { [what]: reply.value.trim() }), 'back');

@@ -68,7 +68,7 @@ async function guide(state: WizardState): Promise<Ending> {
 /** Reads the invocation: flags of questions become answers, and the --set flags become edits. */
 async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui'>> {
   const { flags, invocation, packageRoot } = context;
-  const { namespace, release, problems: targetProblems } = readTargetFlags(flags);
+  const { namespace, release, problems: targetProblems } = readTargetFlags(flags, invocation);
   const problems: Problem[] = [...invocation.problems, ...targetProblems];
   const presets = await readPresets(packageRoot);
   const names = presets.map(({ name }) => name);

@@ -83,3 +83,11 @@ describe('the notes', () => {
     expect(await renderNotes({ httpRoute: { enabled: true, parentRefs } })).not.toContain(warning);
   });
 });
+
+test('a GKE Gateway probes the health endpoint', async () => {
+  const { objects } = await render({ httpRoute: { enabled: true, gkeHealthCheck: true } });
+  expect(objects.find(({ kind }) => kind === 'HealthCheckPolicy')?.spec).toMatchObject({
+    default: { config: { httpHealthCheck: { requestPath: '/api/v1/health' } } },
+    targetRef: { kind: 'Service', name: 'xerv' },
+  });
+});

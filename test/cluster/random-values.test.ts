@@ -13,7 +13,8 @@ describeCluster('random values of the schema', (cluster) => {
     const namespace = await makeNamespace(cluster);
     // Objects, not whole renderings: what users may write into labels, say, is not all allowed.
     let accepted = 0;
-    const values = await arbitraryValues(['extraObjects']);
+    // Only GKE has the CRD of its HealthCheckPolicy.
+    const values = await arbitraryValues(['extraObjects', 'httpRoute.gkeHealthCheck']);
     await fc.assert(
       fc.asyncProperty(values, async (tree) => {
         const rendering = await render(tree, { namespace }).catch(() => undefined);

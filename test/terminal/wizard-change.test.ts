@@ -50,6 +50,8 @@ describeCluster('the wizard on an installed release', (cluster) => {
       'ghcr.io/unpullable/xerv:1.0',
     ]);
     await wizard.on(/y install/, 'y');
+    await wizard.on(/i another image/, 'i');
+    await wizard.on(/Which image\?/, 'escape');
     await wizard.on(/Installing XERV failed[\s\S]*❯ Choose another image/, 'down', 'down', 'enter');
     await wizard.on(/y upgrade/, 'escape');
     expect(await wizard.exit).toMatchObject({ code: 4 });

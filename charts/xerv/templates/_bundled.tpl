@@ -55,9 +55,9 @@ metadata:
 spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
-  {{- with .Values.imagePullSecrets }}
+  {{- with include "xerv.imagePullSecrets" . }}
   imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
+    {{- . | nindent 4 }}
   {{- end }}
   securityContext:
     runAsNonRoot: true
@@ -83,7 +83,7 @@ spec:
 {{- define "xerv.bundled.container" -}}
 {{- $server := include "xerv.server" . | fromYaml -}}
 name: {{ $server.name }}
-image: {{ $server.bundled.image | default $server.image | quote }}
+image: {{ include "xerv.mirrored" (list . ($server.bundled.image | default $server.image)) | quote }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true

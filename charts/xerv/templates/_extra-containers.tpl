@@ -18,15 +18,29 @@ initContainers:
   {{- . | nindent 2 }}
   {{- end }}
   {{- with .Values.initContainers }}
-  {{- tpl (toYaml .) $ | nindent 2 }}
+  {{- include "xerv.userContainers" (list $ .) | nindent 2 }}
   {{- end }}
 {{- end -}}
 {{- end -}}
 
 {{- define "xerv.extraContainers" -}}
 {{- with .Values.extraContainers }}
-{{- tpl (toYaml .) $ -}}
+{{- include "xerv.userContainers" (list $ .) -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Renders the templates in the user's containers, then mirrors their images: (list $ containers). */}}
+{{- define "xerv.userContainers" -}}
+{{- $root := index . 0 -}}
+{{- $text := tpl (toYaml (index . 1)) $root -}}
+{{- if ($root.Values.global).imageRegistry -}}
+{{- $containers := fromYamlArray $text -}}
+{{- range $containers -}}
+{{- if .image }}{{ $_ := set . "image" (include "xerv.mirrored" (list $root (toString .image))) }}{{ end -}}
+{{- end -}}
+{{- $text = toYaml $containers -}}
+{{- end -}}
+{{- $text -}}
 {{- end -}}
 
 {{/* Kubernetes refuses two containers with the same name, including init containers. */}}

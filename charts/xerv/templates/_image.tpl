@@ -2,7 +2,7 @@
 {{- define "xerv.image" -}}
 {{- $image := .Values.image | default dict -}}
 {{- $tag := include "xerv.string" $image.tag -}}
-{{- $repository := $image.repository | default "ghcr.io/ml-rust/xerv" -}}
+{{- $repository := include "xerv.mirrored" (list . ($image.repository | default "ghcr.io/ml-rust/xerv")) -}}
 {{- if regexMatch "^sha(256|512):" $tag -}}
 {{ $repository }}@{{ $tag }}
 {{- else if $image.digest -}}
@@ -10,4 +10,28 @@
 {{- else -}}
 {{ $repository }}:{{ $tag | default .Chart.AppVersion }}
 {{- end -}}
+{{- end -}}
+
+{{/* Replaces the registry of an image with global.imageRegistry: (list $ "image"). */}}
+{{- define "xerv.mirrored" -}}
+{{- $image := index . 1 -}}
+{{- $given := ((index . 0).Values.global).imageRegistry | default "" -}}
+{{- $mirror := regexReplaceAll "^https?://|/+$" (kindIs "string" $given | ternary $given "") "" -}}
+{{- if and $mirror (not (hasPrefix (printf "%s/" $mirror) $image)) -}}
+{{ $mirror }}/{{ regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $image "" }}
+{{- else -}}
+{{ $image }}
+{{- end -}}
+{{- end -}}
+
+{{/* The pull secrets of every pod. As in other charts, a global one may be a plain name. */}}
+{{- define "xerv.imagePullSecrets" -}}
+{{- $global := (.Values.global).imagePullSecrets | default list -}}
+{{- $secrets := .Values.imagePullSecrets | default list -}}
+{{- range kindIs "slice" $global | ternary $global (list $global) -}}
+{{- $name := . -}}
+{{- if kindIs "map" . }}{{ $name = .name }}{{ end -}}
+{{- if and $name (kindIs "string" $name) }}{{ $secrets = append $secrets (dict "name" $name) | uniq }}{{ end -}}
+{{- end -}}
+{{- with $secrets }}{{ toYaml . }}{{ end -}}
 {{- end -}}

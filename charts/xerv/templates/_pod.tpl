@@ -20,9 +20,9 @@ spec:
   automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
   # A Service named xerv-… would otherwise add XERV_… variables to the server's own.
   enableServiceLinks: false
-  {{- with .Values.imagePullSecrets }}
+  {{- with include "xerv.imagePullSecrets" . }}
   imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
+    {{- . | nindent 4 }}
   {{- end }}
   {{- with include "xerv.podSecurityContext" . }}
   securityContext:

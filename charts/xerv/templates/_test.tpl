@@ -24,7 +24,7 @@ mesh it joins like XERV's pods, or STRICT would refuse it.
 
 {{- define "xerv.test.container" -}}
 name: test
-image: {{ (.Values.tests).image | default (include "xerv.image" .) | quote }}
+image: {{ include "xerv.mirrored" (list . ((.Values.tests).image | default (include "xerv.image" .))) | quote }}
 imagePullPolicy: {{ (.Values.image).pullPolicy | default "IfNotPresent" }}
 {{- with .Values.securityContext }}
 securityContext:

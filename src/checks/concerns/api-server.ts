@@ -11,6 +11,8 @@ import {
   type DryRunResult,
   describeNamespaceRefusals,
   describeRefusal,
+  describeReleaseName,
+  isForReleaseName,
   isNamespaceReason,
   isPodResult,
   podSecurity,
@@ -112,9 +114,11 @@ async function judge(
     warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
   );
   const live = input.live && (await cluster.hint(workload));
+  const misnamed = refused.filter((one) => isForReleaseName(one, input));
   const verdicts = [
+    ...describeReleaseName(misnamed, input),
     ...refused
-      .filter(({ reason }) => !isNamespaceReason(reason))
+      .filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one))
       .map((one) => describeRefusal(one, input, live)),
     ...describeNamespaceRefusals(refused, target.namespace),
     ...unclear.map(({ object, reason, message }) =>

@@ -11,9 +11,10 @@ import type { ScheduledWorkload } from '../../cluster/scheduling/workloads.ts';
 import { amountText } from '../amounts.ts';
 import { capacityFixes } from '../capacity-fixes.ts';
 import { describeLostVolume, hasQuorum, lostVolumeRemedies } from '../lost-volumes.ts';
+import { findGrowth } from '../node-growth.ts';
 import { stopFirst } from '../rollouts.ts';
 import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from '../room.ts';
-import { explainTaints } from '../taints.ts';
+import { explainTaints, explainWithoutWorkers, isControlPlane } from '../taints.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, unknown, warn } from '../verdicts.ts';
 import { hasPods, scaleTo, workloadsIn } from '../workloads.ts';
@@ -26,7 +27,7 @@ export const capacityChecks: readonly Check[] = [
     title: 'The nodes have room for the pods',
     why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out.',
     reads:
-      'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; with no nodes, what may add some',
+      'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
       const [room, workloads] = await awaitAll([
@@ -129,21 +130,23 @@ function describeUnplaced(
     const restarts = next.some(({ pod }, index) => pod !== workloads[index]?.pod);
     return fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts));
   });
+  const grows = findGrowth(nodes);
+  const taints = seen.flatMap((node) => node.taints);
+  const lacksWorkers = !grows && seen.every((node) => node.taints.some(isControlPlane));
   const remedies = [
     ...fixes,
-    ...explainTaints(seen.flatMap(({ taints }) => taints)),
+    ...(lacksWorkers ? explainWithoutWorkers(taints, total) : explainTaints(taints)),
     {
-      text: `${fixes.length > 0 ? 'Or add' : 'Add'} nodes that the pods can use: each replica requests ${requestText(workload)}.`,
+      text: `${fixes.length > 0 || lacksWorkers ? 'Or add' : 'Add'} nodes that the pods can use: each replica requests ${requestText(workload)}.`,
     },
   ];
   const message =
     placed === 0
       ? `No replica of ${workload.name} fits on your nodes.`
       : `Only ${placed} of ${workload.replicas} replicas of ${workload.name} fit on your nodes.`;
-  const grows = growingLabel(nodes);
   return grows
     ? warn(`${message} Unless a cluster autoscaler adds nodes, they stay Pending.`, {
-        evidence: [...evidence, `nodes have the label ${grows}: their group may grow`],
+        evidence: [...evidence, grows],
         remedies,
       })
     : fail(message, { evidence, remedies });
@@ -164,6 +167,12 @@ function judgeUpdate(
   const evidence = evidenceOf(unplaced, room, isUpgrade ? 'stay' : 'leave');
   const details = { evidence, remedies: [stopFirst] };
   const { name } = unplaced.workload;
+  const grows = findGrowth(room.nodes);
+  if (isUpgrade && grows)
+    return warn(
+      `The upgrade of ${name} needs room for one more pod. Unless a cluster autoscaler adds a node, it stays Pending.`,
+      { ...details, evidence: [...evidence, grows] },
+    );
   return isUpgrade
     ? fail(
         `The upgrade of ${name} needs room for one more pod, which the nodes do not have.`,
@@ -178,7 +187,7 @@ function judgeMostReplicas(
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): Verdict | undefined {
-  if (!room.nodes.complete || growingLabel(room.nodes)) return undefined;
+  if (!room.nodes.complete || findGrowth(room.nodes)) return undefined;
   const most = workloads.map((one) => ({ ...one, replicas: one.maxReplicas }));
   const unplaced = tryPlacing(room, most);
   if (!unplaced) return undefined;
@@ -191,21 +200,6 @@ function judgeMostReplicas(
     },
   );
 }
-
-/**
- * Labels of node groups that a cluster autoscaler may enlarge. Whether it does is not visible from
- * here.
- */
-const groupLabels = [
-  'karpenter.sh/nodepool',
-  'eks.amazonaws.com/nodegroup',
-  'eks.amazonaws.com/compute-type',
-  'cloud.google.com/gke-nodepool',
-  'kubernetes.azure.com/agentpool',
-];
-
-const growingLabel = ({ seen }: Nodes): string | undefined =>
-  groupLabels.find((key) => seen.some(({ labels }) => labels[key]));
 
 function evidenceOf(
   { workload, placed, reasons }: Unplaced,

@@ -3,6 +3,7 @@ import { gateways } from '../../cluster/reads/gateways.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { labelPairs } from '../../cluster/reads/selectors.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
+import { gkeGatewayController, judgeGkeGateway } from '../cloud-load-balancers.ts';
 import { listenerText, type Route, rejectionOf } from '../listeners.ts';
 import { installGatewayApi } from '../selected-mesh.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
@@ -14,6 +15,10 @@ type Gateway = Gateways['gateways'][number];
 const nameOf = ({ namespace, name }: Gateway) => `${namespace}/${name}`;
 const isHandled = (gateway: Gateway, { classes }: Gateways) =>
   classes.some(({ name, accepted }) => name === gateway.class && accepted);
+const isOfGke = (gateway: Gateway, { classes }: Gateways) =>
+  classes.some(
+    ({ name, controller }) => name === gateway.class && controller === gkeGatewayController,
+  );
 
 const off: Remedy = {
   text: 'Or turn it off.',
@@ -26,11 +31,12 @@ export const gatewayChecks: readonly Check[] = [
     id: 'XV-704',
     category: 'network',
     title: 'The HTTPRoute has its Gateway',
-    why: 'Without the Gateway API helm stops at the HTTPRoute. Without a Gateway, or with one that no controller handles or that accepts no routes from this namespace, as most do by default, the route leads nowhere.',
+    why: 'Without the Gateway API helm stops at the HTTPRoute. Without a Gateway, or with one that no controller handles or that accepts no routes from this namespace, as most do by default, the route leads nowhere. A GKE Gateway also needs a HealthCheckPolicy.',
     reads:
-      'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels',
+      'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels; on GKE, its HealthCheckPolicies',
     applies: ({ values }) => values.httpRoute.enabled,
-    run: async ({ values, target }, cluster) => {
+    run: async (input, cluster) => {
+      const { values, target } = input;
       const [found, own] = await awaitAll([cluster.read(gateways), cluster.hint(namespace)]);
       if (!found.served)
         return fail('The cluster has no Gateway API.', {
@@ -83,9 +89,13 @@ export const gatewayChecks: readonly Check[] = [
           .filter((one) => nameOf(one) === gateway)
           .flatMap((one) => judgeParent(one, { ...route, ...listener }) ?? []),
       );
-      return refused.length > 0
-        ? refused.map((verdict) => ({ ...verdict, ...closesAll(refused) }))
-        : pass(`It is attached to ${wanted.join(', ')}.`, { evidence });
+      if (refused.length > 0)
+        return refused.map((verdict) => ({ ...verdict, ...closesAll(refused) }));
+      const isOnGke = found.gateways.some(
+        (one) => wanted.includes(nameOf(one)) && isOfGke(one, found),
+      );
+      const unhealthy = isOnGke ? await judgeGkeGateway(input, cluster) : undefined;
+      return unhealthy ?? pass(`It is attached to ${wanted.join(', ')}.`, { evidence });
     },
   },
 ];

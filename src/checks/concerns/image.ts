@@ -4,17 +4,13 @@ import { secrets } from '../../cluster/reads/secrets.ts';
 import type { Cluster } from '../../cluster/reads.ts';
 import { mayRunOn } from '../../cluster/scheduling/nodes.ts';
 import { scheduledWorkloads } from '../../cluster/scheduling/workloads.ts';
+import { mirroredImage, pullSecretsOf } from '../../values/global.ts';
 import { isImageName } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
 import { listAt, textAt } from '../rendered.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
+import type { Check, Verdict } from '../types.ts';
 import { fail, pass, skip, unread, warn } from '../verdicts.ts';
 import { hasPods } from '../workloads.ts';
-
-/** The public image is built for one architecture only. */
-const publicImage = 'ghcr.io/ml-rust/xerv';
-const publicArchitecture = 'amd64';
-const architectureLabel = 'kubernetes.io/arch';
 
 /** The image, and the nodes that must run it. */
 export const imageChecks: readonly Check[] = [
@@ -24,19 +20,16 @@ export const imageChecks: readonly Check[] = [
     title: 'The nodes can run the image',
     why: 'A pod whose image cannot be pulled never starts; one whose image is built for another architecture exits at once.',
     reads:
-      'image.repository, the architecture and OS of the nodes that the pods may run on, the pods’ pull secrets; the registry itself is not queried',
+      'image.repository, global.imageRegistry, the OS of the nodes that the pods may run on, the pods’ pull secrets; the registry itself is not queried',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
-      const { image, imagePullSecrets } = input.values;
-      const isPublic = image.repository === publicImage;
+      const { values } = input;
+      const repository = mirroredImage(values.image.repository, values);
       const verdicts = await Promise.all([
-        judgeWindows(input, cluster),
-        isPublic ? judgeArchitecture(input, cluster).catch(unread) : [],
-        imagePullSecrets.length > 0 ? judgePullSecrets(input, cluster).catch(unread) : [],
+        judgeWindows(input, cluster).catch(unread),
+        pullSecretsOf(values).length > 0 ? judgePullSecrets(input, cluster).catch(unread) : [],
         skip(
-          isPublic
-            ? 'Whether the nodes can pull the image was not checked.'
-            : `Whether the nodes can pull ${image.repository}, and for which architectures it is built, was not checked.`,
+          `Whether the nodes can pull ${repository}, and for which architectures it is built, was not checked.`,
         ),
       ]);
       return verdicts.flat();
@@ -100,15 +93,14 @@ const podSpecsOf = (object: Deployment['objects'][number]): readonly unknown[] =
 const osLabel = 'kubernetes.io/os';
 
 /** XERV runs on Linux only. Windows nodes often have no taint that keeps pods away. */
-async function judgeWindows(
-  { objects }: Deployment,
-  cluster: Cluster,
-): Promise<Verdict | readonly Verdict[]> {
+async function judgeWindows({ objects }: Deployment, cluster: Cluster): Promise<Verdict> {
   const [main] = scheduledWorkloads(objects);
-  const wrong = (await cluster.ifKnown(nodes))?.seen.filter(
+  const { seen } = await cluster.read(nodes);
+  if (seen.length === 0) return skip('There are no nodes to check yet.');
+  const wrong = seen.filter(
     (node) => main && node.labels[osLabel] === 'windows' && mayRunOn(node, main.pod),
   );
-  if (!wrong?.[0]) return [];
+  if (!wrong[0]) return pass('The pods run on Linux nodes.');
   return warn('Pods may land on Windows nodes, which cannot run them.', {
     evidence: [`${wrong.length} nodes with ${osLabel}: windows, such as ${wrong[0].name}`],
     remedies: [
@@ -120,53 +112,12 @@ async function judgeWindows(
   });
 }
 
-async function judgeArchitecture({ objects }: Deployment, cluster: Cluster): Promise<Verdict> {
-  const { seen, complete } = await cluster.read(nodes);
-  if (seen.length === 0) return skip('There are no nodes yet whose architecture could be checked.');
-  const [main] = scheduledWorkloads(objects);
-  const matching = seen.filter((node) => !main || mayRunOn(node, main.pod));
-  const architectures = [
-    ...new Set(matching.flatMap(({ labels }) => labels[architectureLabel] ?? [])),
-  ];
-  const others = architectures.filter((one) => one !== publicArchitecture);
-  if (others.length === 0) return pass('The nodes match the architecture of the public image.');
-  const evidence = [
-    `nodes: ${architectureLabel} ${architectures.join(', ')}`,
-    `image.repository: ${publicImage}, for ${publicArchitecture} only`,
-  ];
-  const ownImage: Remedy = {
-    text: `Use an image that is built for ${others.join(' and ')}.`,
-    flags: '--image REPOSITORY:TAG',
-  };
-  if (others.length === architectures.length && complete)
-    return fail(`The nodes are ${others.join(' and ')}, for which the public image is not built.`, {
-      evidence,
-      remedies: [ownImage],
-    });
-  return warn(
-    `Pods may land on nodes with ${others.join(' and ')}, for which the public image is not built.`,
-    {
-      evidence,
-      remedies: [
-        {
-          text: `Run on ${publicArchitecture} only.`,
-          changes: [{ path: ['nodeSelector', architectureLabel], value: publicArchitecture }],
-        },
-        {
-          ...ownImage,
-          text: `Or ${ownImage.text.charAt(0).toLowerCase()}${ownImage.text.slice(1)}`,
-        },
-      ],
-    },
-  );
-}
-
 async function judgePullSecrets(
   { values, target }: Deployment,
   cluster: Cluster,
 ): Promise<Verdict> {
   const found = await cluster.read(secrets, 'the pull secrets');
-  const named = values.imagePullSecrets.map(({ name }) => name);
+  const named = pullSecretsOf(values);
   const missing = named.filter((name) => found[name]?.exists === false);
   const wrong = named.filter((name) => {
     const secret = found[name];

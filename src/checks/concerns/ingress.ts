@@ -3,6 +3,7 @@ import { ingressClasses } from '../../cluster/reads/ingress-classes.ts';
 import { secrets } from '../../cluster/reads/secrets.ts';
 import { server } from '../../cluster/reads/server.ts';
 import { awaitAll } from '../../cluster/reads.ts';
+import { judgeAlb } from '../cloud-load-balancers.ts';
 import { type Exposure, findExposures } from '../exposures.ts';
 import type { Check, Remedy } from '../types.ts';
 import { pass, warn } from '../verdicts.ts';
@@ -47,8 +48,9 @@ export const ingressChecks: readonly Check[] = [
     id: 'XV-702',
     category: 'network',
     title: 'An ingress controller handles the Ingress',
-    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026.',
-    reads: 'ingress.className; the IngressClasses and which of them is the default',
+    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026. An AWS load balancer needs annotations to reach the pods and to probe them.',
+    reads:
+      'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default',
     applies: isExposedBy('Ingress'),
     run: async ({ values }, cluster) => {
       const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
@@ -98,7 +100,10 @@ export const ingressChecks: readonly Check[] = [
             { text: 'Move to another controller, or to a Gateway: httpRoute.parentRefs.' },
           ],
         });
-      return pass(`Class ${found.name} belongs to ${found.controller}.`, { evidence });
+      return (
+        judgeAlb(found.controller, values) ??
+        pass(`Class ${found.name} belongs to ${found.controller}.`, { evidence })
+      );
     },
   },
   {

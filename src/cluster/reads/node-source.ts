@@ -6,7 +6,7 @@ const anything = z.object({});
 const named = z.object({ metadata: z.object({ name: z.string() }) });
 
 /**
- * Finds out what adds nodes to a cluster without any; undefined if unknown.
+ * Finds out what adds nodes when pods do not fit; undefined if unknown.
  * Sources: https://karpenter.sh/docs/concepts/nodepools/ (EKS Auto Mode and AKS use it, too),
  * https://github.com/kubernetes/autoscaler/blob/master/cluster-autoscaler/FAQ.md
  */

@@ -24,7 +24,7 @@ const schema = z.strictObject({
   seen: z.array(nodeFact),
   /** True if we know the free room of every node that our pods may use. */
   complete: z.boolean(),
-  /** What adds nodes to a cluster without any. */
+  /** What adds nodes when pods do not fit. */
   source: z.optional(z.string()),
   /** Release 0.1.0 wrote it. Nothing reads it any more. */
   neighbours: z.optional(z.unknown()),
@@ -50,10 +50,11 @@ export const nodes = defineRead({
   schema,
   async find(context) {
     const { api, subject, cluster } = context;
-    const [ownPods, existing, namespace] = await Promise.all([
+    const [ownPods, existing, namespace, source] = await Promise.all([
       findOwnPods(context),
       subject.pvcNames.length > 0 ? cluster.ifKnown(claims) : undefined,
       readNamespaceMetadata(api, subject.namespace),
+      findNodeSource(api),
     ]);
     const our = { ...subject, namespaceLabels: namespace.ok ? namespace.value.labels : {} };
     const volumes = placesByClaim(existing);
@@ -84,7 +85,6 @@ export const nodes = defineRead({
       token = next;
       if (!next) break;
     }
-    const source = total === 0 ? await findNodeSource(api) : undefined;
     return {
       total,
       seen,

@@ -4,6 +4,7 @@ import { kubectlCommand, ownCommand } from '../../command-text.ts';
 import { bundledServerOf, resourcesPath } from '../../values/bundled-server.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';
+import { wrongArchitecture } from './image.ts';
 import { pipelineCause } from './pipeline.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 
@@ -18,8 +19,34 @@ export function findContainerCauses(pod: Pod, context: CauseContext): Suspicion[
       memoryCause(pod, status, context) ??
       pipelineCause(pod, status, context) ??
       crashCause(pod, status, context);
-    return found ? [found] : [];
+    return found ? [withArchitecture(found, pod, status, context)] : [];
   });
+}
+
+/** Linux answers "exec format error" to a program for another processor. */
+function withArchitecture(
+  found: Suspicion,
+  pod: Pod,
+  status: ContainerStatus,
+  context: CauseContext,
+): Suspicion {
+  const { diagnosis } = found;
+  if (!diagnosis.evidence.some((line) => line.includes('exec format error'))) return found;
+  const { containers, initContainers } = pod.spec;
+  const image = [...containers, ...initContainers].find(({ name }) => name === status.name)?.image;
+  const { message, next } = wrongArchitecture(pod);
+  return {
+    ...found,
+    settles: 'now',
+    diagnosis: {
+      ...diagnosis,
+      message: `${pod.metadata.name} cannot start: ${message(image ?? status.name)}`,
+      next:
+        image === containers[0]?.image
+          ? next(context)
+          : `Give container ${status.name} an image that is built for this node.`,
+    },
+  };
 }
 
 /** Waiting reasons of containers with an invalid configuration. */

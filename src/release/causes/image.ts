@@ -1,6 +1,9 @@
+import { bundledServerVersion } from '../../bundled-chart.ts';
 import type { Pod } from '../../cluster/objects.ts';
 import { kubectlCommand, ownCommand } from '../../command-text.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { defaultRepository, registryOf } from '../../values/image-name.ts';
+import type { Diagnosis } from '../events.ts';
 import { containersOf } from '../pod-state.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 
@@ -20,7 +23,8 @@ const missing =
   /not found|manifest unknown|does not exist|name unknown|no such (?:image|manifest)/i;
 const refused = /unauthorized|authentication required|denied|forbidden|no basic auth/i;
 const malformed = /invalid reference format|InvalidImageName|couldn't parse image/i;
-const wrongPlatform = /no match(?:ing)?(?: manifest)? for platform|exec format/i;
+const wrongPlatform =
+  /no match for platform|no matching manifest for|no image found in .* for architecture|exec format/i;
 const neverPulled = /ErrImageNeverPull|SignatureValidationFailed/;
 
 /**
@@ -34,10 +38,26 @@ const earlyCertificate = /x509: .*current time \S+ is before/;
 const badCertificate = /x509: |failed to verify certificate/;
 const plainHttp = /server gave HTTP response to HTTPS client/;
 
-/** The registry's host; an image without one comes from Docker Hub. */
-function registryOf(image: string): string {
-  const [first = '', ...rest] = image.split('/');
-  return rest.length > 0 && /[.:]|^localhost$/.test(first) ? first : 'docker.io';
+const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
+const notBuilt = 'is not built for this node’s architecture';
+
+/** Whether another image may help. */
+export const isAboutImage = ({ cause, message }: Diagnosis): boolean =>
+  cause === 'image-pull' || message.includes(notBuilt);
+
+/** The pull fails for a list of other architectures. An image for only one fails when it starts. */
+export const wrongArchitecture = (pod: Pod): ImageFailure => ({
+  final: true,
+  message: (image) => `the image ${image} ${notBuilt}`,
+  next: ({ target }) =>
+    `Choose other nodes with nodeSelector (kubernetes.io/arch), or an image that is built for this one: ${ownCommand(target, 'upgrade', ...imageFlags(pod))}`,
+});
+
+function imageFlags(pod: Pod): readonly string[] {
+  const server = bundledServerOf(pod);
+  return server
+    ? ['--set', `dispatch.${server}.bundled.image=REPOSITORY:TAG`]
+    : ['--image', 'REPOSITORY:TAG'];
 }
 
 /** Finds images that cannot be pulled. */
@@ -56,7 +76,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): Suspicion[] {
     const said = [`${waiting.reason}: ${oneLine(waiting.message)}`, ...events];
     // The kubelet reports one failure several times; the longest report has all of it.
     const [longest = ''] = [...said].sort((one, other) => other.length - one.length);
-    const kind = classify(said.join('\n'), pod, registryOf(image));
+    const kind = classify(said.join('\n'), pod, image);
     return [
       {
         key: `${pod.metadata.uid}/image`,
@@ -70,7 +90,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): Suspicion[] {
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest.endsWith(': ') ? [] : [context.redact(longest)]),
           ],
-          next: kind.next(context, pod.metadata.name),
+          next: kind.next(context),
         },
       },
     ];
@@ -80,15 +100,14 @@ export function findImageCauses(pod: Pod, context: CauseContext): Suspicion[] {
 interface ImageFailure {
   readonly final: boolean;
   readonly message: (image: string) => string;
-  readonly next: (context: CauseContext, pod: string) => string;
+  readonly next: (context: CauseContext) => string;
 }
 
 /** Who prevents it: the node, its network, or the registry. */
-function classify(said: string, { metadata, spec }: Pod, registry: string): ImageFailure {
-  const server = bundledServerOf({ metadata });
-  const otherImage = server
-    ? ['--set', `dispatch.${server}.bundled.image=REPOSITORY:TAG`]
-    : ['--image', 'REPOSITORY:TAG'];
+function classify(said: string, pod: Pod, name: string): ImageFailure {
+  const { spec } = pod;
+  const registry = registryOf(name) ?? 'docker.io';
+  const otherImage = imageFlags(pod);
   const chooseImage = ({ target }: CauseContext) =>
     `Choose an image that exists: ${ownCommand(target, 'upgrade', ...otherImage)}`;
   const otherRegistry = ({ target }: CauseContext) =>
@@ -123,6 +142,15 @@ function classify(said: string, { metadata, spec }: Pod, registry: string): Imag
       next: (context) =>
         `Check the DNS, firewall and proxy of the nodes: those of this machine do not matter. ${otherRegistry(context)}`,
     };
+  if (wrongPlatform.test(said)) return wrongArchitecture(pod);
+  // ghcr.io denies access to an image that does not exist, so credentials would not help.
+  if (name === defaultImage && !malformed.test(said) && !neverPulled.test(said))
+    return {
+      final: refused.test(said) || missing.test(said),
+      message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
+      next: ({ target }) =>
+        `Build XERV’s image, push it to your registry, and name it: ${ownCommand(target, 'upgrade', ...otherImage)}`,
+    };
   const secrets = spec.imagePullSecrets.map(({ name }) => name);
   if (refused.test(said) && secrets.length > 0)
     return {
@@ -141,12 +169,6 @@ function classify(said: string, { metadata, spec }: Pod, registry: string): Imag
         'Create a Secret of type kubernetes.io/dockerconfigjson with the registry’s credentials, ' +
         `and name it: ${ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')}`,
     };
-  if (wrongPlatform.test(said))
-    return {
-      final: true,
-      message: (image) => `the image ${image} is not built for this node’s architecture`,
-      next: chooseImage,
-    };
   if (missing.test(said))
     return {
       final: true,
@@ -162,7 +184,14 @@ function classify(said: string, { metadata, spec }: Pod, registry: string): Imag
   return {
     final: neverPulled.test(said),
     message: (image) => `its image ${image} cannot be pulled`,
-    next: ({ target }, pod) =>
-      `See what the node reports: ${kubectlCommand(target, 'describe', 'pod', pod)}`,
+    next: ({ target }) =>
+      `See what the node reports: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`,
   };
+}
+
+function describePull(said: string, image: string): string {
+  if (refused.test(said)) return `the registry denies access to ${image}`;
+  return missing.test(said)
+    ? `the registry has no image ${image}`
+    : `its image ${image} cannot be pulled`;
 }

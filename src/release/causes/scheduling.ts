@@ -3,7 +3,7 @@ import {
   type LostVolume,
   lostVolumeRemedies,
 } from '../../checks/lost-volumes.ts';
-import { explainTaints } from '../../checks/taints.ts';
+import { explainTaints, explainWithoutWorkers, isControlPlane } from '../../checks/taints.ts';
 import type { Pod } from '../../cluster/objects.ts';
 import { addClusterFlags, kubectlCommand } from '../../command-text.ts';
 import { claimsOfPod } from '../pod-state.ts';
@@ -95,8 +95,13 @@ function nextStep(said: string, pod: Pod, { target, snapshot }: CauseContext): s
   const taints = [...said.matchAll(/untolerated taint \{([^:}]+)/g)].map(([, key = '']) => ({
     key,
   }));
+  const [, allTainted] =
+    /^0\/(\d+) nodes are available: \1 node\(s\) had untolerated/.exec(said) ?? [];
   // Do not suggest tolerations for nodes that are starting, stopping or reserved.
-  const [mark] = explainTaints(taints);
+  const [mark] =
+    allTainted && taints.some(isControlPlane)
+      ? explainWithoutWorkers(taints, Number(allTainted))
+      : explainTaints(taints);
   if (mark)
     return mark.command ? `${mark.text} ${addClusterFlags(target, mark.command)}` : mark.text;
   if (/taint/i.test(said)) return 'Set tolerations for these taints, or add nodes without them.';

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { defaultRepository } from '../image-name.ts';
 import { section, value } from './documented.ts';
 import { imageDigest, imageRepository, imageTag, object, stringMap, whole } from './formats.ts';
 
@@ -10,11 +11,7 @@ export const common = {
     'Number of replicas. For raft 3, 5 or 7: an even number adds no fault tolerance. With the memory backend each replica has its own queue.',
   ),
   image: section('The XERV server image.', {
-    repository: value(
-      imageRepository,
-      'ghcr.io/ml-rust/xerv',
-      'Image repository, with its registry.',
-    ),
+    repository: value(imageRepository, defaultRepository, 'Image repository, with its registry.'),
     tag: value(
       imageTag,
       '',
@@ -48,7 +45,8 @@ export const common = {
   global: value(
     object,
     {},
-    'Values that a parent chart shares with all its charts. This chart reads none of them.',
+    'Values that several charts share. This chart reads two: imageRegistry replaces the registry of every image, and imagePullSecrets adds pull secrets to every pod.',
+    { imageRegistry: 'mirror.example.com', imagePullSecrets: ['registry-credentials'] },
   ),
 };
 

@@ -89,6 +89,11 @@ export const ingress = {
           backendRequest: value(gatewayDuration, '', "Timeout of XERV's response. Empty: none."),
         },
       ),
+      gkeHealthCheck: value(
+        z.boolean(),
+        false,
+        'Create a HealthCheckPolicy for a GKE Gateway. Without one, the Gateway probes / and finds no healthy pod.',
+      ),
       hideMetrics: value(
         z.boolean(),
         true,

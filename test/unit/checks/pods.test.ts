@@ -36,34 +36,12 @@ const arch = (...names: string[]) => ({
     ),
   ),
 });
-const keptFree = {
-  nodes: allNodes(
-    makeNode('n0', {
-      labels: { 'kubernetes.io/arch': 'arm64' },
-      taints: [{ key: 'kubernetes.io/arch', value: 'arm64', effect: 'NoSchedule' }],
-    }),
-    makeNode('n1'),
-  ),
-};
 const windows = {
   nodes: allNodes(
     makeNode('n0', { labels: { 'kubernetes.io/os': 'windows' } }),
     makeNode('n1', { labels: { 'kubernetes.io/os': 'linux' } }),
   ),
 };
-const onlyOn = (name: string) => ({
-  affinity: {
-    nodeAffinity: {
-      requiredDuringSchedulingIgnoredDuringExecution: {
-        nodeSelectorTerms: [
-          {
-            matchExpressions: [{ key: 'kubernetes.io/arch', operator: 'In', values: [name] }],
-          },
-        ],
-      },
-    },
-  },
-});
 const pullSecret: Tree = { imagePullSecrets: [{ name: 'registry' }], image: { repository: 'r/x' } };
 const secret = (exists: boolean, type: string) => ({
   ...arch('amd64'),
@@ -103,23 +81,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-809', 'unseen', { objects, unknown: ['server'] }, ['unknown']],
   ['XV-809', 'no pods', {}, []],
   ['XV-810', 'amd64', { objects, facts: arch('amd64') }, ['pass', 'skip']],
-  ['XV-810', 'arm64, kept free by a taint', { objects, facts: keptFree }, ['pass', 'skip']],
-  [
-    'XV-810',
-    'arm64, with a taint that is tolerated',
-    {
-      objects: [makeWorkload({ pod: { tolerations: [{ operator: 'Exists' }] } })],
-      facts: keptFree,
-    },
-    ['warn', 'skip'],
-  ],
-  [
-    'XV-810',
-    'amd64 by affinity',
-    { objects: [makeWorkload({ pod: onlyOn('amd64') })], facts: arch('arm64', 'amd64') },
-    ['pass', 'skip'],
-  ],
-  ['XV-810', 'Windows beside Linux', { objects, facts: windows }, ['warn', 'pass', 'skip']],
+  ['XV-810', 'Windows beside Linux', { objects, facts: windows }, ['warn', 'skip']],
   [
     'XV-810',
     'Windows, and an image of his own',
@@ -135,32 +97,36 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['pass', 'skip'],
   ],
-  ['XV-810', 'arm64', { objects, facts: arch('arm64') }, ['fail', 'skip']],
-  ['XV-810', 'both', { objects, facts: arch('arm64', 'amd64') }, ['warn', 'skip']],
   [
     'XV-810',
-    'an image of his own',
-    { objects, facts: arch('arm64'), values: { image: { repository: 'r/x' } } },
-    ['skip'],
+    'arm64: the image’s architectures are unknown',
+    { objects, facts: arch('arm64') },
+    ['pass', 'skip'],
+  ],
+  [
+    'XV-810',
+    'a global pull secret is missing',
+    { objects, values: { global: { imagePullSecrets: ['registry'] } }, facts: secret(false, '') },
+    ['pass', 'fail', 'skip'],
   ],
   ['XV-810', 'unseen', { objects, unknown: ['nodes'] }, ['unknown', 'skip']],
   [
     'XV-810',
     'the pull secret is there',
     { objects, values: pullSecret, facts: secret(true, 'kubernetes.io/dockerconfigjson') },
-    ['pass', 'skip'],
+    ['pass', 'pass', 'skip'],
   ],
   [
     'XV-810',
     'it is missing',
     { objects, values: pullSecret, facts: secret(false, '') },
-    ['fail', 'skip'],
+    ['pass', 'fail', 'skip'],
   ],
   [
     'XV-810',
     'it is another kind',
     { objects, values: pullSecret, facts: secret(true, 'Opaque') },
-    ['fail', 'skip'],
+    ['pass', 'fail', 'skip'],
   ],
 ];
 
@@ -169,7 +135,10 @@ test.each(table)('%s %s', async (id, _, situation, expected) => {
 });
 
 test.each([
-  ['ghcr.io/ml-rust/xerv', 'Whether the nodes can pull the image was not checked.'],
+  [
+    'ghcr.io/ml-rust/xerv',
+    'Whether the nodes can pull ghcr.io/ml-rust/xerv, and for which architectures it is built, was not checked.',
+  ],
   [
     'r/x',
     'Whether the nodes can pull r/x, and for which architectures it is built, was not checked.',
@@ -187,12 +156,6 @@ describe('fixes', () => {
   ])('%s', async (id, situation) => {
     const values = fix((await runCheck(id, situation))[0], situation.values ?? {});
     expect((await statusesOf(id, { ...situation, values }))[0]).toBe('pass');
-  });
-  test('XV-810 restricts the pods to nodes that can run the image', async () => {
-    const facts = arch('arm64', 'amd64');
-    const { nodeSelector } = fix((await runCheck('XV-810', { objects, facts }))[0], {});
-    const there = [makeWorkload({ pod: { nodeSelector } })];
-    expect((await statusesOf('XV-810', { objects: there, facts }))[0]).toBe('pass');
   });
   test('XV-810 keeps the pods off Windows', async () => {
     const { nodeSelector } = fix((await runCheck('XV-810', { objects, facts: windows }))[0], {});

@@ -89,3 +89,18 @@ test.each([
   const found = await runChecks([reading], checkInput({}), clusterOf({ unknown: ['server'] }));
   expect(found).toMatchObject([{ status: expected }]);
 });
+
+test.each([
+  ['kubectl -n xerv create secret tls a', 'absent', true],
+  ['kubectl label namespace xerv a=b', 'absent', true],
+  ['kubectl label namespace other a=b', 'absent', false],
+  ['kubectl -n xerv create secret tls a', 'present', false],
+] as const)('%s creates the %s namespace first: %s', async (command, namespaceState, creates) => {
+  const advises = check('XV-4', {
+    run: () => warn('No.', { remedies: [{ text: 'Run:', command }] }),
+  });
+  const [found] = await runChecks([advises], { ...checkInput({}), namespaceState }, clusterOf({}));
+  expect(
+    found?.remedies?.[0]?.command?.startsWith('kubectl --context test create namespace xerv\n'),
+  ).toBe(creates);
+});

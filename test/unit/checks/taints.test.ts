@@ -18,7 +18,7 @@ describe('taints that do not reserve nodes for workloads are explained, never to
     ['karpenter.sh/unregistered', 'Karpenter', 'describe nodeclaims'],
     ['node.kubernetes.io/disk-pressure', 'not well', 'describe nodes'],
     ['CriticalAddonsOnly', 'reserved for the cluster’s own pods', undefined],
-    ['node-role.kubernetes.io/control-plane', 'Add worker nodes', undefined],
+    ['node-role.kubernetes.io/infra', 'Add worker nodes', undefined],
     ['nvidia.com/gpu', 'GPU', undefined],
     ['virtual-kubelet.io/provider', 'are virtual', undefined],
   ])('%s', async (key, words, command) => {
@@ -93,4 +93,27 @@ test('Fargate nodes are full by design: more come if a profile selects the names
   expect(verdict?.status).toBe('warn');
   expect(verdict?.remedies?.filter(({ changes }) => changes)).toEqual([]);
   expect(verdict?.remedies?.[0]?.text).toContain('Fargate profile');
+});
+
+describe('the taint of the control plane', () => {
+  const key = 'node-role.kubernetes.io/control-plane';
+  test('is removed where there is no other node', async () => {
+    expect((await onNodesWith(key))?.remedies?.[0]?.command).toBe(
+      `kubectl taint nodes --all ${key}-`,
+    );
+  });
+  test('stays beside a worker node', async () => {
+    const nodes = allNodes(makeNode('n1', taint(key)), makeNode('n2', free(0)));
+    const advice = JSON.stringify((await judge({ nodes, workload: {} }))?.remedies);
+    expect(advice).toContain('Add worker nodes');
+    expect(advice).not.toContain('--all');
+  });
+});
+
+test('full nodes only warn beside a cluster autoscaler', async () => {
+  const nodes = allNodes(makeNode('n1', free(0)));
+  expect(await judge({ nodes, workload: {} })).toMatchObject({ status: 'fail' });
+  expect(
+    await judge({ nodes: { ...nodes, source: 'the cluster autoscaler' }, workload: {} }),
+  ).toMatchObject({ status: 'warn' });
 });

@@ -112,7 +112,7 @@ describe('parseInvocation', () => {
       },
     ]);
     expect(parse('install --set a=1 b=2').problems).toMatchObject([
-      { next: expect.stringContaining("--set 'a=1,b=2'") },
+      { next: expect.stringContaining('--set a=1 --set b=2') },
     ]);
     expect(parse('explain a b').problems).toMatchObject([
       { next: expect.stringMatching(/--help$/) },

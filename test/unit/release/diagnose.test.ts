@@ -95,9 +95,31 @@ describe('images', () => {
   });
 
   test('a registry that refuses the credentials is not told to get some', () => {
-    const spec = { imagePullSecrets: [{ name: 'login' }] };
+    const spec = {
+      imagePullSecrets: [{ name: 'login' }],
+      containers: [{ name: 'xerv', image: 'registry.example/xerv:1' }],
+    };
     const pods = [makePod('xerv-0', { ...waiting('ErrImagePull', '403 Forbidden'), spec })];
     expect(only(makeSnapshot({ pods })).diagnosis.next).toMatch(/describe secret login$/);
+  });
+
+  test.each(['403 Forbidden', 'not found', ''])(
+    'the default image may not be published: %s',
+    (said) => {
+      const { diagnosis } = only(
+        makeSnapshot({ pods: [makePod('xerv-0', waiting('ErrImagePull', said))] }),
+      );
+      expect(diagnosis.message).toContain('may not be published');
+      expect(diagnosis.next).toContain('--image REPOSITORY:TAG');
+    },
+  );
+
+  test('explains a crash on another architecture', () => {
+    const pods = [makePod('xerv-0', waiting('CrashLoopBackOff'))];
+    const logs = new Map([[logKey('xerv-0', 'xerv'), ['exec /usr/bin/xerv: exec format error']]]);
+    const { diagnosis } = only(makeSnapshot({ pods, logs }));
+    expect(diagnosis.message).toContain(`${image} is not built for this node’s architecture`);
+    expect(diagnosis.next).toContain('--image REPOSITORY:TAG');
   });
 
   test('takes the cause from the events where the back-off hides it', () => {

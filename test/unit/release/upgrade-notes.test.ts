@@ -80,3 +80,12 @@ test('KEDA’s new minimum is a note for releases that leave it to the chart, or
   expect(noteFor({ enabled: true, minReplicaCount: 2 })).toEqual([]);
   expect(noteFor({ enabled: false })).toEqual([]);
 });
+
+test('only releases with a global registry get its note', () => {
+  const notesFor = (values: Tree) =>
+    notesBetween(release('0.4.0', values), release('0.5.0', values)).filter(({ note }) =>
+      note.startsWith('global.'),
+    );
+  expect(notesFor({ global: { imageRegistry: 'mirror.example' } })).toHaveLength(1);
+  expect(notesFor({ global: { imageRegistry: '', imagePullSecrets: [] } })).toEqual([]);
+});

@@ -44,6 +44,11 @@ xerv:
   podLabels: {db: main}
 `;
 
+  it('of a parent chart keeps the global registry', () => {
+    const { values } = read(parent.replace('region: eu', 'imageRegistry: m.example'));
+    expect(values).toMatchObject({ replicaCount: 3, global: { imageRegistry: 'm.example' } });
+  });
+
   it('of a parent chart gives what stands under xerv:, with its comments', () => {
     const { values, text, notices } = read(parent);
     expect(values).toEqual({ replicaCount: 3, podLabels: { db: 'main' } });

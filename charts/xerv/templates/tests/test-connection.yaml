@@ -9,9 +9,9 @@ spec:
   serviceAccountName: {{ include "xerv.serviceAccountName" . | quote }}
   automountServiceAccountToken: false
   enableServiceLinks: false
-  {{- with .Values.imagePullSecrets }}
+  {{- with include "xerv.imagePullSecrets" . }}
   imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
+    {{- . | nindent 4 }}
   {{- end }}
   {{- with include "xerv.podSecurityContext" . }}
   securityContext:

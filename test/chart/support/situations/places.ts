@@ -66,7 +66,7 @@ export const onPlaces: readonly Situation[] = [
       'XV-901': ['fail'],
       'XV-107': ['unknown'],
       'XV-801': ['unknown'],
-      'XV-810': ['unknown', 'unknown', 'skip'],
+      'XV-810': ['unknown', 'skip'],
     },
   },
   {
@@ -94,8 +94,14 @@ export const onPlaces: readonly Situation[] = [
     says: { 'XV-801': ['fail'] },
   },
   { on: 'tainted-nodes', what: 'tainted nodes', says: { 'XV-801': ['fail'] } },
-  { on: 'mixed-nodes', what: 'another processor', says: { 'XV-810': ['warn', 'skip'] } },
-  { on: 'arm-nodes', what: 'only another processor', says: { 'XV-810': ['fail', 'skip'] } },
+  { on: 'mixed-nodes', what: 'another processor', says: { 'XV-810': ['pass', 'skip'] } },
+  { on: 'arm-nodes', what: 'only another processor', says: { 'XV-810': ['pass', 'skip'] } },
+  {
+    on: 'bare',
+    what: 'a global value of other charts',
+    values: { global: { storageClass: 'fast' } },
+    says: { 'XV-908': ['warn'] },
+  },
   {
     on: 'strict-namespace',
     what: 'quota, limits and Pod Security',

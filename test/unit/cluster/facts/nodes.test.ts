@@ -146,6 +146,9 @@ describe('what adds nodes to a cluster without any', () => {
     expect(nodes).toMatchObject({ total: 0, seen: [], complete: true });
     if (source) expect(nodes.source).toContain(source);
     else expect(nodes.source).toBeUndefined();
+    const items = [{ metadata: { name: 'n1' } }];
+    const withNode = await lookAt({ '/api/v1/nodes': { metadata: {}, items }, ...answers });
+    expect(withNode.source).toBe(nodes.source);
   });
 });
 

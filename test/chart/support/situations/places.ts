@@ -66,7 +66,7 @@ export const onPlaces: readonly Situation[] = [
       'XV-901': ['fail'],
       'XV-107': ['unknown'],
       'XV-801': ['unknown'],
-      'XV-810': ['unknown', 'skip'],
+      'XV-810': ['unknown', 'unknown', 'skip'],
     },
   },
   {

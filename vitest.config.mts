@@ -1,3 +1,4 @@
+import { delimiter, join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
 
@@ -11,6 +12,9 @@ const setupFiles = ['test/support/seed.ts'];
 
 // The control plane, helm and kubectl spend a third of their time on garbage collection otherwise.
 Object.assign(process.env, { GOGC: '400', GOMEMLIMIT: '700MiB' });
+
+// As after a global install, so that printed commands begin with the program's name.
+process.env.PATH = [join(import.meta.dirname, 'test/support/bin'), process.env.PATH].join(delimiter);
 
 /** Ends a run with the line that CI counts the tests by. */
 const closingLine: Reporter = {

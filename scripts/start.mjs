@@ -30,6 +30,9 @@ async function runOnPlayground(tools) {
     env: {
       ...process.env,
       KUBECONFIG: kubeconfig,
+      // Printed commands then name the playground's kubeconfig, and ours begin with `npm start`.
+      XERV_DEPLOY_KUBECONFIG: kubeconfig,
+      XERV_PLAYGROUND: '1',
       XERV_DEPLOY_HELM: tools.helm4,
       XERV_DEPLOY_KUBECTL: tools.kubectl,
       // Keeps the wizard's saved sessions apart from those for the user's own clusters.
@@ -55,6 +58,5 @@ What to try next, on the same playground:
   npm start -- stop                                                 (stops the playground)
 
 Or look at it yourself:
-  export KUBECONFIG=${kubeconfig}
-  ${kubectl} -n xerv get pods,pvc`);
+  ${kubectl} --kubeconfig "${kubeconfig}" -n xerv get pods,pvc`);
 }

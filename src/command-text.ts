@@ -2,6 +2,7 @@ import { type CommandName, commandTable, type FlagGroup } from './cli/command-ta
 import { flagArguments } from './cli/flag.ts';
 import { flagsOf } from './cli/flag-table.ts';
 import type { FlagValues, GivenFlags } from './cli/flag-values.ts';
+import { type Command, commandOf, mapCalls, pack, unpack } from './shell/command.ts';
 import { maskUrl } from './values/mask.ts';
 
 /** What a printed command must contain so that it acts on the same target when a user pastes it. */
@@ -13,10 +14,12 @@ export interface CommandTarget {
   readonly release: string;
   /** The user's values for the flags in {@link repeated}, if any. */
   readonly flags: RepeatedFlags | undefined;
-  /** How the user starts this program, if not by its plain name. */
+  /** How the user starts this program, if not by its plain name: a {@link Command}. */
   readonly program?: string | undefined;
   /** What the user typed. A function, because JSON output has the target and must not have this. */
   readonly typed?: (() => TypedCommand) | undefined;
+  /** Whether the way to start this program gives a flag that value anyway. */
+  readonly implies?: (flag: string, value: string) => boolean;
 }
 
 /** A command as the user typed it. */
@@ -92,16 +95,23 @@ export function commandTarget(
     flags: readRepeatedFlags(flags),
     program,
     typed: () => ({ command, operands, flags: typed }),
+    // `npm start` sets the playground's files.
+    ...(unpack(program ?? '').calls[0]?.program === 'npm' && {
+      implies: (name, value) =>
+        ['kubeconfig', 'values-out'].includes(name) &&
+        !typed.has(name) &&
+        flags.text(name) === value,
+    }),
   };
 }
 
 /** A kubectl command that a user can paste. */
-export function kubectlCommand(target: CommandTarget, ...args: readonly string[]): string {
+export function kubectlCommand(target: CommandTarget, ...args: readonly string[]): Command {
   return join('kubectl', toCluster('kubectl', target), namespaceFlag(target), args);
 }
 
 /** A helm command that a user can paste. */
-export function helmCommand(target: CommandTarget, ...args: readonly string[]): string {
+export function helmCommand(target: CommandTarget, ...args: readonly string[]): Command {
   return join('helm', args, toCluster('helm', target), namespaceFlag(target));
 }
 
@@ -119,7 +129,7 @@ export function typedCommand(
   target: CommandTarget,
   changes: FlagChanges = {},
   command?: CommandName,
-): string {
+): Command {
   const typed = target.typed?.();
   const name = command ?? typed?.command ?? 'install';
   const isSame = name === typed?.command;
@@ -161,39 +171,51 @@ export function ownCommand(
   target: CommandTarget,
   command: CommandName,
   ...args: readonly string[]
-): string {
-  const { context, release, flags = {}, program = 'create-xerv-deploy' } = target;
+): Command {
+  const { context, release, flags = {}, program } = target;
   const { groups } = commandTable[command];
   const names = Object.keys(flags).filter((name) =>
     (repeated[name] ?? ['target']).some((group) => groups.includes(group)),
   );
   const hasRelease = flagsOf(groups).some(({ name }) => name === 'release');
-  const line = join(
+  const words = [
     command,
     args,
     groups.includes('target') ? flag('context', [context]) : [],
     hasRelease ? namespaceFlag(target) : [],
     !hasRelease || release === 'xerv' ? [] : ['--release', release],
-    names.flatMap((name) => flag(name, flags[name])),
-  );
-  return `${program} ${line}`;
+    names.flatMap((name) =>
+      flag(
+        name,
+        flags[name]?.filter((value) => !target.implies?.(name, value)),
+      ),
+    ),
+  ];
+  return startedAs(program, ...words.flat());
 }
 
-/** Advice without the commands of this program, for screens that offer to do the same. */
-export function withoutOwnCommands(text: string): string {
-  return text.replaceAll(/: (?:npx )?create-xerv-deploy .*$/gm, '.');
+/** A command of this program, started as the user did. */
+export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
+  const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
+  return pack([{ ...start, args: [...start.args, ...args.map(maskUrl)], isOwn: true }]);
 }
 
-/**
- * Adds the target's cluster flags to each kubectl, helm, flux, linkerd and istioctl command in
- * shell lines.
- * @param lines one command or pipeline per line
- */
-export function addClusterFlags(target: CommandTarget, lines: string): string {
-  return lines.replace(
-    /(?<=^|\| |&& )(kubectl|helm(?! repo )|flux|linkerd|istioctl)(?= )/gm,
-    (program) => join(program, toCluster(program as Program, target)),
-  );
+/** Advice for a screen whose keys do what the commands of this program would. */
+export function adviceForKeys(text: string): string {
+  const { before, calls, rest } = unpack(text);
+  if (calls.length === 0) return text;
+  const hasKey = calls[0]?.isOwn && before.endsWith(': ');
+  return (hasKey ? `${before.slice(0, -2)}.` : before + pack(calls)) + adviceForKeys(rest);
+}
+
+/** Leads a command that was made without a target to the target's cluster. */
+export function onCluster(target: CommandTarget, command: Command): Command {
+  return mapCalls(command, (call) => {
+    const { program, args } = call;
+    const isLocal =
+      !Object.hasOwn(clusterFlags, program) || (program === 'helm' && args[0] === 'repo');
+    return isLocal ? call : { ...call, args: [...toCluster(program as Program, target), ...args] };
+  });
 }
 
 function toCluster(program: Program, { context, flags }: CommandTarget): string[] {
@@ -211,15 +233,6 @@ function namespaceFlag({ namespace }: CommandTarget): string[] {
   return namespace === '' ? [] : ['-n', namespace];
 }
 
-function join(program: string, ...parts: readonly (readonly string[])[]): string {
-  return shellLine(program, ...parts.flat());
-}
-
-/** Quotes words for a POSIX shell, and masks passwords in URLs. */
-export function shellLine(...words: readonly string[]): string {
-  return words.map(maskUrl).map(quote).join(' ');
-}
-
-function quote(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+function join(program: string, ...parts: readonly (readonly string[])[]): Command {
+  return commandOf(program, ...parts.flat());
 }

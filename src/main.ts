@@ -20,6 +20,7 @@ import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
 import { openPlainUi } from './plain/wizard-ui.ts';
 import { reportFailure, reportForcedExit } from './report-failure.ts';
+import { findOwnProgram } from './shell/own-program.ts';
 import { finalExitCode, listenForSignals } from './signals.ts';
 import { wizard } from './wizard/wizard.ts';
 
@@ -33,7 +34,7 @@ void main(process);
 async function main(proc: NodeJS.Process): Promise<void> {
   const args = proc.argv.slice(2);
   trimVariables(proc.env);
-  const parsed = parseInvocation(args, proc.env);
+  const parsed = parseInvocation(args, proc.env, findOwnProgram(packageRoot, proc.env));
   const terminal = detectTerminal(proc, parsed.flags);
   const palette = createPalette(terminal);
   const say = sayOn(proc.stderr, terminal);
@@ -78,7 +79,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     show,
     say,
     ask: terminal.draws
-      ? createAsk(signal)
+      ? createAsk(signal, terminal.shell)
       : createLineAsk({ stdin: proc.stdin, write: show, signal }),
     openUi: async () => {
       const { stdin, stdout, env } = proc;
@@ -86,7 +87,8 @@ async function main(proc: NodeJS.Process): Promise<void> {
       if (!terminal.draws) return openPlainUi({ stdin, say: show, palette, signal, interrupt });
       if (!terminal.colors) env.FORCE_COLOR = '0';
       const { openInkUi } = await import('./ui/open.tsx');
-      return openInkUi({ stdin, stdout, unicode: terminal.unicode, signal, interrupt });
+      const { unicode, shell } = terminal;
+      return openInkUi({ stdin, stdout, unicode, shell, signal, interrupt });
     },
     signal,
     cleanup,

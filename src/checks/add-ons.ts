@@ -1,4 +1,5 @@
 import type { Controller } from '../cluster/reads/controllers.ts';
+import { type Command, cmd, inTurn } from '../shell/command.ts';
 
 /** `Deployment istio-system/istiod: 1 of 2 ready (1.30.4)`. */
 export function controllerText({ namespace, name, wanted, ready, version }: Controller): string {
@@ -6,8 +7,11 @@ export function controllerText({ namespace, name, wanted, ready, version }: Cont
   return `Deployment ${namespace}/${name}: ${ready} of ${wanted} ready${suffix}`;
 }
 
-export function inspectCommand({ namespace, name }: Controller): string {
-  return `kubectl -n ${namespace} describe deployment ${name}\nkubectl -n ${namespace} logs deployment/${name}`;
+export function inspectCommand({ namespace, name }: Controller): Command {
+  return inTurn(
+    cmd`kubectl -n ${namespace} describe deployment ${name}`,
+    cmd`kubectl -n ${namespace} logs deployment/${name}`,
+  );
 }
 
 /** The details of a verdict on controllers without a ready pod. */
@@ -18,9 +22,11 @@ export const describeDown = (down: readonly Controller[]) => ({
   remedies: [
     {
       text: 'See why:',
-      command: down
-        .map(({ namespace, name }) => `kubectl -n ${namespace} describe deployment ${name}`)
-        .join('\n'),
+      command: inTurn(
+        ...down.map(
+          ({ namespace, name }) => cmd`kubectl -n ${namespace} describe deployment ${name}`,
+        ),
+      ),
     },
   ],
 });

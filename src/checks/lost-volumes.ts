@@ -1,4 +1,5 @@
 import type { VolumeTopology } from '../cluster/scheduling/place.ts';
+import { cmd } from '../shell/command.ts';
 import type { Remedy } from './types.ts';
 
 /** The volume of a PVC that no node of the cluster can use: its node or its whole zone is gone. */
@@ -35,9 +36,9 @@ export function lostVolumeRemedies(
   namespace: string,
   { pod, hasCopies }: { readonly pod: string | undefined; readonly hasCopies: boolean },
 ): readonly Remedy[] {
-  const objects = [`pvc/${volume.claim}`, ...(pod ? [`pod/${pod}`] : [])].join(' ');
+  const objects = [`pvc/${volume.claim}`, ...(pod ? [`pod/${pod}`] : [])];
   // Without --wait=false, kubectl may wait for good: the StatefulSet makes both again at once.
-  const command = `kubectl -n ${namespace} delete ${objects} --ignore-not-found --wait=false`;
+  const command = cmd`kubectl -n ${namespace} delete ${objects} --ignore-not-found --wait=false`;
   return [
     {
       text:

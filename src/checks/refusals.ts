@@ -4,6 +4,7 @@ import type { workload } from '../cluster/reads/workload.ts';
 import type { ValueOf } from '../cluster/reads.ts';
 import { asClause, explainRefusal, type RefusalReason, readRefusal } from '../cluster/refusal.ts';
 import { typedCommand } from '../command-text.ts';
+import { cmd } from '../shell/command.ts';
 import { correctName } from '../values/target-names.ts';
 import type { Remedy, Verdict } from './types.ts';
 import { fail } from './verdicts.ts';
@@ -96,7 +97,7 @@ function replicaRemedies(
     ...(canKeep ? [keep] : []),
     {
       text: `${canKeep ? 'Or set' : 'Set'} it to the number in the values:`,
-      command: `kubectl -n ${target.namespace} scale ${kind.toLowerCase()}/${name} --replicas=${values.replicaCount}`,
+      command: cmd`kubectl -n ${target.namespace} scale ${kind.toLowerCase()}/${name} --replicas=${values.replicaCount}`,
     },
   ];
 }

@@ -1,6 +1,7 @@
 import type { Deployment } from '../cluster/deployment.ts';
 import { type Cluster, Unread } from '../cluster/reads.ts';
-import { addClusterFlags } from '../command-text.ts';
+import { onCluster } from '../command-text.ts';
+import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import type { Check, Finding, Remedy, Verdict } from './types.ts';
 import { unknown, unread } from './verdicts.ts';
 
@@ -32,19 +33,25 @@ export async function runChecks(
       ? remedy
       : {
           ...remedy,
-          command: addClusterFlags(deployment.target, withNamespace(command, deployment)),
+          command: onCluster(deployment.target, withNamespace(command, deployment)),
         };
   }
 }
 
 /** Before the first install, a command that writes to the namespace must create it. */
 function withNamespace(
-  command: string,
+  command: Command,
   { target: { namespace }, namespaceState }: Deployment,
-): string {
-  const writes = [`-n ${namespace} create `, `label namespace ${namespace} `];
-  return namespaceState === 'absent' && writes.some((words) => command.includes(words))
-    ? `kubectl create namespace ${namespace}\n${command}`
+): Command {
+  const writes = [
+    ['-n', namespace, 'create'],
+    ['label', 'namespace', namespace],
+  ];
+  const needsIt = unpack(command).calls.some(({ args }) =>
+    writes.some((words) => words.every((word, index) => args[index] === word)),
+  );
+  return namespaceState === 'absent' && needsIt
+    ? inTurn(cmd`kubectl create namespace ${namespace}`, command)
     : command;
 }
 

@@ -1,3 +1,4 @@
+import { cmd } from '../shell/command.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Remedy } from './types.ts';
 
@@ -44,8 +45,7 @@ export const withoutMesh: Remedy = {
 };
 
 /** HTTPRoute is in the standard channel since v1.0. */
-export const installGatewayApi: Remedy = {
+export const installGatewayApi = {
   text: 'Install the Gateway API.',
-  command:
-    'kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.4.0/standard-install.yaml',
-};
+  command: cmd`kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.4.0/standard-install.yaml`,
+} satisfies Remedy;

@@ -1,3 +1,4 @@
+import { type Command, cmd } from '../shell/command.ts';
 import type { Remedy } from './types.ts';
 
 interface Taint {
@@ -10,10 +11,10 @@ interface KnownTaint {
   /** Continues the sentence "Nodes with the taint KEY". */
   readonly text: string;
   /** Command that shows more. */
-  readonly command?: string;
+  readonly command?: Command;
 }
 
-const pods = 'kubectl -n kube-system get pods';
+const pods = cmd`kubectl -n kube-system get pods`;
 
 /**
  * Taints that do not reserve nodes for workloads: their nodes start, fail, shut down or belong to
@@ -24,7 +25,7 @@ const knownTaints: readonly KnownTaint[] = [
   {
     keys: /^node\.cilium\.io\//,
     text: 'wait for Cilium. If that lasts, look at its pods.',
-    command: `${pods} -l k8s-app=cilium`,
+    command: cmd`kubectl -n kube-system get pods -l k8s-app=cilium`,
   },
   {
     keys: /^node\.cloudprovider\.kubernetes\.io\/uninitialized$/,
@@ -34,12 +35,12 @@ const knownTaints: readonly KnownTaint[] = [
   {
     keys: /^ToBeDeletedByClusterAutoscaler$|^DeletionCandidateOfClusterAutoscaler$/,
     text: 'are being removed by the cluster autoscaler. Its status says why.',
-    command: 'kubectl -n kube-system describe configmap cluster-autoscaler-status',
+    command: cmd`kubectl -n kube-system describe configmap cluster-autoscaler-status`,
   },
   {
     keys: /^karpenter\.sh\//,
     text: 'are being started or removed by Karpenter. Its NodeClaims say why.',
-    command: 'kubectl describe nodeclaims',
+    command: cmd`kubectl describe nodeclaims`,
   },
   {
     keys: /^CriticalAddonsOnly$|^components\.gke\.io\//,
@@ -55,7 +56,7 @@ const knownTaints: readonly KnownTaint[] = [
   },
   {
     keys: /^eks\.amazonaws\.com\/compute-type$/,
-    text: 'take only the one pod that Fargate started each for. Fargate starts more if a Fargate profile selects the namespace: aws eks list-fargate-profiles --cluster-name CLUSTER',
+    text: `take only the one pod that Fargate started each for. Fargate starts more if a Fargate profile selects the namespace: ${cmd`aws eks list-fargate-profiles --cluster-name CLUSTER`}`,
   },
   {
     keys: /^virtual-kubelet\.io\//,
@@ -64,7 +65,7 @@ const knownTaints: readonly KnownTaint[] = [
   {
     keys: /^node\.kubernetes\.io\/|^node\.cloudprovider\.kubernetes\.io\//,
     text: 'are not well, says Kubernetes. Their conditions say why.',
-    command: 'kubectl describe nodes',
+    command: cmd`kubectl describe nodes`,
   },
   {
     // Most drivers and agents use such names, for example ebs.csi.aws.com/agent-not-ready.
@@ -89,7 +90,7 @@ export function explainWithoutWorkers(taints: readonly Taint[], nodes: number): 
   return [
     {
       text: `The cluster has only its control plane. To use ${nodes === 1 ? 'this machine' : 'these machines'} for everything:`,
-      command: `kubectl taint nodes --all ${[...removals].join(' ')}`,
+      command: cmd`kubectl taint nodes --all ${[...removals]}`,
     },
     ...explainTaints(taints.filter((taint) => !isControlPlane(taint))),
   ];

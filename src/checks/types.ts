@@ -1,5 +1,6 @@
 import type { Deployment } from '../cluster/deployment.ts';
 import type { Cluster } from '../cluster/reads.ts';
+import type { Command } from '../shell/command.ts';
 import type { Path } from '../values/tree.ts';
 
 /** Topics of checks, in the order of the output. */
@@ -32,7 +33,7 @@ export interface Remedy {
   /** Flags that make the changes, or whose value only the user knows: `--image REPOSITORY:TAG`. */
   readonly flags?: string;
   /** Can be pasted as it is; several lines are several commands. */
-  readonly command?: string;
+  readonly command?: Command;
   readonly changes?: readonly ValueChange[];
 }
 

@@ -5,6 +5,7 @@ import type { ReadApi } from '../cluster/types.ts';
 import { type CommandTarget, kubectlCommand, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { createFromPipe, secretCommand } from '../secret-command.ts';
+import { chain, mapCalls } from '../shell/command.ts';
 import { isSecretName } from '../values/mask.ts';
 import { urlProblem } from '../values/server-url.ts';
 import { defaultPort, type ServerName, servers, urlKey } from '../values/servers.ts';
@@ -47,14 +48,17 @@ export async function adviseUrlSecret(
   const host = await findHost(api, target, server, metadata.labels[instanceLabel]);
   // Not an argument of kubectlCommand, which would take the template for a password.
   const template = `redis://:{{index .data "${password}" | base64decode | urlquery}}@${host}`;
-  const get = `${kubectlCommand(target, 'get', 'secret', source)} -o go-template='${template}'`;
+  const get = mapCalls(kubectlCommand(target, 'get', 'secret', source), (call) => ({
+    ...call,
+    args: [...call.args, '-o', `go-template=${template}`],
+  }));
   const where = host.startsWith('HOST') ? `, with the address of your ${product} for HOST` : '';
   const isUrl = read(key).includes('://');
   return {
     ...(!isUrl && {
       message: `Secret ${source} holds only the password of ${product}, not its URL.`,
     }),
-    next: `${another}${where}:\n${get} | ${createFromPipe(target, { name, key: urlKey })}\n${use}`,
+    next: `${another}${where}:\n${chain(get, '|', createFromPipe(target, { name, key: urlKey }))}\n${use}`,
   };
 }
 

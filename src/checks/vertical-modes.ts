@@ -2,6 +2,7 @@ import type { Deployment } from '../cluster/deployment.ts';
 import { server } from '../cluster/reads/server.ts';
 import { vpa } from '../cluster/reads/vpa.ts';
 import type { Cluster, ValueOf } from '../cluster/reads.ts';
+import { cmd, inTurn } from '../shell/command.ts';
 import { getNode } from '../values/tree.ts';
 import { describeDown, isAtLeast } from './add-ons.ts';
 import type { Remedy, Verdict } from './types.ts';
@@ -14,10 +15,10 @@ const modePath = ['vpa', 'updateMode'] as const;
 
 export const installVpa: Remedy = {
   text: 'Install the Vertical Pod Autoscaler.',
-  command: [
-    'helm repo add autoscalers https://kubernetes.github.io/autoscaler',
-    'helm upgrade --install vpa autoscalers/vertical-pod-autoscaler -n kube-system',
-  ].join('\n'),
+  command: inTurn(
+    cmd`helm repo add autoscalers https://kubernetes.github.io/autoscaler`,
+    cmd`helm upgrade --install vpa autoscalers/vertical-pod-autoscaler -n kube-system`,
+  ),
 };
 export const vpaOff: Remedy = {
   text: 'Or turn it off.',

@@ -1,5 +1,5 @@
-import { shellLine } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { cmd } from '../shell/command.ts';
 import type { Flag } from './flag.ts';
 import { translateForeign } from './foreign-flags.ts';
 
@@ -82,7 +82,7 @@ export function findFlagsTakenByNpm(
       'npm passes on only the flags after --. Nothing was changed.',
       ...(mayLackNamespace ? [`"${words.join(' ')}" may belong to -n, which npm keeps, too.`] : []),
     ].join(' '),
-    next: `Run this instead: ${shellLine(...start, ...translateForeign(again).args)}`,
+    next: `Run this instead: ${cmd`${start} ${translateForeign(again).args}`}`,
   };
 }
 
@@ -113,6 +113,8 @@ function startOf({ args, unexpected }: Arrived, environment: Environment): strin
       return ['npm', 'create', 'xerv-deploy', '--', ...others];
     case 'exec':
       return ['npx', 'create-xerv-deploy', ...others];
+    case 'start':
+      return ['npm', 'start', '--', ...others];
     case 'run':
     case 'run-script':
       // The npm script contains the other arguments.

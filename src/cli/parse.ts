@@ -1,5 +1,6 @@
-import { commandTarget, typedCommand } from '../command-text.ts';
+import { commandTarget, startedAs, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import type { Command } from '../shell/command.ts';
 import { suggest } from '../suggest.ts';
 import { findPasswordsInArguments } from '../values/credentials.ts';
 import { type CommandName, commandNames, commandTable } from './command-table.ts';
@@ -19,8 +20,8 @@ export interface Invocation {
   readonly commandGiven: boolean;
   readonly operands: readonly string[];
   readonly flags: FlagValues;
-  /** How to start the program again, if not by its plain name: npx installs no command. */
-  readonly program: 'npx create-xerv-deploy' | undefined;
+  /** How to start the program again, if not by its plain name. */
+  readonly program: Command | undefined;
   /** Flags set by an environment variable, not by an argument. */
   readonly fromEnvironment: ReadonlySet<string>;
   /** Flags given as arguments. */
@@ -38,11 +39,15 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * Parses the arguments (without node and script) and the XERV_DEPLOY_* variables. Arguments
  * override variables. Never throws: errors are in `problems`.
  */
-export function parseInvocation(given: readonly string[], environment: Environment): Invocation {
+export function parseInvocation(
+  given: readonly string[],
+  environment: Environment,
+  program?: Command,
+): Invocation {
   const { args, changes, problems: foreign } = translateForeign(given);
-  const { isCutByNpm, ...typed } = parseOwn(given, environment);
+  const { isCutByNpm, ...typed } = parseOwn(given, environment, program);
   if (isCutByNpm || args === given) return typed;
-  const { isCutByNpm: _, ...invocation } = parseOwn(args, environment);
+  const { isCutByNpm: _, ...invocation } = parseOwn(args, environment, program);
   const [first] = changes;
   const others = [...foreign, ...invocation.problems];
   if (first === undefined) return { ...invocation, problems: others };
@@ -62,18 +67,16 @@ export function parseInvocation(given: readonly string[], environment: Environme
 function parseOwn(
   given: readonly string[],
   environment: Environment,
+  program: Command | undefined,
 ): Invocation & { readonly isCutByNpm: boolean } {
   const problems: Problem[] = [...findPasswordsInArguments(given)];
   const args = given.map((argument) => withPlainDashes(argument, problems));
   const tokens = readTokens(args);
-  const program = /^(?:exec|init|run(?:-script)?)$/.test(environment.npm_command ?? '')
-    ? 'npx create-xerv-deploy'
-    : undefined;
   const positionals = positionalsOf(tokens);
   const word = positionals[0]?.value;
   const command = readCommand(word, problems);
   const flags = flagsOf(commandTable[command].groups);
-  const seeHelp = `All flags: ${program ?? 'create-xerv-deploy'} ${command} --help`;
+  const seeHelp = `All flags: ${startedAs(program, command, '--help')}`;
 
   const values = new Map<string, (string | boolean)[]>();
   for (const token of tokens) {

@@ -1,3 +1,4 @@
+import { detectShell, type Shell } from '../shell/dialects.ts';
 import type { FlagValues } from './flag-values.ts';
 
 /** What the terminal, or whatever the program runs in, supports. */
@@ -9,6 +10,8 @@ export interface Terminal {
   readonly colors: boolean;
   /** Whether the output can show more than ASCII. */
   readonly unicode: boolean;
+  /** Where the user pastes printed commands. */
+  readonly shell: Shell;
 }
 
 interface Streams {
@@ -43,6 +46,7 @@ export function detectTerminal(streams: Streams, flags: FlagValues): Terminal {
     draws: interactive && isTerminal && !isDumb && !isTiny && !plain,
     colors: stdout.isTTY === true && !isDumb && !plain && !env.NO_COLOR && !flags.isOn('no-color'),
     unicode: platform === 'win32' ? Boolean(env.WT_SESSION) : hasUnicodeLocale(env) && !isDumb,
+    shell: detectShell(env, platform),
   };
 }
 

@@ -1,4 +1,4 @@
-import { shellLine } from '../command-text.ts';
+import { type Command, cmd, withVariables } from '../shell/command.ts';
 
 /** A cloud's command line, with the commands that help after a failed login. */
 export interface Cloud {
@@ -15,7 +15,8 @@ interface Known {
   readonly kubeconfig: (names: readonly string[], file: string | undefined) => string;
 }
 
-const inFile = (file: string | undefined) => (file ? `${shellLine(`KUBECONFIG=${file}`)} ` : '');
+const inFile = (file: string | undefined, command: Command) =>
+  withVariables(file ? { KUBECONFIG: file } : {}, command);
 
 const clouds: readonly Known[] = [
   {
@@ -23,25 +24,31 @@ const clouds: readonly Known[] = [
       /arn:aws[\w-]*:eks:([\w-]+):\d*:cluster\/([\w-]+)|\.eks\.amazonaws\.com|executable (?:\S*\/)?aws(?:-iam-authenticator)? /,
     login: 'aws sso login',
     kubeconfig: ([region, name], file) =>
-      `${inFile(file)}aws eks update-kubeconfig${region ? ` --region ${region}` : ''} --name ${name ?? 'CLUSTER'}`,
+      inFile(
+        file,
+        cmd`aws eks update-kubeconfig ${region ? ['--region', region] : []} --name ${name ?? 'CLUSTER'}`,
+      ),
   },
   {
     pattern:
       /\bgke_([a-z0-9.:-]+)_([a-z0-9-]+)_([a-z0-9-]+)|gke-gcloud-auth-plugin|gcp auth plugin/,
     login: 'gcloud auth login',
     kubeconfig: ([project, location, name], file) =>
-      `${inFile(file)}gcloud container clusters get-credentials ${name ?? 'CLUSTER'}${location ? ` --location ${location} --project ${project}` : ''}`,
+      inFile(
+        file,
+        cmd`gcloud container clusters get-credentials ${name ?? 'CLUSTER'} ${location && project ? ['--location', location, '--project', project] : []}`,
+      ),
   },
   {
     pattern: /\.azmk8s\.io|azure auth plugin|executable (?:\S*\/)?kubelogin /,
     login: 'az login',
     kubeconfig: (_, file) =>
-      `az aks get-credentials --resource-group GROUP --name CLUSTER${file ? ` ${shellLine('--file', file)}` : ''}`,
+      cmd`az aks get-credentials --resource-group GROUP --name CLUSTER ${file ? ['--file', file] : []}`,
   },
   {
     pattern: /\.k8s\.ondigitalocean\.com|executable (?:\S*\/)?doctl /,
     login: 'doctl auth init',
-    kubeconfig: (_, file) => `${inFile(file)}doctl kubernetes cluster kubeconfig save CLUSTER`,
+    kubeconfig: (_, file) => inFile(file, cmd`doctl kubernetes cluster kubeconfig save CLUSTER`),
   },
 ];
 

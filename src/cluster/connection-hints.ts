@@ -1,5 +1,6 @@
 import { kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { cmd } from '../shell/command.ts';
 import { type Cloud, findCloud } from './clouds.ts';
 import type { FailureContext } from './failure-context.ts';
 
@@ -177,7 +178,7 @@ export function explainConnection(
       cloud: findCloud(`${context} ${server} ${why}`, target?.flags?.kubeconfig?.[0]),
       tryLogin: target
         ? kubectlCommand({ ...target, namespace: '' }, 'get', 'namespaces')
-        : 'kubectl get namespaces',
+        : cmd`kubectl get namespaces`,
     };
     return {
       message: message(place, names),

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod/mini';
 import type { Problem } from '../errors.ts';
+import { cmd } from '../shell/command.ts';
 import { type ChosenEntries, readChosenEntries } from './chosen-entries.ts';
 import { setClock } from './connection-hints.ts';
 import type { FailureContext } from './failure-context.ts';
@@ -142,8 +143,7 @@ export async function explainStaleCredential(
 const renewal: Readonly<Record<StaleCredential['what'], string>> = {
   'client certificate':
     "Get a new kubeconfig from a cluster admin, or log in again with your provider's command line. On a kubeadm cluster: kubeadm certs renew admin.conf",
-  token:
-    'Log in again, or get a new one from a cluster admin. For a ServiceAccount: kubectl create token NAME',
+  token: `Log in again, or get a new one from a cluster admin. For a ServiceAccount: ${cmd`kubectl create token NAME`}`,
 };
 
 function durationText(milliseconds: number): string {

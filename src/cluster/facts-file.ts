@@ -4,6 +4,7 @@ import { exitCodes } from '../exit-codes.ts';
 import type { Cleanup } from '../files/cleanup.ts';
 import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { type WriteResult, writeFileAtomically } from '../files/write-file.ts';
+import { printCommands } from '../shell/print.ts';
 import { type Cluster, type Fact, known, type Read, unreadReasons } from './reads.ts';
 
 /** The content of a facts file. A new version means that older files no longer work. */
@@ -104,7 +105,7 @@ export function writeFactsFile(
   saved: SavedFacts,
   cleanup: Cleanup,
 ): Promise<WriteResult> {
-  return writeFileAtomically(path, `${JSON.stringify(saved, null, 2)}\n`, {
+  return writeFileAtomically(path, `${printCommands(JSON.stringify(saved, null, 2))}\n`, {
     mode: 0o600,
     backup: false,
     cleanup,

@@ -1,5 +1,5 @@
-import { shellLine } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { commandOf } from '../shell/command.ts';
 import { explainConnection } from './connection-hints.ts';
 import { type FailureContext, settingOf } from './failure-context.ts';
 import { explainRefusal, refusalOf } from './refusal.ts';
@@ -32,7 +32,7 @@ function grantAdvice(why: string, about: FailureContext): string {
   const namespace = about.target?.namespace;
   // An admin runs it, so it has none of this user's flags.
   if (home && account && namespace)
-    return `Ask a cluster admin to give this ServiceAccount a role in namespace ${namespace}:\n${shellLine('kubectl', '-n', namespace, 'create', 'rolebinding', account, '--clusterrole=edit', `--serviceaccount=${home}:${account}`)}`;
+    return `Ask a cluster admin to give this ServiceAccount a role in namespace ${namespace}:\n${commandOf('kubectl', '-n', namespace, 'create', 'rolebinding', account, '--clusterrole=edit', `--serviceaccount=${home}:${account}`)}`;
   const user = about.access?.impersonateUser;
   return user
     ? `Ask a cluster admin to grant it to ${user}, or change ${settingOf('as', about)}.`

@@ -38,7 +38,7 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
   const list = finalizers.join(', ');
   const known = finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)));
   const owner = known?.[1] ?? 'whoever set it';
-  const patch = JSON.stringify({ metadata: { finalizers: null } });
+  const patch = 'metadata: {finalizers: null}';
   const command = kubectlCommand(
     { ...target, namespace },
     ...['patch', resource, name, '--type=merge', '-p', patch],

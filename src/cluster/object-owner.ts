@@ -1,3 +1,4 @@
+import { type Command, chain, cmd } from '../shell/command.ts';
 import type { Workload } from './objects.ts';
 
 /** A tool that manages the release from its own source and reverts changes made here. */
@@ -5,9 +6,9 @@ export interface Owner {
   /** Such as `Flux (HelmRelease flows/xerv)`. */
   readonly name: string;
   /** The command that pauses the tool, if it has one. */
-  readonly pause?: string;
+  readonly pause?: Command;
   /** The commands that remove the tool's own object, and keep what it manages. */
-  readonly release?: string;
+  readonly release?: Command;
 }
 
 type Marks = Pick<Workload['metadata'], 'labels' | 'annotations' | 'ownerReferences'> &
@@ -25,8 +26,8 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
     const name = application.replace('_', '/');
     return {
       name: `Argo CD (Application ${name})`,
-      pause: `argocd app set ${name} --sync-policy none`,
-      release: `argocd app delete ${name} --cascade=false`,
+      pause: cmd`argocd app set ${name} --sync-policy none`,
+      release: cmd`argocd app delete ${name} --cascade=false`,
     };
   },
   ({ managedFields }) => {
@@ -57,12 +58,12 @@ function fluxOwner(
   const name = labels[`${controller}.toolkit.fluxcd.io/name`];
   const namespace = labels[`${controller}.toolkit.fluxcd.io/namespace`];
   if (!name || !namespace) return undefined;
-  const object = `${kind.toLowerCase()} ${name} -n ${namespace}`;
+  const object = [kind.toLowerCase(), name, '-n', namespace];
   return {
     name: `Flux (${kind} ${namespace}/${name})`,
-    pause: `flux suspend ${object}`,
+    pause: cmd`flux suspend ${object}`,
     // Flux removes what a suspended object manages from its care, not from the cluster.
-    release: `flux suspend ${object} && flux delete ${object}`,
+    release: chain(cmd`flux suspend ${object}`, '&&', cmd`flux delete ${object}`),
   };
 }
 

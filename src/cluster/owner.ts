@@ -1,4 +1,4 @@
-import { addClusterFlags, type CommandTarget } from '../command-text.ts';
+import { type CommandTarget, onCluster } from '../command-text.ts';
 import { bundledServerOf } from '../values/bundled-server.ts';
 import { identityLabels, type ManifestObject, workloadsOf } from './manifest.ts';
 import { type Owner, ownerOf, sourceOf } from './object-owner.ts';
@@ -32,7 +32,7 @@ export async function readOwner(
   const [owner] = objects.flatMap(({ metadata }) => ownerOf(metadata) ?? []);
   if (!owner) return live.find((read) => !read.ok) ?? { ok: true, value: undefined };
   const { pause } = owner;
-  return { ok: true, value: pause ? { ...owner, pause: addClusterFlags(target, pause) } : owner };
+  return { ok: true, value: pause ? { ...owner, pause: onCluster(target, pause) } : owner };
 }
 
 /** Like {@link readOwner}, for callers that only mention an owner if they see one. */

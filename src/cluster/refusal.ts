@@ -1,3 +1,4 @@
+import { type Command, cmd } from '../shell/command.ts';
 import type { ApiFailure } from './api-result.ts';
 
 /** The release that the refused change belongs to, if known. */
@@ -13,10 +14,10 @@ interface Rule {
   /** What to do next. */
   readonly next: string;
   /** A command that shows more; it lacks the flags that choose the cluster. */
-  readonly command?: (names: readonly string[], context: ReleaseContext) => string;
+  readonly command?: (names: readonly string[], context: ReleaseContext) => Command;
 }
 
-const inNamespace = ({ namespace }: ReleaseContext) => (namespace ? ` -n ${namespace}` : '');
+const inNamespace = ({ namespace }: ReleaseContext) => (namespace ? ['-n', namespace] : []);
 const quotaMessage = (quota = '') => `Quota ${quota} has too little room.`.replace('  ', ' ');
 const changeOrAsk = 'Change what the message names, or ask a cluster admin for an exemption.';
 
@@ -62,7 +63,7 @@ const refusals = {
       /"sh\.helm\.release\.v1\.[^"]+\.v1" is forbidden: (?:exceeded|failed) quota: ([^,\s:]+)/,
     message: ([quota]) => quotaMessage(quota),
     next: 'helm records the release in a Secret. Delete Secrets that nothing uses, or have the quota raised. This lists them:',
-    command: (_, context) => `kubectl${inNamespace(context)} get secrets`,
+    command: (_, context) => cmd`kubectl ${inNamespace(context)} get secrets`,
   },
   'record-quota': {
     pattern:
@@ -70,7 +71,7 @@ const refusals = {
     message: ([, quota]) => quotaMessage(quota),
     next: 'helm keeps a Secret for each of the last ten revisions. Delete the oldest, or have the quota raised. This lists them:',
     command: ([release], context) =>
-      `kubectl${inNamespace(context)} get secrets -l owner=helm,name=${release} --sort-by=.metadata.creationTimestamp`,
+      cmd`kubectl ${inNamespace(context)} get secrets -l owner=helm,name=${release} --sort-by=.metadata.creationTimestamp`,
   },
   quota: {
     pattern:
@@ -80,7 +81,7 @@ const refusals = {
         ? `Quota ${quota} requires requests or limits that the pods do not set.`
         : quotaMessage(quota),
     next: 'Ask for less (resources, storage.size, replicaCount), set the requests and limits that the quota requires, or have it raised.',
-    command: (_, context) => `kubectl${inNamespace(context)} describe resourcequota`,
+    command: (_, context) => cmd`kubectl ${inNamespace(context)} describe resourcequota`,
   },
   'pod-security': {
     pattern: /is forbidden: violates PodSecurity "([^"]+)"/,
@@ -101,7 +102,7 @@ const refusals = {
     pattern: /no (PriorityClass) with name (\S+) was found|(RuntimeClass) "([^"]+)" not found/,
     message: ([kind, name]) => `There is no ${kind} ${name}.`,
     next: 'Choose one that exists; this lists them:',
-    command: ([kind = '']) => `kubectl get ${kind.toLowerCase()}`,
+    command: ([kind = '']) => cmd`kubectl get ${kind.toLowerCase()}`,
   },
   'account-missing': {
     pattern: /serviceaccount "([^"]+)" not found/,

@@ -6,6 +6,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { describeTarget } from '../plain/event-lines.ts';
 import { findPods } from '../release/find-pods.ts';
 import { cannotListen, forwardApi } from '../release/forward-api.ts';
+import { cmd } from '../shell/command.ts';
 
 const whoReachesIt =
   'The API has no password: every user and program on this machine can control XERV, and so can web pages in your browser.';
@@ -28,7 +29,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
           `${palette.signs.done} The API of ${pod} is at ${url} until you press Ctrl+C.`,
         ),
         `${palette.careful(palette.signs.warning)} ${whoReachesIt}`,
-        `  Try it: curl ${url}/api/v1/status`,
+        `  Try it: ${cmd`curl ${url}/api/v1/status`}`,
       ];
       show(`${lines.join('\n')}\n`);
     };

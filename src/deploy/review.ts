@@ -1,7 +1,7 @@
 import { byCause } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding } from '../checks/types.ts';
-import { withoutOwnCommands } from '../command-text.ts';
+import { adviceForKeys } from '../command-text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { ReleaseClaim } from '../release/claims.ts';
 import { describeForgotten } from '../release/pipelines/forgotten.ts';
@@ -28,7 +28,7 @@ export function reviewScreen(plan: Plan, { hasKey = false } = {}): readonly Line
     ...others.flatMap((finding) => findingLines({ ...finding, evidence: [], remedies: [] })),
     ...effectLines(plan.preview),
     // The wizard has keys and options for what the commands do.
-    ...warningLines({ ...plan, notices: plan.notices.map(withoutOwnCommands) }, mostOnScreen),
+    ...warningLines({ ...plan, notices: plan.notices.map(adviceForKeys) }, mostOnScreen),
     ...passedLines(findings),
     blank,
     ...choiceLines(plan, mostOnScreen),

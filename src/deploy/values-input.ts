@@ -1,9 +1,10 @@
 import type { CommandContext } from '../command-context.ts';
-import { addClusterFlags, commandTarget, shellLine, typedCommand } from '../command-text.ts';
+import { commandTarget, onCluster, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { questions } from '../questions/catalogue.ts';
 import { flagOf } from '../questions/question.ts';
+import { chain, mapCalls } from '../shell/command.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { ValuesDocument } from '../values/document.ts';
 import { parseHeader } from '../values/header.ts';
@@ -115,8 +116,11 @@ function shellFor({ invocation, env }: CommandContext, path: string): Shell {
   // Standard input can be read only once.
   const isFree = path === '-' || !given.includes('-');
   return {
-    file: path === '-' ? 'FILE' : shellLine(path),
-    through: (line) => `${addClusterFlags(target, line)} ${isFree ? `| ${command}` : '> FILE'}`,
+    file: path === '-' ? 'FILE' : path,
+    through: (line) =>
+      isFree
+        ? chain(onCluster(target, line), '|', command)
+        : mapCalls(onCluster(target, line), (call) => ({ ...call, output: 'FILE' })),
     environment: env,
   };
 }

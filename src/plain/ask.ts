@@ -1,5 +1,6 @@
 import { confirm, input, select } from '@inquirer/prompts';
 import { toTerminal } from '../printable.ts';
+import type { Shell } from '../shell/dialects.ts';
 import { fold } from './fold.ts';
 
 /** Questions on a terminal. */
@@ -19,21 +20,21 @@ export class AskCancelled extends Error {}
 /**
  * @param signal ends an open question with AskCancelled
  */
-export function createAsk(signal: AbortSignal): Ask {
+export function createAsk(signal: AbortSignal, shell: Shell): Ask {
   const context = { signal };
   return {
     confirm: (question) =>
-      answered(confirm({ message: toMessage(question), default: false }, context)),
+      answered(confirm({ message: toMessage(question, shell), default: false }, context)),
     choose: (question, choices) =>
-      answered(select({ message: toMessage(question), choices }, context)),
+      answered(select({ message: toMessage(question, shell), choices }, context)),
     typed: async (question, expected) =>
-      (await answered(input({ message: toMessage(question) }, context))).trim() === expected,
+      (await answered(input({ message: toMessage(question, shell) }, context))).trim() === expected,
   };
 }
 
 /** Inquirer neither cleans its text nor wraps it between words. */
-function toMessage(question: string): string {
-  return fold(toTerminal(question), process.stdout.columns - '? '.length);
+function toMessage(question: string, shell: Shell): string {
+  return fold(toTerminal(question), process.stdout.columns - '? '.length, shell);
 }
 
 async function answered<T>(question: Promise<T>): Promise<T> {

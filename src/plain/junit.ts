@@ -1,5 +1,6 @@
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, statuses } from '../checks/types.ts';
+import { printCommands } from '../shell/print.ts';
 
 /**
  * Findings as a JUnit report for CI systems: a suite for each category, a case for each finding. An
@@ -55,7 +56,7 @@ function formatCase(finding: Finding): string[] {
 
 /** Text for XML 1.0, which has no place for most control characters. */
 function toXml(text: string): string {
-  return text
+  return printCommands(text)
     .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '')
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')

@@ -1,4 +1,6 @@
 import { toAscii, toTerminal } from '../printable.ts';
+import type { Shell } from '../shell/dialects.ts';
+import { printCommands } from '../shell/print.ts';
 import { fold } from './fold.ts';
 
 /** Standard output or standard error. */
@@ -13,18 +15,18 @@ interface Stream {
  * of the cluster could rewrite the screen. Pipes get the same, since they may end on a screen.
  */
 export function printOn(stream: Stream): (text: string) => void {
-  return (text) => void stream.write(toTerminal(text));
+  return (text) => void stream.write(toTerminal(printCommands(text)));
 }
 
 /** The same for people: wrapped to the terminal's width, and in ASCII where it has no Unicode. */
 export function sayOn(
   stream: Stream,
-  { unicode }: { readonly unicode: boolean },
+  { unicode, shell }: { readonly unicode: boolean; readonly shell?: Shell },
 ): (text: string) => void {
   return (text) => {
     const safe = toTerminal(text);
     const shown = unicode ? safe : toAscii(safe);
-    stream.write(fold(shown, stream.isTTY ? stream.columns : undefined));
+    stream.write(fold(shown, stream.isTTY ? stream.columns : undefined, shell));
   };
 }
 

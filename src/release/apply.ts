@@ -1,5 +1,5 @@
 import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
-import { addClusterFlags, ownCommand } from '../command-text.ts';
+import { onCluster, ownCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import type { Problem } from '../errors.ts';
 import { describeState, isUntouched, recoveryCommands } from './describe-state.ts';
@@ -174,10 +174,9 @@ async function* failInHelm(
       {
         message: failure.message,
         why: failure.detail,
-        next: [
-          failure.next,
-          ...(failure.command ? [addClusterFlags(target, failure.command)] : []),
-        ].join('\n'),
+        next: [failure.next, ...(failure.command ? [onCluster(target, failure.command)] : [])].join(
+          '\n',
+        ),
       },
     ],
     next,

@@ -161,7 +161,8 @@ export function namespaceEnding(
   const erased = claims.flatMap(({ volume }) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
   );
-  const patch = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+  // YAML, because shells disagree about the quotes of JSON.
+  const patch = 'spec: {persistentVolumeReclaimPolicy: Retain}';
   const anywhere = { ...target, namespace: '' };
   return [
     `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,

@@ -1,6 +1,8 @@
 import { Box, useWindowSize } from 'ink';
+import { useContext } from 'react';
 import { breakCommands } from '../plain/fold.ts';
 import { findDetails, type Line, type Sign, widthOf } from '../plain/line.ts';
+import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
 
 /** Each sign with its colour; both say the same. */
@@ -36,6 +38,7 @@ function Row({
   readonly line: Line;
   readonly indent: number;
 }) {
+  const { shell } = useContext(Look);
   const [mark, color] = sign ? signs[sign] : [];
   const taken = indent + (label === undefined ? 0 : widthOf(label)) + (sign ? 2 : 0);
   return (
@@ -51,7 +54,7 @@ function Row({
         </Box>
       )}
       <Box flexDirection="column">
-        {breakCommands(text, room - taken)
+        {breakCommands(text, room - taken, shell)
           .split('\n')
           .map((line, index) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own

@@ -1,4 +1,5 @@
 import { createContext } from 'react';
+import type { Shell } from '../shell/dialects.ts';
 
 /** Shared by all screens: the cluster in the heading, and whether the terminal shows Unicode. */
-export const Look = createContext({ place: '', unicode: true });
+export const Look = createContext({ place: '', unicode: true, shell: 'posix' as Shell });

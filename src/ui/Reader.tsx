@@ -1,7 +1,9 @@
 import { useWindowSize } from 'ink';
-import { useState } from 'react';
+import { useContext, useState } from 'react';
 import { foldRows } from '../plain/fold.ts';
+import type { Shell } from '../shell/dialects.ts';
 import type { Reply } from '../wizard/ui.ts';
+import { Look } from './Look.ts';
 import { Screen } from './Screen.tsx';
 import { useKeys } from './use-keys.ts';
 
@@ -18,7 +20,7 @@ const frame = { columns: 2, rows: 5 };
 export function Reader({ title, text, onReply }: ReaderProps) {
   const { columns, rows } = useWindowSize();
   const [top, setTop] = useState(0);
-  const lines = breakLines(text, columns - frame.columns);
+  const lines = breakLines(text, columns - frame.columns, useContext(Look).shell);
   const room = rows - frame.rows;
   const last = Math.max(0, lines.length - room);
   const scroll = (by: number) => setTop((now) => Math.min(last, Math.max(0, now + by)));
@@ -43,9 +45,9 @@ export function Reader({ title, text, onReply }: ReaderProps) {
 }
 
 /** Each line takes one row. */
-function breakLines(text: string, width: number): readonly string[] {
+function breakLines(text: string, width: number, shell: Shell): readonly string[] {
   const row = new RegExp(`.{1,${width}}`, 'gu');
-  return foldRows(text, width)
+  return foldRows(text, width, shell)
     .split('\n')
     .flatMap((line) => line.match(row) ?? ['']);
 }

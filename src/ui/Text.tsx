@@ -2,6 +2,7 @@
 import { Text as InkText, type TextProps, Transform } from 'ink';
 import { Children, useContext } from 'react';
 import { toAscii, toTerminal } from '../printable.ts';
+import { printCommands } from '../shell/print.ts';
 import { Look } from './Look.ts';
 
 /**
@@ -9,8 +10,8 @@ import { Look } from './Look.ts';
  * and a terminal without Unicode gets ASCII.
  */
 export function Text({ children, ...style }: TextProps) {
-  const { unicode } = useContext(Look);
-  const clean = (text: string) => toTerminal(unicode ? text : toAscii(text));
+  const { unicode, shell } = useContext(Look);
+  const clean = (text: string) => printCommands(toTerminal(unicode ? text : toAscii(text)), shell);
   const text = (
     <InkText {...style}>
       {Children.map(children, (child) => (typeof child === 'string' ? clean(child) : child))}

@@ -1,6 +1,7 @@
 import { Box, render, useApp } from 'ink';
 import type { ReactNode } from 'react';
 import type { ReleaseEvent } from '../release/events.ts';
+import type { Shell } from '../shell/dialects.ts';
 import type { Reply, Ui } from '../wizard/ui.ts';
 import { Busy } from './Busy.tsx';
 import { Choice } from './Choice.tsx';
@@ -16,6 +17,7 @@ interface InkUiOptions {
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   readonly unicode: boolean;
+  readonly shell: Shell;
   /** Aborts on Ctrl+C and on signals, and closes the open screen. */
   readonly signal: AbortSignal;
   /** What Ctrl+C does: the terminal sends it as a key. */
@@ -23,11 +25,11 @@ interface InkUiOptions {
 }
 
 /** The wizard as screens in the terminal's alternate buffer. */
-export function openInkUi({ stdin, stdout, unicode, signal, interrupt }: InkUiOptions): Ui {
+export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: InkUiOptions): Ui {
   let place = '';
   let screens = 0;
   const frame = (screen: ReactNode) => (
-    <Look value={{ place, unicode }}>
+    <Look value={{ place, unicode, shell }}>
       <Keyboard interrupt={interrupt} />
       <WithHelp>{screen}</WithHelp>
     </Look>

@@ -1,3 +1,4 @@
+import { printCommands } from '../shell/print.ts';
 import { lineBreakOf } from './format.ts';
 
 /** The release that a values file belongs to, from the file's first lines. */
@@ -18,7 +19,7 @@ const fields = ['context', 'cluster', 'namespace', 'release'] as const;
  */
 export function formatHeader(target: FileTarget, command: string): string {
   return [
-    `# ${marker} values of this release. To use them: ${command}`,
+    `# ${marker} values of this release. To use them: ${printCommands(command)}`,
     ...fields.map((field) => `#   ${field}: ${target[field]}`),
   ].join('\n');
 }

@@ -1,13 +1,14 @@
 import * as z from 'zod/mini';
+import { type Command, cmd } from '../shell/command.ts';
 import { readYaml } from './yaml.ts';
 
 /** A file that is no values file, or not yet. */
 export interface OtherFile {
   /** What it is; follows the file's name. */
   readonly what: string;
-  /** A shell line that prints the values. */
-  readonly print?: string;
-  /** What to do if there is no such line. */
+  /** A command that prints the values. */
+  readonly print?: Command;
+  /** What to do if there is no such command. */
   readonly next?: string;
 }
 
@@ -29,7 +30,7 @@ const holders: Readonly<Record<string, string>> = {
 
 /**
  * Recognizes what helm and kubectl print, and a chart's description.
- * @param file the file's path, quoted for a shell
+ * @param file the file's path
  */
 export function recognizeOutput(text: string, file: string): OtherFile | undefined {
   const [, release, namespace] =
@@ -60,22 +61,21 @@ function recognizeManifest(documents: readonly unknown[], file: string): OtherFi
   const what = `holds Kubernetes objects (${shown}), not values.`;
   const holder = kinds.find((kind) => Object.hasOwn(holders, kind));
   if (holder) {
-    const path = `jsonpath='{${holders[holder]}}'`;
-    return { what, print: `kubectl create --dry-run=client -f ${file} -o ${path}` };
+    const path = `jsonpath={${holders[holder]}}`;
+    return { what, print: cmd`kubectl create --dry-run=client -f ${file} -o ${path}` };
   }
   for (const { metadata } of objects) {
     const release = metadata?.annotations?.['meta.helm.sh/release-name'];
     const namespace = metadata?.annotations?.['meta.helm.sh/release-namespace'];
     if (isName(release) && isName(namespace)) return { what, print: getValues(release, namespace) };
   }
-  return { what, next: `To apply them as they are: kubectl apply -f ${file}` };
+  return { what, next: `To apply them as they are: ${cmd`kubectl apply -f ${file}`}` };
 }
 
-function getValues(release: string, namespace: string): string {
-  return `helm get values ${release} -n ${namespace}`;
+function getValues(release: string, namespace: string): Command {
+  return cmd`helm get values ${release} -n ${namespace}`;
 }
 
-/** Whether it may stand in a shell line as it is. */
 function isName(text: unknown): text is string {
   return typeof text === 'string' && /^[a-z\d][a-z\d.-]*$/.test(text);
 }

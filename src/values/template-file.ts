@@ -1,3 +1,4 @@
+import { cmd, pack } from '../shell/command.ts';
 import type { OtherFile } from './other-file.ts';
 import { leaves, type Path, type Tree } from './tree.ts';
 
@@ -63,9 +64,14 @@ export function describeTemplate(
   const what = `is a template that nobody has filled in: it holds ${placeholders.slice(0, 3).join(', ')}${more}.`;
   const names = placeholders.map((one) => /^\$\{?(\w+)\}?$/.exec(one)?.[1]);
   if (names.every((name) => name !== undefined)) {
-    const missing = names.filter((name) => !environment[name]).map((name) => `${name}=VALUE `);
-    const only = quote(names.map((name) => `\${${name}}`).join(' '));
-    return { what, print: `${missing.join('')}envsubst ${only} < ${file}` };
+    const missing = names.filter((name) => !environment[name]).map((name) => [name, 'VALUE']);
+    const only = names.map((name) => `\${${name}}`).join(' ');
+    return {
+      what,
+      print: pack([
+        { program: 'envsubst', args: [only], variables: Object.fromEntries(missing), input: file },
+      ]),
+    };
   }
   // A condition or loop needs the tool itself.
   if (
@@ -74,17 +80,13 @@ export function describeTemplate(
     )
   )
     return { what, next: 'Have the tool fill it in that it was written for, and use the result.' };
-  return { what, print: ['sed', ...placeholders.map(replacement), file].join(' ') };
+  return { what, print: cmd`sed ${placeholders.flatMap(replacement)} ${file}` };
 }
 
-function replacement(placeholder: string): string {
+function replacement(placeholder: string): string[] {
   const delimiter = ['|', '#', '~'].find((one) => !placeholder.includes(one)) ?? ',';
   const pattern = placeholder.replace(/[.*[\]^$\\]/g, '\\$&');
-  return `-e ${quote(['s', pattern, 'VALUE', 'g'].join(delimiter))}`;
-}
-
-function quote(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
+  return ['-e', ['s', pattern, 'VALUE', 'g'].join(delimiter)];
 }
 
 function unique(list: readonly string[]): readonly string[] {

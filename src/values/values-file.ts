@@ -1,4 +1,5 @@
 import type { Problem } from '../errors.ts';
+import { type Command, cmd, mapCalls } from '../shell/command.ts';
 import { chartDefaults } from './chart-values.ts';
 import type { ValuesDocument } from './document.ts';
 import { type OtherFile, recognizeOutput } from './other-file.ts';
@@ -21,10 +22,9 @@ const sharedPaths: readonly Path[] = [
 
 /** The user's shell, for lines that make a file usable. */
 export interface Shell {
-  /** The file's path, quoted. */
   readonly file: string;
   /** A line of this program that reads what another line prints. */
-  readonly through: (line: string) => string;
+  readonly through: (line: Command) => Command;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
@@ -40,7 +40,7 @@ export function parseValuesFile(
   bundled: boolean,
   { file, through, environment }: Shell = {
     file: name,
-    through: (line) => `${line} > FILE`,
+    through: (line) => mapCalls(line, (call) => ({ ...call, output: 'FILE' })),
     environment: {},
   },
 ): ParsedDocument {
@@ -69,12 +69,12 @@ export function parseValuesFile(
   const { document, warnings } = parsed;
   const values = document.toTree();
   if (isTree(values.sops) && 'mac' in values.sops)
-    return refuse({ what: 'is encrypted with sops.', print: `sops -d ${file}` });
+    return refuse({ what: 'is encrypted with sops.', print: cmd`sops -d ${file}` });
   const isParents = bundled && isTree(values[chartKey]);
   if (isParents && !isForParent(values))
     return refuse({
       what: `has values below ${chartKey}:, as for a parent chart, and others of this chart beside them.`,
-      print: `yq .${chartKey} ${file}`,
+      print: cmd`yq .${chartKey} ${file}`,
     });
   const shared = sharedPaths.filter((path) => getNode(values, path));
   const used = isParents ? ownSection(document, shared) : document;

@@ -1,20 +1,23 @@
 import { type TypedCommand, typedCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import { yesNo } from '../questions/question.ts';
+import { withVariables } from '../shell/command.ts';
+import { setKinds } from '../values/set.ts';
+import { setFlag } from '../values/set-flag.ts';
 import { currentValues, targetOf, type WizardState } from './state.ts';
 
 /**
- * The command that does the same without the wizard, on one line and quoted for a POSIX shell. A URL
+ * The command that does the same without the wizard. A URL
  * with a password stands in a variable, whose value the user adds.
  * @param needsName whether consent needs the release's name
  */
 export function commandOf(state: WizardState, needsName: boolean): string {
   const variables = currentValues(state)
     .answers.filter(({ isSecret }) => isSecret)
-    .map(({ question }) => `${environmentVariable({ name: question.flag })}=… `);
+    .map(({ question }) => [environmentVariable({ name: question.flag }), '...']);
   const target = { ...targetOf(state), typed: () => chosenCommand(state) };
   const command = typedCommand(target, needsName ? { confirm: [state.choices.release] } : {});
-  return `${variables.join('')}${command}`;
+  return withVariables(Object.fromEntries(variables), command);
 }
 
 /** Flags that no screen asks about; the command repeats them. */
@@ -38,7 +41,7 @@ export function chosenCommand(state: WizardState): TypedCommand {
         ({ question, text }) =>
           [question.flag, [question.choices === yesNo ? text !== 'false' : text]] as const,
       ),
-      ['set-json', pairs(choices.edits)],
+      ...editFlags(choices.edits),
       ['skip-check', pairs(choices.skips)],
       ['manual-changes', state.manualChanges ? [state.manualChanges] : []],
       ['pipeline', choices.pipeline ? [choices.pipeline] : []],
@@ -46,4 +49,19 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ...passedOn.map((name) => [name, context.flags.list(name)] as const),
     ]),
   };
+}
+
+/** @param edits JSON by path */
+function editFlags(edits: Readonly<Record<string, string>>): [string, string[]][] {
+  const paths = Object.keys(edits);
+  const flags = Object.entries(edits).map(([path, json]) =>
+    // Only flags of one kind apply in their order, which matters where paths overlap.
+    paths.some((other) => other !== path && (other.startsWith(path) || path.startsWith(other)))
+      ? { kind: 'set-json', expression: `${path}=${json}` }
+      : setFlag(path, JSON.parse(json)),
+  );
+  return setKinds.map((name) => [
+    name,
+    flags.flatMap(({ kind, expression }) => (kind === name ? expression : [])),
+  ]);
 }

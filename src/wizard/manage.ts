@@ -1,4 +1,4 @@
-import { withoutOwnCommands } from '../command-text.ts';
+import { adviceForKeys } from '../command-text.ts';
 import type { Line } from '../plain/line.ts';
 import { type ReleaseStatus, readStatus } from '../release/status.ts';
 import { chooseRevision } from './choose-revision.ts';
@@ -99,6 +99,6 @@ function statusLines({
     ...problems
       .flatMap(problemLines)
       // The options do the same.
-      .map((line) => ({ ...line, text: withoutOwnCommands(line.text) })),
+      .map((line) => ({ ...line, text: adviceForKeys(line.text) })),
   ];
 }

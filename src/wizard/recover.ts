@@ -1,4 +1,4 @@
-import { withoutOwnCommands } from '../command-text.ts';
+import { adviceForKeys } from '../command-text.ts';
 import { readLiveState } from '../deploy/live-state.ts';
 import type { Line } from '../plain/line.ts';
 import { isAboutImage } from '../release/causes/image.ts';
@@ -76,7 +76,7 @@ function failureLines({ event }: Failure): readonly Line[] {
     ),
     ...problems.flatMap(({ why, next }): Line[] => [
       ...(why ? [{ text: why, tone: 'faint' as const }] : []),
-      ...(next ? [{ text: withoutOwnCommands(next) }] : []),
+      ...(next ? [{ text: adviceForKeys(next) }] : []),
     ]),
   ];
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/release/apply.ts';
 import { readStatus } from '../../src/release/status.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { printed } from '../support/printed.ts';
 import {
   install,
   makePlan,
@@ -102,7 +103,7 @@ describeCluster('status', (cluster) => {
 
     expect(status.health).toBe('absent');
     expect(status.summary).toContain('An earlier one left its data: data-xerv-0.');
-    expect(status.problems[0]?.next).toContain(
+    expect(printed(status.problems[0]?.next)).toContain(
       `status --context ${cluster.context} -n ${other.namespace}`,
     );
   });

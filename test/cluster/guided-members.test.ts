@@ -80,11 +80,10 @@ describeCluster('raft members', (cluster) => {
     const seven = ['upgrade', '--replicas', '7', '--yes', '-o', 'json'];
     const { code, stdout } = await place.run(seven);
     expect(code).toBe(3);
-    const [, fix = ''] = /--set-json '([^']+)'/.exec(stdout) ?? [];
-    expect(JSON.parse(`"${fix}"`)).toBe('podAntiAffinity.type="preferred"');
+    expect(stdout).toContain('--set podAntiAffinity.type=preferred');
 
     const done = await withMajority(api, namespace, () =>
-      place.run([...seven, '--set-json', 'podAntiAffinity.type="preferred"']),
+      place.run([...seven, '--set', 'podAntiAffinity.type=preferred']),
     );
 
     expect(done.code, `${done.stdout}${done.stderr}`).toBe(0);

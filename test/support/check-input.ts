@@ -12,6 +12,7 @@ import { coalesce } from '../../src/values/merge.ts';
 import { valuesSchema } from '../../src/values/schema/index.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { fakeTransport } from '../unit/cluster/fake-transport.ts';
+import { printed } from './printed.ts';
 import type { FactName, FactValue } from './reads.ts';
 
 export type KnownFacts = { readonly [Name in FactName]?: FactValue<Name> };
@@ -90,7 +91,7 @@ export async function runCheck(
   const check = catalogue.find((candidate) => candidate.id === id);
   if (!check) throw new Error(`no check ${id}`);
   const input = checkInput(situation);
-  return check.applies(input) ? run(check, input, clusterOf(situation)) : [];
+  return check.applies(input) ? printed(await run(check, input, clusterOf(situation))) : [];
 }
 
 /** The statuses of what one check says. */

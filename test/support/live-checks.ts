@@ -8,6 +8,7 @@ import { recordProblems } from '../../src/deploy/record-problems.ts';
 import type { Target } from '../../src/release/target.ts';
 import type { TargetState } from '../../src/release/target-state.ts';
 import type { ReleaseReader } from '../../src/release/types.ts';
+import { printed } from './printed.ts';
 import type { FactValue } from './reads.ts';
 
 /** Checks that ask the API server about one change, so that saved facts cannot answer them. */
@@ -55,5 +56,5 @@ export async function runLiveChecks(
     },
     cluster,
   );
-  return [...found].sort((one, other) => one.check.localeCompare(other.check));
+  return printed([...found]).sort((one, other) => one.check.localeCompare(other.check));
 }

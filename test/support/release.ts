@@ -37,6 +37,7 @@ import { lastWorkingRevision } from '../../src/release/working-revisions.ts';
 import type { PendingSecret } from '../../src/values/secrets.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { type ClusterUser, kubectl, kubectlJson, type SharedCluster } from './cluster.ts';
+import { printed } from './printed.ts';
 import { runCommand } from './run-command.ts';
 
 /** The helms that everything must work with. */
@@ -288,7 +289,7 @@ export async function run<T>(
   for (;;) {
     const next = await events.next();
     if (next.done) return { events: seen, result: next.value };
-    seen.push(next.value);
-    onEvent(next.value);
+    seen.push(printed(next.value));
+    onEvent(printed(next.value));
   }
 }

@@ -3,15 +3,14 @@ import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isMissing, offlineShell } from '../support/shells.ts';
 import { openTerminal, program } from '../support/terminal.ts';
-
-const isMissing = (shell: string) => spawnSync(shell, ['-c', 'exit 0']).status !== 0;
 
 let folder: string;
 let env: Record<string, string>;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'xerv-completion-'));
-  env = { PATH: `${folder}:${process.env.PATH}`, HOME: folder };
+  env = { ...offlineShell, PATH: `${folder}:${process.env.PATH}`, HOME: folder };
   await symlink(program, join(folder, 'create-xerv-deploy'));
   await writeFile(join(folder, 'my values.yaml'), '');
 });

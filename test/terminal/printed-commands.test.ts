@@ -132,8 +132,7 @@ async function openSite(cluster: SharedCluster) {
   await symlink(cluster.tools.helm4, join(bin, 'helm'));
   await symlink(cluster.tools.kubectl, join(bin, 'kubectl'));
   const ours = join(bin, 'create-xerv-deploy');
-  await writeFile(ours, `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`);
-  await chmod(ours, 0o755);
+  await symlink(program, ours);
 
   const env = { PATH: `${bin}:${process.env.PATH}`, HOME: home };
   const paste = (line = 'false'): Promise<CommandResult> =>

@@ -3,6 +3,7 @@ import { keda } from '../../cluster/reads/keda.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
 import { services } from '../../cluster/reads/services.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
@@ -18,10 +19,10 @@ const isKeda = ({ values }: Deployment) => scalerOf(values) === 'keda';
 
 const installKeda: Remedy = {
   text: 'Install KEDA.',
-  command: [
-    'helm repo add kedacore https://kedacore.github.io/charts',
-    'helm upgrade --install keda kedacore/keda -n keda --create-namespace',
-  ].join('\n'),
+  command: inTurn(
+    cmd`helm repo add kedacore https://kedacore.github.io/charts`,
+    cmd`helm upgrade --install keda kedacore/keda -n keda --create-namespace`,
+  ),
 };
 const kedaOff: Remedy = {
   text: 'Or turn KEDA off.',
@@ -132,7 +133,7 @@ export const autoscalerChecks: readonly Check[] = [
           remedies: [
             {
               text: 'Ask a cluster admin to remove the other server from external.metrics.k8s.io, then reinstall KEDA.',
-              command: `kubectl get apiservice ${api.name} -o yaml`,
+              command: cmd`kubectl get apiservice ${api.name} -o yaml`,
             },
             useHpa,
           ],
@@ -140,7 +141,7 @@ export const autoscalerChecks: readonly Check[] = [
       if (api.available) return pass(`${api.service} answers.`, { evidence });
       return warn(`${api.service} does not serve external metrics right now.`, {
         evidence: [...evidence, ...(api.reason ? [api.reason] : [])],
-        remedies: [{ text: 'See why:', command: `kubectl describe apiservice ${api.name}` }],
+        remedies: [{ text: 'See why:', command: cmd`kubectl describe apiservice ${api.name}` }],
       });
     },
   },

@@ -3,6 +3,7 @@ import { gateways } from '../../cluster/reads/gateways.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { labelPairs } from '../../cluster/reads/selectors.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { gkeGatewayController, judgeGkeGateway } from '../cloud-load-balancers.ts';
 import { listenerText, type Route, rejectionOf } from '../listeners.ts';
 import { installGatewayApi } from '../selected-mesh.ts';
@@ -80,7 +81,7 @@ export const gatewayChecks: readonly Check[] = [
           remedies: [
             {
               text: 'See the class.',
-              command: `kubectl describe gatewayclass ${idle[0]?.class}`,
+              command: cmd`kubectl describe gatewayclass ${idle[0]?.class}`,
             },
           ],
         });
@@ -171,7 +172,7 @@ function judgeParent(found: Gateway, route: Route): Verdict | undefined {
               ? [
                   {
                     text: 'Give the namespace the labels that the listener selects.',
-                    command: `kubectl label namespace ${namespace} ${labelPairs(selector.matchLabels).join(' ')}`,
+                    command: cmd`kubectl label namespace ${namespace} ${labelPairs(selector.matchLabels)}`,
                   },
                 ]
               : [],

@@ -4,6 +4,7 @@ import { secrets } from '../../cluster/reads/secrets.ts';
 import type { Cluster } from '../../cluster/reads.ts';
 import { mayRunOn } from '../../cluster/scheduling/nodes.ts';
 import { scheduledWorkloads } from '../../cluster/scheduling/workloads.ts';
+import { cmd } from '../../shell/command.ts';
 import { mirroredImage, pullSecretsOf } from '../../values/global.ts';
 import { isImageName } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
@@ -128,7 +129,7 @@ async function judgePullSecrets(
       evidence: missing.map((name) => `imagePullSecrets: ${name}; no Secret of that name`),
       remedies: missing.map((name) => ({
         text: 'Create it:',
-        command: `kubectl -n ${target.namespace} create secret docker-registry ${name} --docker-server=REGISTRY --docker-username=USER --docker-password=PASSWORD`,
+        command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --docker-server=REGISTRY --docker-username=USER --docker-password=PASSWORD`,
       })),
     });
   if (wrong.length > 0)

@@ -3,6 +3,7 @@ import { ingressClasses } from '../../cluster/reads/ingress-classes.ts';
 import { secrets } from '../../cluster/reads/secrets.ts';
 import { server } from '../../cluster/reads/server.ts';
 import { awaitAll } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { judgeAlb } from '../cloud-load-balancers.ts';
 import { type Exposure, findExposures } from '../exposures.ts';
 import type { Check, Remedy } from '../types.ts';
@@ -146,7 +147,7 @@ export const ingressChecks: readonly Check[] = [
         remedies: [
           {
             text: 'Create the Secret from your certificate.',
-            command: `kubectl -n ${input.target.namespace} create secret tls ${first} --cert=FILE --key=FILE`,
+            command: cmd`kubectl -n ${input.target.namespace} create secret tls ${first} --cert=FILE --key=FILE`,
           },
           {
             text: 'Or let cert-manager issue it: ingress.annotations cert-manager.io/cluster-issuer.',

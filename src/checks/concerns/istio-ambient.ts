@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { istio } from '../../cluster/reads/istio.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { isAmbient, isIstioInjected } from '../selected-mesh.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, warn } from '../verdicts.ts';
@@ -76,7 +77,7 @@ function judgeAmbient(
     remedies: [
       {
         text: 'Create a waypoint for the namespace.',
-        command: `istioctl waypoint apply -n ${namespace} --enroll-namespace`,
+        command: cmd`istioctl waypoint apply -n ${namespace} --enroll-namespace`,
       },
       {
         text: `Or turn ${idle.join(' and ')} off.`,

@@ -5,6 +5,7 @@ import { istio } from '../../cluster/reads/istio.ts';
 import { namespaces } from '../../cluster/reads/namespaces.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
 import { awaitAll, type Cluster } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { type Exposure, findExposures } from '../exposures.ts';
 import { isAmbient, isIstioInjected } from '../selected-mesh.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
@@ -101,7 +102,7 @@ export const istioStrictChecks: readonly Check[] = [
           remedies: [
             {
               text: 'Let the sidecar serve them: meshConfig.enablePrometheusMerge of Istio.',
-              command: 'istioctl install --set meshConfig.enablePrometheusMerge=true -y',
+              command: cmd`istioctl install --set meshConfig.enablePrometheusMerge=true -y`,
             },
             acceptPlaintext(values, port),
           ],
@@ -181,7 +182,7 @@ async function judgeAmbientScrape(
       acceptPlaintext(values, port),
       ...outside.map((name) => ({
         text: 'Or add Prometheus to the mesh.',
-        command: `kubectl label namespace ${name} ${label}=ambient`,
+        command: cmd`kubectl label namespace ${name} ${label}=ambient`,
       })),
     ],
   });

@@ -4,6 +4,7 @@ import { istio } from '../../cluster/reads/istio.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { webhooks } from '../../cluster/reads/webhooks.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { controllerText, inspectCommand } from '../add-ons.ts';
 import { injectionOf, revisionsText } from '../istio-injector.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from '../selected-mesh.ts';
@@ -14,7 +15,7 @@ type Istio = ValueOf<typeof istio>;
 
 export const installIstio = (profile: 'default' | 'ambient'): Remedy => ({
   text: 'Install Istio.',
-  command: `istioctl install --set profile=${profile} -y`,
+  command: cmd`istioctl install --set profile=${profile} -y`,
 });
 
 const withoutSidecar: Remedy = {
@@ -85,7 +86,7 @@ function judgeIstio(
   if (missing.length > 0)
     return fail('The Istio of this cluster is too old: XERV needs 1.22 or newer.', {
       evidence: missing.map((kind) => `${kind}: not installed`),
-      remedies: [{ text: 'Upgrade Istio.', command: 'istioctl upgrade -y' }, withoutMesh],
+      remedies: [{ text: 'Upgrade Istio.', command: cmd`istioctl upgrade -y` }, withoutMesh],
     });
   return revisions.map(({ revision, controller }) => {
     if (!controller)
@@ -124,7 +125,7 @@ function judgeInjection(
   const [usable] = istio.revisions;
   const relabel: Remedy = {
     text: `Let revision ${usable?.revision} inject the sidecar in this namespace.`,
-    command: `kubectl label namespace ${namespace} istio-injection- istio.io/rev=${usable?.revision} --overwrite`,
+    command: cmd`kubectl label namespace ${namespace} istio-injection- istio.io/rev=${usable?.revision} --overwrite`,
   };
   if (wanted === undefined || (!revision && byNamespace)) {
     const why =
@@ -172,7 +173,7 @@ function judgeInjection(
         },
         {
           text: `Or use ${own} for the whole namespace.`,
-          command: `kubectl label namespace ${namespace} istio-injection- istio.io/rev=${own} --overwrite`,
+          command: cmd`kubectl label namespace ${namespace} istio-injection- istio.io/rev=${own} --overwrite`,
         },
       ],
     });
@@ -181,7 +182,7 @@ function judgeInjection(
 
 const tagsUnseen = (wanted: string) =>
   unknown(`Istio has no revision ${wanted}; could not see whether it is a tag.`, {
-    remedies: [{ text: 'Ask someone who may list webhooks.', command: 'istioctl tag list' }],
+    remedies: [{ text: 'Ask someone who may list webhooks.', command: cmd`istioctl tag list` }],
   });
 
 /**

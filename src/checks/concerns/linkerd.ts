@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import type { ManifestObject } from '../../cluster/manifest.ts';
 import { inboundPolicyAnnotation, linkerd } from '../../cluster/reads/linkerd.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
+import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { controllerText, inspectCommand } from '../add-ons.ts';
 import { findExposures } from '../exposures.ts';
@@ -13,12 +14,12 @@ type Linkerd = ValueOf<typeof linkerd>;
 
 const installLinkerd: Remedy = {
   text: 'Install Linkerd.',
-  command: [
+  command: inTurn(
     installGatewayApi.command,
-    'linkerd install --crds | kubectl apply -f -',
-    'linkerd install | kubectl apply -f -',
-    'linkerd check',
-  ].join('\n'),
+    chain(cmd`linkerd install --crds`, '|', cmd`kubectl apply -f -`),
+    chain(cmd`linkerd install`, '|', cmd`kubectl apply -f -`),
+    cmd`linkerd check`,
+  ),
 };
 
 /** Components that every meshed pod needs: for its proxy, its routes and its certificate. */
@@ -111,7 +112,7 @@ function judgeLinkerd({ served, controllers }: Linkerd): Verdict | readonly Verd
     const evidence = [controllerText(controller)];
     const look: Remedy = {
       text: 'See why.',
-      command: `${inspectCommand(controller)}\nlinkerd check`,
+      command: inTurn(inspectCommand(controller), cmd`linkerd check`),
     };
     if (ready === 0 && requiredControllers.includes(name))
       return fail(`${name} is not ready.`, { evidence, remedies: [look, withoutMesh] });

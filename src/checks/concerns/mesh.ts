@@ -3,6 +3,7 @@ import { istio } from '../../cluster/reads/istio.ts';
 import { linkerd } from '../../cluster/reads/linkerd.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../cluster/reads.ts';
+import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { isAmbient, isInjected, isIstioInjected, providerOf } from '../selected-mesh.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { fail, pass, skip, warn } from '../verdicts.ts';
@@ -145,12 +146,15 @@ function judgePodSecurity(
       {
         text: 'Install the mesh’s CNI plugin.',
         command: isIstio
-          ? 'istioctl install --set components.cni.enabled=true -y'
-          : 'linkerd install-cni | kubectl apply -f -\nlinkerd upgrade --linkerd-cni-enabled | kubectl apply -f -',
+          ? cmd`istioctl install --set components.cni.enabled=true -y`
+          : inTurn(
+              chain(cmd`linkerd install-cni`, '|', cmd`kubectl apply -f -`),
+              chain(cmd`linkerd upgrade --linkerd-cni-enabled`, '|', cmd`kubectl apply -f -`),
+            ),
       },
       {
         text: 'Or let the namespace admit such pods.',
-        command: `kubectl label namespace ${target.namespace} ${enforceLabel}=privileged --overwrite`,
+        command: cmd`kubectl label namespace ${target.namespace} ${enforceLabel}=privileged --overwrite`,
       },
       {
         text: 'Or run the pods without a proxy.',

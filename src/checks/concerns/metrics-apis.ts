@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { keda } from '../../cluster/reads/keda.ts';
 import { servedMetrics } from '../../cluster/reads/served-metrics.ts';
 import type { Cluster } from '../../cluster/reads.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { ownMetrics } from '../collected-metrics.ts';
 import {
@@ -19,10 +20,10 @@ const isHpa = ({ values }: Deployment) => scalerOf(values) === 'hpa';
 
 const installMetricsServer: Remedy = {
   text: 'Install metrics-server (on kind and bare metal with --set args={--kubelet-insecure-tls}).',
-  command: [
-    'helm repo add metrics-server https://kubernetes-sigs.github.io/metrics-server/',
-    'helm upgrade --install metrics-server metrics-server/metrics-server -n kube-system',
-  ].join('\n'),
+  command: inTurn(
+    cmd`helm repo add metrics-server https://kubernetes-sigs.github.io/metrics-server/`,
+    cmd`helm upgrade --install metrics-server metrics-server/metrics-server -n kube-system`,
+  ),
 };
 
 /** The Prometheus names of XERV's own metrics, as in the chart. */
@@ -84,7 +85,7 @@ function judgeApi(
   if (api.available) return pass(`${api.service} serves ${group}.`);
   return warn(`${api.service} does not serve ${group} right now.`, {
     evidence: [`APIService ${api.name}: not available`, ...(api.reason ? [api.reason] : [])],
-    remedies: [{ text: 'See why:', command: `kubectl describe apiservice ${api.name}` }],
+    remedies: [{ text: 'See why:', command: cmd`kubectl describe apiservice ${api.name}` }],
   });
 }
 

@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import type { namespaces } from '../../cluster/reads/namespaces.ts';
 import { labelPairs } from '../../cluster/reads/selectors.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { isTree } from '../../values/tree.ts';
 import type { Remedy, ValueChange, Verdict } from '../types.ts';
 import { pass, warn } from '../verdicts.ts';
@@ -67,7 +68,7 @@ function selectorsOf({ networkPolicy }: Deployment['values']): Selector[] {
 function remediesOf({ path, labels }: Selector, namespaces: Namespaces): readonly Remedy[] {
   const { name, ...rest } = labels;
   if (name === undefined || !Object.hasOwn(namespaces, name))
-    return [{ text: 'List the labels.', command: 'kubectl get namespaces --show-labels' }];
+    return [{ text: 'List the labels.', command: cmd`kubectl get namespaces --show-labels` }];
   const change: ValueChange = { path, value: { ...rest, [nameLabel]: name } };
   return [
     {
@@ -76,7 +77,7 @@ function remediesOf({ path, labels }: Selector, namespaces: Namespaces): readonl
     },
     {
       text: 'Or label the namespace.',
-      command: `kubectl label namespace ${name} ${labelPairs(labels).join(' ')}`,
+      command: cmd`kubectl label namespace ${name} ${labelPairs(labels)}`,
     },
   ];
 }

@@ -6,6 +6,7 @@ import { namespaces } from '../../cluster/reads/namespaces.ts';
 import { networkPlugins } from '../../cluster/reads/network-plugins.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
 import { awaitAll, type Cluster } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from '../endpoints.ts';
 import { isIstioInjected, isLinkerdInjected } from '../selected-mesh.ts';
 import type { Check, Verdict } from '../types.ts';
@@ -209,6 +210,6 @@ async function judgeNames(
   if (missing.length === 0) return pass('Every namespace that is named exists.');
   return warn('The NetworkPolicy names namespaces that do not exist.', {
     evidence: missing,
-    remedies: [{ text: 'Name existing ones:', command: 'kubectl get namespaces' }],
+    remedies: [{ text: 'Name existing ones:', command: cmd`kubectl get namespaces` }],
   });
 }

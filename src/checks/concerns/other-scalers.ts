@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { autoscalers } from '../../cluster/reads/autoscalers.ts';
 import { workload } from '../../cluster/reads/workload.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
@@ -53,7 +54,7 @@ export const otherScalerChecks: readonly Check[] = [
         remedies: [
           {
             text: 'Upgrade while load is low, and restore the number right after:',
-            command: `kubectl -n ${target.namespace} scale ${live.kind.toLowerCase()}/${live.name} --replicas=${live.replicas}`,
+            command: cmd`kubectl -n ${target.namespace} scale ${live.kind.toLowerCase()}/${live.name} --replicas=${live.replicas}`,
           },
         ],
       });
@@ -100,7 +101,7 @@ function judgeOther(
     ? { text: `Remove the other one from the Git repository of ${keptBy}.` }
     : {
         text: 'Remove the other one.',
-        command: `kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
+        command: cmd`kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
       };
   if (section)
     return fail(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {

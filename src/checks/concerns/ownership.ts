@@ -7,7 +7,7 @@ import { describeOwner, mayTakeOver, readOwner } from '../../cluster/owner.ts';
 import { type Cluster, unwrap } from '../../cluster/reads.ts';
 import { discoverResources, kindKey, resourcePath } from '../../cluster/resources.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { addClusterFlags, type CommandTarget, kubectlCommand } from '../../command-text.ts';
+import { type CommandTarget, kubectlCommand, onCluster } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
 import type { Check, Verdict } from '../types.ts';
 import { orPass, pass, report, unanswered } from '../verdicts.ts';
@@ -109,7 +109,7 @@ function describeKept(
       ...(isXerv && release
         ? [
             `To move it to helm, first remove it from ${name.replace(/ \(.*/, '')} without its objects. Then remove the labels and annotations that name ${name.replace(/ \(.*/, '')}, and install again:`,
-            addClusterFlags(target, release),
+            onCluster(target, release),
           ]
         : []),
     ].join('\n'),

@@ -1,6 +1,7 @@
 import type { Deployment } from '../../cluster/deployment.ts';
 import { apis } from '../../cluster/reads/apis.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
 import { describeDown } from '../add-ons.ts';
 import {
   monitorsOf,
@@ -16,10 +17,10 @@ const api = 'monitoring.coreos.com/v1';
 
 const installOperator: Remedy = {
   text: 'Install the Prometheus Operator, for example with kube-prometheus-stack.',
-  command: [
-    'helm repo add prometheus-community https://prometheus-community.github.io/helm-charts',
-    'helm upgrade --install kps prometheus-community/kube-prometheus-stack -n monitoring --create-namespace',
-  ].join('\n'),
+  command: inTurn(
+    cmd`helm repo add prometheus-community https://prometheus-community.github.io/helm-charts`,
+    cmd`helm upgrade --install kps prometheus-community/kube-prometheus-stack -n monitoring --create-namespace`,
+  ),
 };
 
 const usesOperator = ({ values }: Pick<Deployment, 'values'>) =>

@@ -5,6 +5,7 @@ import { namespaces } from '../../cluster/reads/namespaces.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
 import { labelPairs, selectorText, selects } from '../../cluster/reads/selectors.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import type { Path } from '../../values/tree.ts';
 import type { Remedy, Verdict } from '../types.ts';
 import { pass, skip, unknown, warn } from '../verdicts.ts';
@@ -169,7 +170,7 @@ function remediesFor(
       return [
         {
           text: `Label the namespace, so that ${who} looks there.`,
-          command: `kubectl label namespace ${namespace} ${labelPairs(needed).join(' ')}`,
+          command: cmd`kubectl label namespace ${namespace} ${labelPairs(needed)}`,
           ...(changes.length > 0 ? { changes } : {}),
         },
       ];

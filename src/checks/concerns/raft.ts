@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { claims } from '../../cluster/reads/claims.ts';
 import { workload } from '../../cluster/reads/workload.ts';
 import type { Cluster } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { claimNames } from '../../stateful-set-claims.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { fail, pass, unread, warn } from '../verdicts.ts';
@@ -124,5 +125,5 @@ function memberClaims(name: string, from: number, to: number): string[] {
 }
 
 function deleteCommand(claims: readonly string[], { namespace }: Deployment['target']) {
-  return `kubectl -n ${namespace} delete pvc ${claims.join(' ')}`;
+  return cmd`kubectl -n ${namespace} delete pvc ${claims}`;
 }

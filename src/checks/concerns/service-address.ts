@@ -1,6 +1,7 @@
 import type { Deployment } from '../../cluster/deployment.ts';
 import type { services } from '../../cluster/reads/services.ts';
 import { type Fact, Unread, type ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import type { Remedy, Verdict } from '../types.ts';
 import { pass, unknown, unread, warn } from '../verdicts.ts';
@@ -54,7 +55,7 @@ export function judgeService(
       remedies: [
         {
           text: 'See why its pods are not ready:',
-          command: `kubectl -n ${wanted.namespace} get endpointslices,pods`,
+          command: cmd`kubectl -n ${wanted.namespace} get endpointslices,pods`,
         },
       ],
     });

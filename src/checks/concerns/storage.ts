@@ -1,6 +1,7 @@
 import type { Deployment } from '../../cluster/deployment.ts';
 import { server } from '../../cluster/reads/server.ts';
 import { storageClasses } from '../../cluster/reads/storage-classes.ts';
+import { cmd } from '../../shell/command.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { hasFeature } from '../../xerv-features.ts';
@@ -166,7 +167,7 @@ export const storageChecks: readonly Check[] = [
           },
           {
             text: 'Or ask a cluster admin to mark only one, for example with',
-            command: `kubectl annotate storageclass ${usual.at(-1)} storageclass.kubernetes.io/is-default-class-`,
+            command: cmd`kubectl annotate storageclass ${usual.at(-1)} storageclass.kubernetes.io/is-default-class-`,
           },
         ],
       });

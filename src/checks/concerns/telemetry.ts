@@ -3,6 +3,7 @@ import { grafana } from '../../cluster/reads/grafana.ts';
 import { labelPairs } from '../../cluster/reads/selectors.ts';
 import { services } from '../../cluster/reads/services.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { hasFeature, xervFeatures } from '../../xerv-features.ts';
 import { managedVariables, withScheme } from '../managed-environment.ts';
@@ -108,8 +109,7 @@ function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: Deploy
       remedies: [
         {
           text: 'Turn on your Grafana’s sidecar, through its chart:',
-          command:
-            'helm upgrade --install grafana grafana --repo https://grafana-community.github.io/helm-charts -n monitoring --create-namespace --reuse-values --set sidecar.dashboards.enabled=true --set sidecar.dashboards.searchNamespace=ALL',
+          command: cmd`helm upgrade --install grafana grafana --repo https://grafana-community.github.io/helm-charts -n monitoring --create-namespace --reuse-values --set sidecar.dashboards.enabled=true --set sidecar.dashboards.searchNamespace=ALL`,
         },
         { text: 'If Grafana runs elsewhere, import the dashboard from the ConfigMap by hand.' },
       ],

@@ -2,6 +2,7 @@ import type { Deployment } from '../../cluster/deployment.ts';
 import { claims } from '../../cluster/reads/claims.ts';
 import { storageClasses } from '../../cluster/reads/storage-classes.ts';
 import type { Cluster } from '../../cluster/reads.ts';
+import { cmd } from '../../shell/command.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
@@ -56,7 +57,7 @@ export const volumeSizeChecks: readonly Check[] = [
           },
           {
             text: 'Or allow it in the class, if its driver supports it:',
-            command: `kubectl patch storageclass ${first.claim.storageClass} -p '{"allowVolumeExpansion":true}'`,
+            command: cmd`kubectl patch storageclass ${first.claim.storageClass} -p ${'allowVolumeExpansion: true'}`,
           },
         ],
       });

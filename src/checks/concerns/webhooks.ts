@@ -3,6 +3,7 @@ import type { ManifestObject } from '../../cluster/manifest.ts';
 import { webhooks } from '../../cluster/reads/webhooks.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
 import { groupOf } from '../../cluster/resources.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { pluralOf } from '../rendered.ts';
 import type { Check, Verdict } from '../types.ts';
@@ -76,7 +77,10 @@ function judgeWebhook(webhook: Webhook, namespace: string): Verdict[] {
       remedies: [
         {
           text: 'See why its pods are not running.',
-          command: `kubectl -n ${space} get endpointslices -l kubernetes.io/service-name=${serviceName}\nkubectl -n ${space} get pods`,
+          command: inTurn(
+            cmd`kubectl -n ${space} get endpointslices -l kubernetes.io/service-name=${serviceName}`,
+            cmd`kubectl -n ${space} get pods`,
+          ),
         },
         webhook.keptBy
           ? {
@@ -84,14 +88,15 @@ function judgeWebhook(webhook: Webhook, namespace: string): Verdict[] {
             }
           : {
               text: 'Or, if what it belongs to is gone, delete it.',
-              command: `kubectl delete ${kind.toLowerCase()} ${configuration}`,
+              command: cmd`kubectl delete ${kind.toLowerCase()} ${configuration}`,
             },
       ],
     }),
   ];
 }
 
-const describe = (kind: string, name: string) => `kubectl describe ${kind.toLowerCase()} ${name}`;
+const describe = (kind: string, name: string) =>
+  cmd`kubectl describe ${kind.toLowerCase()} ${name}`;
 
 /** Whether the API server calls the webhook for one of our objects, or for their pods. */
 function appliesTo(

@@ -1,3 +1,5 @@
+import type { Command } from '../../shell/command.ts';
+
 /** A chart as `--chart` names it: directory, archive, `repo/name` or `oci://…`. */
 export interface ChartSource {
   readonly reference: string;
@@ -38,7 +40,7 @@ export interface HelmFailure {
   /** What to do next. */
   readonly next: string;
   /** A command for it, without the flags that choose the cluster. */
-  readonly command?: string;
+  readonly command?: Command;
 }
 
 export type HelmResult<T> =

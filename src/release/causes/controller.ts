@@ -5,7 +5,8 @@ import {
   type RefusalReason,
   readRefusal,
 } from '../../cluster/refusal.ts';
-import { addClusterFlags, kubectlCommand, ownCommand } from '../../command-text.ts';
+import { kubectlCommand, onCluster, ownCommand } from '../../command-text.ts';
+import { cmd } from '../../shell/command.ts';
 import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
@@ -46,7 +47,7 @@ export function findControllerCauses(
     : {
         message: 'See the message below.',
         next: 'See what the server reports:',
-        command: `kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
+        command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
   return [
     {
@@ -58,7 +59,7 @@ export function findControllerCauses(
         object: `${kind} ${name}`,
         message: `the cluster refuses pods of ${name}: ${asClause(message)}`,
         evidence: [newest ? quoteEvent(newest) : said].map(context.redact),
-        next: [next, ...(command ? [addClusterFlags(context.target, command)] : [])].join('\n'),
+        next: [next, ...(command ? [onCluster(context.target, command)] : [])].join('\n'),
       },
     },
   ];

@@ -5,7 +5,7 @@ import {
 } from '../../checks/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../../checks/taints.ts';
 import type { Pod } from '../../cluster/objects.ts';
-import { addClusterFlags, kubectlCommand } from '../../command-text.ts';
+import { kubectlCommand, onCluster } from '../../command-text.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { lacksVolumeNode } from '../read-lost-volumes.ts';
 import { isPodReady } from '../snapshot.ts';
@@ -66,7 +66,7 @@ function replaceVolume(
     pod: isMember ? metadata.name : undefined,
     hasCopies,
   })
-    .flatMap(({ text, command }) => [text, ...(command ? [addClusterFlags(target, command)] : [])])
+    .flatMap(({ text, command }) => [text, ...(command ? [onCluster(target, command)] : [])])
     .join('\n');
 }
 
@@ -102,8 +102,7 @@ function nextStep(said: string, pod: Pod, { target, snapshot }: CauseContext): s
     allTainted && taints.some(isControlPlane)
       ? explainWithoutWorkers(taints, Number(allTainted))
       : explainTaints(taints);
-  if (mark)
-    return mark.command ? `${mark.text} ${addClusterFlags(target, mark.command)}` : mark.text;
+  if (mark) return mark.command ? `${mark.text} ${onCluster(target, mark.command)}` : mark.text;
   if (/taint/i.test(said)) return 'Set tolerations for these taints, or add nodes without them.';
   if (/node affinity|node selector/i.test(said))
     return 'Set nodeSelector and affinity to labels that nodes have.';

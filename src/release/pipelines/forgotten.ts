@@ -6,6 +6,7 @@ import { secret } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
 import { type CommandTarget, kubectlCommand } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
+import { printCommands } from '../../shell/print.ts';
 import { getNode } from '../../values/tree.ts';
 import { hasFeature } from '../../xerv-features.ts';
 import { askXervPatiently } from '../ask-xerv.ts';
@@ -202,7 +203,14 @@ function planSaving(
         ];
   // Pasted after the restart, a plain `>` would empty the only copy.
   const save = `${read} > ${file}.new && mv ${file}.new ${file}`;
-  return { pod: name, pipeline, path, file, save, deploy };
+  return {
+    pod: name,
+    pipeline,
+    path,
+    file,
+    save: printCommands(save),
+    deploy: printCommands(deploy),
+  };
 }
 
 /**

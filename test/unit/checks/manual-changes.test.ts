@@ -3,6 +3,7 @@ import { manualChangesCheck } from '../../../src/checks/concerns/manual-changes.
 import { runCheck } from '../../../src/checks/run.ts';
 import { known, savedCluster } from '../../../src/cluster/reads.ts';
 import { checkInput } from '../../support/check-input.ts';
+import { printed } from '../../support/printed.ts';
 
 const container = 'spec.template.spec.containers[xerv]';
 const changes = [
@@ -22,7 +23,7 @@ const judge = (manualChanges: readonly object[]) =>
 
 test('manual changes are listed without passwords, with a command for each choice', async () => {
   const [verdict] = await judge(changes);
-  expect(verdict).toMatchObject({
+  expect(printed(verdict)).toMatchObject({
     status: 'fail',
     evidence: [
       'Deployment/xerv: replicas is 5 (set by kubectl); the release has 3',

@@ -4,7 +4,9 @@ import type { Check } from '../../../src/checks/types.ts';
 import { pass, warn } from '../../../src/checks/verdicts.ts';
 import { server } from '../../../src/cluster/reads/server.ts';
 import type { Cluster } from '../../../src/cluster/reads.ts';
+import { cmd } from '../../../src/shell/command.ts';
 import { type CheckSituation, checkInput, clusterOf } from '../../support/check-input.ts';
+import { printed } from '../../support/printed.ts';
 
 const check = (id: Check['id'], parts: Partial<Check>): Check => ({
   id,
@@ -97,10 +99,12 @@ test.each([
   ['kubectl -n xerv create secret tls a', 'present', false],
 ] as const)('%s creates the %s namespace first: %s', async (command, namespaceState, creates) => {
   const advises = check('XV-4', {
-    run: () => warn('No.', { remedies: [{ text: 'Run:', command }] }),
+    run: () => warn('No.', { remedies: [{ text: 'Run:', command: cmd`${command.split(' ')}` }] }),
   });
   const [found] = await runChecks([advises], { ...checkInput({}), namespaceState }, clusterOf({}));
   expect(
-    found?.remedies?.[0]?.command?.startsWith('kubectl --context test create namespace xerv\n'),
+    printed(found)?.remedies?.[0]?.command?.startsWith(
+      'kubectl --context test create namespace xerv\n',
+    ),
   ).toBe(creates);
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseInvocation } from '../../../src/cli/parse.ts';
+import { printed } from '../../support/printed.ts';
 
 const problemsOf = (line: string, environment: Record<string, string>) =>
   parseInvocation(line.split(' ').filter(Boolean), environment).problems;
@@ -67,7 +68,7 @@ test.each<[typed: string, arrived: string, Record<string, string>, works: string
     'npm run deploy -- --dry-run',
   ],
 ])('%s is refused with the line that works', (_, arrived, environment, works) => {
-  expect(problemsOf(arrived, environment)).toEqual([
+  expect(printed(problemsOf(arrived, environment))).toEqual([
     expect.objectContaining({ next: `Run this instead: ${works}` }),
   ]);
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { trimVariables } from '../../../src/cli/environment-flags.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
+import { printed } from '../../support/printed.ts';
 
 const parse = (line: string, environment: Record<string, string> = {}) =>
   parseInvocation(line.split(' ').filter(Boolean), environment);
@@ -111,10 +112,10 @@ describe('parseInvocation', () => {
         next: 'Name the release with --release web, and the namespace with -n NAMESPACE.',
       },
     ]);
-    expect(parse('install --set a=1 b=2').problems).toMatchObject([
+    expect(printed(parse('install --set a=1 b=2').problems)).toMatchObject([
       { next: expect.stringContaining('--set a=1 --set b=2') },
     ]);
-    expect(parse('explain a b').problems).toMatchObject([
+    expect(printed(parse('explain a b').problems)).toMatchObject([
       { next: expect.stringMatching(/--help$/) },
     ]);
     expect(parse('presets redis').operands).toEqual(['redis']);
@@ -134,7 +135,7 @@ describe('parseInvocation', () => {
     ['uninstall shop --wait --keep-data', 'uninstall --keep-data -n xerv --release shop'],
   ])('translates helm’s habits: %s', (typed, ours) => {
     const { problems } = parse(typed);
-    expect(problems.map(({ next }) => next)).toEqual([
+    expect(printed(problems.map(({ next }) => next))).toEqual([
       `Run this instead: create-xerv-deploy ${ours}`,
     ]);
     expect(parse(ours).problems).toEqual([]);
@@ -159,7 +160,7 @@ describe('parseInvocation', () => {
       { message: expect.stringContaining('--wait') },
       { message: 'There is no flag --token.', next: expect.stringContaining('--kubeconfig') },
     ]);
-    expect(parse('install --wait --replicaz 3').problems.map(({ next }) => next)).toEqual([
+    expect(printed(parse('install --wait --replicaz 3').problems.map(({ next }) => next))).toEqual([
       undefined,
       expect.stringContaining('--help'),
     ]);

@@ -34,7 +34,13 @@ describe('gitBashAdvice', () => {
 
 describe('detectTerminal', () => {
   it('asks on a terminal', () => {
-    expect(detect({})).toEqual({ interactive: true, draws: true, colors: true, unicode: true });
+    expect(detect({})).toEqual({
+      interactive: true,
+      draws: true,
+      colors: true,
+      unicode: true,
+      shell: 'posix',
+    });
   });
 
   it.each([

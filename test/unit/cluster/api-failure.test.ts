@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { toApiFailure } from '../../../src/cluster/api-failure.ts';
 import { describeApiFailure } from '../../../src/cluster/failure-problem.ts';
 import type { ApiFailure } from '../../../src/cluster/types.ts';
+import { printed } from '../../support/printed.ts';
 
 const status = (code: number, reason: string, more: object = {}) =>
   toApiFailure({
@@ -117,7 +118,7 @@ describe('explains refusals of the API server', () => {
       'secrets "xerv-redis-1" is forbidden: exceeded quota: few, requested: count/secrets=1, used: count/secrets=2, limited: count/secrets=2';
     const problem = told(403, 'Forbidden', words);
     expect(problem.message).toBe('Could not create the Secret. Quota few has too little room.');
-    expect(problem.next).not.toMatch(/permission|--as/);
+    expect(printed(problem.next)).not.toMatch(/permission|--as/);
   });
 
   test('reports a missing permission', () => {
@@ -132,7 +133,7 @@ describe('explains refusals of the API server', () => {
       'secrets is forbidden: User "system:serviceaccount:ci:deployer" cannot list resource "secrets" in API group "" in the namespace "flows"';
     const target = { context: '', namespace: 'flows', release: 'xerv', flags: undefined };
     const failure = status(403, 'Forbidden', { message: words });
-    expect(describeApiFailure(failure, { doing: 'read it', target }).next).toMatch(
+    expect(printed(describeApiFailure(failure, { doing: 'read it', target }).next)).toMatch(
       /\nkubectl -n flows create rolebinding deployer --clusterrole=edit --serviceaccount=ci:deployer$/,
     );
   });

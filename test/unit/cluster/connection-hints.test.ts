@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeApiFailure } from '../../../src/cluster/failure-problem.ts';
 import type { ApiFailure } from '../../../src/cluster/types.ts';
+import { printed } from '../../support/printed.ts';
 
 /** In the words that kubectl and Go's client have for it. */
 test.each<[ApiFailure['kind'], string, RegExp, RegExp]>([
@@ -82,5 +83,5 @@ test.each<[ApiFailure['kind'], string, RegExp, RegExp]>([
   const problem = describeApiFailure({ kind, message }, { doing: 'ask', access });
   expect(problem.message).toMatch(words);
   expect(problem.why).toContain(message);
-  expect(problem.next).toMatch(next);
+  expect(printed(problem.next)).toMatch(next);
 });

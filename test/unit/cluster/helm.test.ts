@@ -6,6 +6,7 @@ import { templateArguments, upgradeArguments } from '../../../src/cluster/helm/a
 import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
 import { createHelm, parseHelmVersion } from '../../../src/cluster/helm.ts';
 import type { ClusterAccess, Exec, ExecOptions, ExecResult } from '../../../src/cluster/types.ts';
+import { printed } from '../../support/printed.ts';
 
 const access: ClusterAccess = {
   kubeconfig: '/kubeconfig',
@@ -229,7 +230,7 @@ describe('a failure', () => {
     const context = { release: 'xerv', namespace: 'team', chart: chart.reference };
     const failure = classifyHelmError(`Error: ${text}\n`, context);
     expect(failure.kind).toBe(kind);
-    expect(`${failure.message} ${failure.next} ${failure.command ?? ''}`).toMatch(
+    expect(printed(`${failure.message} ${failure.next} ${failure.command ?? ''}`)).toMatch(
       words.source.startsWith('^') ? /(?:)/ : words,
     );
     expect(failure.message).toMatch(words.source.startsWith('^') ? words : /./);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
 import { findingProblems } from '../../../src/deploy/finding-problems.ts';
+import { printed } from '../../support/printed.ts';
 
 test('a rollback, which takes no values, is not told to set one', () => {
   const remedies = [
@@ -16,7 +17,7 @@ test('a rollback, which takes no values, is not told to set one', () => {
     message: 'No room.',
     remedies,
   };
-  expect(findingProblems([finding])[0]?.next).toContain("--set-json 'replicaCount=3'");
+  expect(printed(findingProblems([finding])[0]?.next)).toContain('--set replicaCount=3');
   expect(findingProblems([finding])[0]?.next).toContain('image.\n  --image REPOSITORY:TAG');
   expect(findingProblems([finding], false)[0]?.next).toBe('Add a node.');
 });

@@ -8,6 +8,7 @@ import { findIgnoredValues } from '../../../src/values/foreign-values.ts';
 import { correctName } from '../../../src/values/target-names.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { runCheck } from '../../support/check-input.ts';
+import { printed } from '../../support/printed.ts';
 
 test.each([
   ['nodeSelector.kubernetes.io/os=linux', 'set nodeSelector.kubernetes\\.io/os=linux'],
@@ -45,7 +46,7 @@ test.each([
   const { flags } = invocation;
   const problems = [...invocation.problems, ...readTargetFlags(flags, invocation).problems];
   await readRequest({ flags, invocation, packageRoot: '.' } as CommandContext, problems);
-  expect(problems.at(-1)?.next).toContain(corrected);
+  expect(printed(problems.at(-1)?.next)).toContain(corrected);
 });
 
 test('long names stay different when they are shortened', () => {

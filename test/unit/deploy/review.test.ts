@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
+import { startedAs } from '../../../src/command-text.ts';
 import type { Plan } from '../../../src/deploy/plan.ts';
 import { reviewLines, reviewScreen, uninstallLines } from '../../../src/deploy/review.ts';
 import type { UninstallPlan } from '../../../src/release/plan-uninstall.ts';
@@ -47,7 +48,7 @@ test('the wizard’s review begins with what stops or worries the user, and cuts
 });
 
 test('the wizard’s review names what to do without a command, which its keys and options replace', () => {
-  const notices = ['To start anew, roll back: create-xerv-deploy rollback 2 -n xerv'];
+  const notices = [`To start anew, roll back: ${startedAs(undefined, 'rollback', '2')}`];
   const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);
   expect(shown(reviewScreen)).toContain('To start anew, roll back.');
   expect(shown(reviewLines)).toContain(notices[0]);

@@ -6,6 +6,8 @@ import { formatHeading } from '../../../src/plain/heading.ts';
 import { formatJunit } from '../../../src/plain/junit.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { formatProblems } from '../../../src/plain/problems.ts';
+import { cmd, inTurn } from '../../../src/shell/command.ts';
+import { printed } from '../../support/printed.ts';
 
 const finding = (parts: Partial<Finding>): Finding => ({
   check: 'XV-301',
@@ -21,7 +23,7 @@ const failed = finding({
   evidence: ['StorageClasses: slow'],
   remedies: [
     { text: 'Use StorageClass slow.', changes: [{ path: ['storage', 'class'], value: 'slow' }] },
-    { text: 'Or make one.', command: 'kubectl apply -f class.yaml' },
+    { text: 'Or make one.', command: cmd`kubectl apply -f class.yaml` },
   ],
 });
 const warned = finding({ check: 'XV-302', status: 'warn', message: 'Unwise.' });
@@ -39,11 +41,11 @@ const palette = createPalette({ colors: false, unicode: false });
 
 describe('as text', () => {
   test('the worst comes first, passes are left out', () => {
-    expect(formatFindings(findings, palette, false)).toEqual([
+    expect(printed(formatFindings(findings, palette, false))).toEqual([
       'x XV-301 Failed: There is no StorageClass "fast" & no <default>.',
       '    StorageClasses: slow',
       '    Use StorageClass slow.',
-      '      --set-json \'storage.class="slow"\'',
+      '      --set storage.class=slow',
       '    Or make one.',
       '      kubectl apply -f class.yaml',
       '',
@@ -61,7 +63,10 @@ describe('as text', () => {
       message: 'It cannot be changed.',
       evidence: ['one\ntwo'],
       remedies: [
-        { text: 'In this order:\n1. enlarge them\n2. replace it', command: 'kubectl a\nkubectl b' },
+        {
+          text: 'In this order:\n1. enlarge them\n2. replace it',
+          command: inTurn(cmd`kubectl a`, cmd`kubectl b`),
+        },
       ],
     });
     const below = [
@@ -71,13 +76,13 @@ describe('as text', () => {
       '      kubectl a',
       '      kubectl b',
     ];
-    expect(formatFindings([steps], palette, false).slice(1, -2)).toEqual([
+    expect(printed(formatFindings([steps], palette, false).slice(1, -2))).toEqual([
       '    one',
       '    two',
       ...below,
     ]);
     // As a failure that stops an install says it.
-    expect(formatProblems(findingProblems([steps]), palette).slice(3)).toEqual(below);
+    expect(printed(formatProblems(findingProblems([steps]), palette).slice(3))).toEqual(below);
   });
 
   test('says once what several checks say alike', () => {
@@ -134,7 +139,7 @@ describe('as JUnit', () => {
     expect(report).toContain(
       '<failure message="There is no StorageClass &quot;fast&quot; &amp; no &lt;default&gt;.">',
     );
-    expect(report).toContain("--set-json 'storage.class=&quot;slow&quot;'");
+    expect(report).toContain('--set storage.class=slow');
     expect(report).toContain('<skipped message="a test">');
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fold, foldRows } from '../../../src/plain/fold.ts';
-import { runCommand } from '../../support/run-command.ts';
+import { cmd } from '../../../src/shell/command.ts';
+import { printed } from '../../support/printed.ts';
 
 describe('fold', () => {
   const prose = ' • Objects: PodDisruptionBudget, ServiceAccount';
@@ -34,10 +35,10 @@ describe('fold', () => {
   });
 
   it('never breaks a command', () => {
-    const command = 'kubectl --context playground -n xerv describe pod xerv-0';
-    expect(fold(`    See why: ${command}`, 40)).toBe(`    See why:\n    ${command}`);
+    const command = cmd`kubectl --context playground -n xerv describe pod xerv-0`;
+    expect(fold(`    See why: ${command}`, 40)).toBe(`    See why:\n    ${printed(command)}`);
     const row = `  From your machine  ${command}`;
-    expect(fold(row, 40)).toBe(row);
+    expect(fold(row, 40)).toBe(printed(row));
     expect(fold('Cancelled while helm was running; helm was told to stop.', 40)).toBe(
       'Cancelled while helm was running; helm\n  was told to stop.',
     );
@@ -61,50 +62,20 @@ describe('fold', () => {
 });
 
 describe('foldRows', () => {
-  it('continues a command as a shell reads it', async () => {
-    const words = ['get', '--preset', 'production-raft', '--skip', "XV-203=it's  fine", '--raw'];
-    const path = `/api/${'v'.repeat(30)}`;
-    const quoted = words.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(' ');
-    const rows = foldRows(`  See why: kubectl ${quoted.replace("'get'", 'get')} ${path}`, 40);
-    const [before, ...command] = rows.split('\n');
-    expect(before).toBe('  See why:');
-    expect(command.length).toBeGreaterThan(2);
-    for (const row of command) expect(row.length).toBeLessThanOrEqual(40);
-    const script = `kubectl() { printf '%s\\n' "$@"; }\n${command.join('\n')}`;
-    const { stdout } = await runCommand('/bin/sh', ['-c', script]);
-    expect(stdout.trimEnd().split('\n')).toEqual([...words, path]);
-  });
+  const command = cmd`kubectl --context playground -n xerv describe pod xerv-0`;
 
-  it.each([
-    `kubectl apply -f https://example.com/${'releases/'.repeat(12)}install.yaml`,
-    `kubectl patch pvc data -p '{"note": "${'two  spaces $HOME '.repeat(5)}"}'`,
-    'helm --kube-context lab upgrade --install keda kedacore/keda -n keda --create-namespace',
-    'helm repo add prometheus-community https://prometheus-community.github.io/helm-charts',
-    'npx create-xerv-deploy rollback --context a-long-name -n another-long-name --note "a  b"',
-  ])('keeps the arguments of %s, however the rows are indented', async (command) => {
-    const programs = ['kubectl', 'helm', 'npx'].map((name) => `${name}() { printf '%s\\n' "$@"; }`);
-    const paste = (...rows: string[]) =>
-      runCommand('/bin/sh', ['-c', [...programs, ...rows].join('\n')]);
-    const rows = foldRows(command, 60).split('\n');
-    for (const row of rows) expect(row.length).toBeLessThanOrEqual(60);
-    const { stdout } = await paste(command);
-    expect(await paste(...rows.map((row) => `   ${row}`))).toMatchObject({ stdout, stderr: '' });
-  });
-
-  it('wraps a step that names a command as text', () => {
-    expect(foldRows('2. helm upgrade --install xerv (3 created, 2 changed)', 42)).not.toContain(
-      '\\',
+  it('gives a long command rows of its own', () => {
+    expect(foldRows(`  See why: ${command}`, 40, 'posix')).toBe(
+      '  See why:\nkubectl --context playground -n xerv \\\n  describe pod xerv-0',
     );
   });
 
-  it('shows a command that it cannot break so that no part of it runs', async () => {
-    const command = `kubectl get --raw /$API/${'v'.repeat(60)} > /dev/null && echo saved`;
-    const text = foldRows(command, 50);
-    const pasted = await runCommand('/bin/sh', ['-c', `kubectl() { :; }\n${text}`]);
-    expect(pasted).toMatchObject({ stdout: '', stderr: '' });
-    const [advice, ...rows] = text.split('\n');
-    expect(advice).toBe('# Widen the terminal to copy this:');
-    expect(rows.map((row) => row.slice(2)).join('')).toBe(command);
-    for (const row of rows) expect(row.length).toBeLessThanOrEqual(50);
+  it('wraps a step that names a command as text', () => {
+    const step = '2. helm upgrade --install xerv (3 created, 2 changed)';
+    expect(foldRows(step, 42, 'posix')).not.toContain('\\');
+  });
+
+  it('shows nothing of a command that it cannot break', () => {
+    expect(foldRows(command, 12, 'posix')).toBe('Widen the terminal to see this command.');
   });
 });

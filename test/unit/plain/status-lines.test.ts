@@ -3,6 +3,7 @@ import { createPalette } from '../../../src/plain/palette.ts';
 import { formatStatus } from '../../../src/plain/status-lines.ts';
 import { nothingInstalled } from '../../../src/release/release-state.ts';
 import type { ReleaseStatus } from '../../../src/release/status.ts';
+import { printed } from '../../support/printed.ts';
 
 test('status says once that nothing is installed, and how to install it', () => {
   const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
@@ -15,7 +16,7 @@ test('status says once that nothing is installed, and how to install it', () => 
     ...{ pods: [], xerv: [], claims: [], ledger: [], diagnoses: [], notices: [], next: [] },
   } as unknown as ReleaseStatus;
   const lines = formatStatus(status, createPalette({ colors: false, unicode: true }));
-  expect(lines.slice(1)).toEqual([
+  expect(printed(lines.slice(1))).toEqual([
     `· ${status.summary}`,
     '',
     '  To install it: create-xerv-deploy install --context lab -n xerv',

@@ -2,11 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { diagnose, findSuspicions } from '../../../src/release/diagnose.ts';
 import { looksWrong } from '../../../src/release/read-snapshot.ts';
 import { logKey, type Snapshot } from '../../../src/release/snapshot.ts';
+import { printed } from '../../support/printed.ts';
 import { makeClaim, makeEvent, makePod, makeSet, makeSnapshot } from '../../support/snapshots.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
 const now = Date.parse('2026-01-31T10:01:00Z');
-const find = (snapshot: Snapshot) => findSuspicions(snapshot, { target, now });
+const find = (snapshot: Snapshot) => printed(findSuspicions(snapshot, { target, now }));
 const only = (snapshot: Snapshot) => {
   const [found, ...others] = find(snapshot);
   expect(others).toEqual([]);

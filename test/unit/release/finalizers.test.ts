@@ -3,6 +3,7 @@ import { describeHeld, findHeldObjects } from '../../../src/cluster/finalizers.t
 import { parseManifest } from '../../../src/cluster/manifest.ts';
 import { leftProblems, objectProblems } from '../../../src/release/object-states.ts';
 import { waitForRemoval } from '../../../src/release/uninstall/helm-uninstall.ts';
+import { printed } from '../../support/printed.ts';
 import { run } from '../../support/release.ts';
 import { memoryApi } from './memory-api.ts';
 
@@ -33,8 +34,8 @@ test('an uninstall names as removed what is gone, and whom the rest waits for', 
   expect(events).toEqual([{ type: 'removed', object: 'ConfigMap gone' }]);
   const [problem] = leftProblems(result, target);
   expect(problem?.why).toContain('waits for KEDA (finalizer finalizer.keda.sh)');
-  expect(problem?.next).toContain(
-    `kubectl --context c -n team patch configmap held --type=merge -p '{"metadata":{"finalizers":null}}'`,
+  expect(printed(problem?.next)).toContain(
+    `kubectl --context c -n team patch configmap held --type=merge -p 'metadata: {finalizers: null}'`,
   );
   const [missing] = objectProblems(
     result.map((state) => ({ ...state, state: 'missing' })),

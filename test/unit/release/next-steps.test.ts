@@ -6,6 +6,7 @@ import {
   warnOfOpenApi,
 } from '../../../src/release/next-steps.ts';
 import { type Addresses, readAddresses } from '../../../src/release/read-addresses.ts';
+import { printed } from '../../support/printed.ts';
 import { memoryApi } from './memory-api.ts';
 
 const target = { context: 'lab', namespace: 'flows', release: 'shop', flags: undefined };
@@ -19,7 +20,7 @@ const services = [
 ];
 const parse = (...objects: string[]) => parseManifest(objects.join('\n---\n'));
 const none = { addresses: new Map() };
-const columns = (rows: readonly string[]) => rows.map((one) => one.split(/ {2,}/));
+const columns = (rows: readonly string[]) => printed(rows).map((one) => one.split(/ {2,}/));
 
 test('the commands lead to the release, and offer only a first pipeline', () => {
   const commands = columns(
@@ -146,6 +147,6 @@ describe('an address shows only once it exists', () => {
     const addresses = await readAddresses(memoryApi(stored).api, 'flows', objects);
     expect(describeAddresses(objects, target, { addresses }).at(-1)).toContain(said);
     const commands = firstCommands(objects, target, { addresses, hasPipelines: true }).join();
-    expect(commands.includes('port-forward')).toBe(said.startsWith('not yet'));
+    expect(printed(commands).includes('port-forward')).toBe(said.startsWith('not yet'));
   });
 });

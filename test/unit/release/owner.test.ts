@@ -4,6 +4,7 @@ import { gitOwnerOf, ownerOf } from '../../../src/cluster/object-owner.ts';
 import type { ReadApi, Release } from '../../../src/cluster/types.ts';
 import { ownedProblems } from '../../../src/deploy/owned-release.ts';
 import type { Step } from '../../../src/release/steps/step.ts';
+import { printed } from '../../support/printed.ts';
 
 const marks = { labels: {}, annotations: {}, ownerReferences: [] };
 
@@ -40,7 +41,7 @@ test.each([
     { ownerReferences: [{ apiVersion: 'a/v1', kind: 'XervCluster', name: 'main', uid: '1' }] },
   ],
 ])('%s', (name, pause, mark) => {
-  expect(ownerOf({ ...marks, ...mark })).toMatchObject({ name, ...(pause && { pause }) });
+  expect(printed(ownerOf({ ...marks, ...mark }))).toMatchObject({ name, ...(pause && { pause }) });
 });
 
 test('only tools with a Git repository restore what kubectl deletes', () => {
@@ -74,7 +75,7 @@ const helm: Step = { step: 'helm', writes: true, why: '', run: async () => undef
 const guided: Step = { ...helm, isGuided: true };
 
 test('no change of several steps starts where Flux keeps the release', async () => {
-  expect(await ownedProblems(api, target, flux, [guided, helm])).toMatchObject([
+  expect(printed(await ownedProblems(api, target, flux, [guided, helm]))).toMatchObject([
     {
       message: expect.stringContaining('Flux (HelmRelease flows/xerv) manages release xerv'),
       next: expect.stringContaining('suspend helmrelease xerv'),

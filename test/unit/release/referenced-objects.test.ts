@@ -6,6 +6,7 @@ import {
 import { createApi } from '../../../src/cluster/api.ts';
 import { parseManifest, workloadsOf } from '../../../src/cluster/manifest.ts';
 import type { PlannedSecret } from '../../../src/values/secrets.ts';
+import { printed } from '../../support/printed.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
 const needing = (secret: string) =>
@@ -59,7 +60,7 @@ describe('a Secret that containers need', () => {
     async (status) => {
       const [problem, ...more] = await find('absent', status);
       expect(more).toEqual([]);
-      expect(problem).toMatchObject({
+      expect(printed(problem)).toMatchObject({
         message:
           'Secret login does not exist, but the values name it: namespace new does not exist yet.',
         remedies: [

@@ -8,6 +8,7 @@ import { objectProblems, readObjectStates } from '../../../src/release/object-st
 import { findDamage, repairRecord, unservedProblems } from '../../../src/release/repair.ts';
 import { repairCommand } from '../../../src/release/repair-command.ts';
 import type { ReleaseDependencies } from '../../../src/release/types.ts';
+import { printed } from '../../support/printed.ts';
 import { run } from '../../support/release.ts';
 import { memoryApi } from './memory-api.ts';
 
@@ -87,7 +88,7 @@ test('an object whose kind was deleted is told, and taken out of the record', as
   const history = await historyOf(deps);
   const damage = await findDamage(api, history, 'uninstall');
   if (!damage) throw new Error('no damage');
-  expect(unservedProblems(damage, target, 'uninstall')[0]?.next).toContain(
+  expect(printed(unservedProblems(damage, target, 'uninstall')[0]?.next)).toContain(
     'create-xerv-deploy uninstall --confirm=xerv',
   );
   const never = new AbortController().signal;
@@ -107,7 +108,7 @@ test('the command that repairs the record turns off what the cluster cannot have
     const [monitor] = parseManifest(
       'apiVersion: v1\nkind: ServiceMonitor\nmetadata: {name: xerv}\n',
     );
-    return repairCommand(typed, 'upgrade', monitor ? [monitor] : []);
+    return printed(repairCommand(typed, 'upgrade', monitor ? [monitor] : []));
   };
   const off = '--set metrics.serviceMonitor.enabled=false';
   // Without typed values, the release keeps its own.

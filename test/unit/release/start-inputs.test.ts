@@ -4,6 +4,7 @@ import { pod, workload } from '../../../src/cluster/objects.ts';
 import { compareInputs, digestsOf } from '../../../src/release/start-inputs/compare.ts';
 import { findOutdated } from '../../../src/release/start-inputs/outdated.ts';
 import { inputUses } from '../../../src/release/start-inputs/references.ts';
+import { printed } from '../../support/printed.ts';
 import { memoryApi } from './memory-api.ts';
 
 const at = (second: number) => `2026-01-01T00:00:0${second}Z`;
@@ -91,5 +92,5 @@ test.each([
     undefined,
     [{ kind: 'Deployment', name: 'xerv', live, replicas: 1, replicaSets: [], pods: [one] }],
   );
-  expect(movingTags.join()).toMatch(said);
+  expect(printed(movingTags.join())).toMatch(said);
 });

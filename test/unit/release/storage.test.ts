@@ -3,6 +3,7 @@ import { storageProblems } from '../../../src/checks/concerns/storage-classes.ts
 import { createApi } from '../../../src/cluster/api.ts';
 import { parseManifest } from '../../../src/cluster/manifest.ts';
 import { checkInput } from '../../support/check-input.ts';
+import { printed } from '../../support/printed.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
 const target = { context: 'lab', namespace: 'flows', release: 'xerv', flags: undefined };
@@ -70,8 +71,8 @@ test('a claim from before without a volume keeps its class, and may be deleted',
       { text: expect.stringMatching(/holds no data.*kubectl .*-n flows delete pvc xerv-data$/) },
     ],
   };
-  expect(await find(classes, [], pending('gp2'))).toMatchObject([stuck]);
-  expect(await find(classes, [], pending('gone'))).toMatchObject([stuck]);
+  expect(printed(await find(classes, [], pending('gp2')))).toMatchObject([stuck]);
+  expect(printed(await find(classes, [], pending('gone')))).toMatchObject([stuck]);
   // It waits for its pod, or has its volume.
   expect(await find(classes, [], pending('standard'))).toEqual([]);
   expect(await find(classes, [], pending('gp2', 'pvc-1'))).toEqual([]);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Manifest } from '../../../src/cluster/manifest.ts';
 import { changeNote, unfinishedProblems } from '../../../src/release/unfinished-change.ts';
+import { printed } from '../../support/printed.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
 const manifest = new Manifest(
@@ -29,5 +30,7 @@ test('an unfinished change says how many members there are only while some are m
     'The change to 5 raft members is not finished: there are 4.',
   );
   expect(describeChange(5)?.message).toBe('The change to 5 raft members is not finished.');
-  expect(describeChange(5)?.next).toContain('Or return to 3 raft members: create-xerv-deploy ');
+  expect(printed(describeChange(5)?.next)).toContain(
+    'Or return to 3 raft members: create-xerv-deploy ',
+  );
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { adviseUrlSecret } from '../../../src/checks/url-secret.ts';
 import { createApi } from '../../../src/cluster/api.ts';
 import type { ServerName } from '../../../src/values/servers.ts';
+import { printed } from '../../support/printed.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 
 const target = { context: 'eu', namespace: 'jobs', release: 'xerv', flags: undefined };
@@ -17,7 +18,7 @@ async function advise(server: ServerName, stored: Readonly<Record<string, string
       : { json: { items: [] } },
   );
   const api = createApi(transport, 1_000);
-  const advice = await adviseUrlSecret(api, target, server, { name: 'login', key: 'url' });
+  const advice = printed(await adviseUrlSecret(api, target, server, { name: 'login', key: 'url' }));
   expect(JSON.stringify(advice)).not.toContain('hunter2');
   return advice;
 }
@@ -54,7 +55,7 @@ test.each([
   expect(message).toBeUndefined();
   expect(next?.split('\n')).toEqual([
     `Make another Secret with the URL (such as ${server}://${server}:${server === 'redis' ? 6379 : 4222}). The command waits until you type the URL, which stays hidden.`,
-    `read -rs URL; printf %s "$URL" | kubectl --context eu -n jobs create secret generic xerv-${server}-url --from-file=url=/dev/stdin`,
+    `bash -c 'read -rs URL; test "$URL" && printf %s "$URL" | "$@"' - kubectl --context eu -n jobs create secret generic xerv-${server}-url --from-file=url=/dev/stdin`,
     `Then name it: create-xerv-deploy install --${server}-secret xerv-${server}-url --context eu -n jobs`,
   ]);
 });

@@ -1,12 +1,15 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: placeholders of shells, not of JavaScript
+
 import { describe, expect, it } from 'vitest';
+import { chain, cmd } from '../../../src/shell/command.ts';
 import { parseValuesFile } from '../../../src/values/values-file.ts';
+import { printed } from '../../support/printed.ts';
 import { runCommand } from '../../support/run-command.ts';
 
 const read = (text: string, bundled = true, environment: Record<string, string> = {}) => {
   const parsed = parseValuesFile(text, 'mine.yaml', bundled, {
     file: 'mine.yaml',
-    through: (line) => `${line} | create-xerv-deploy install -f -`,
+    through: (line) => chain(line, '|', cmd`create-xerv-deploy install -f -`),
     environment,
   });
   return parsed.ok
@@ -15,7 +18,7 @@ const read = (text: string, bundled = true, environment: Record<string, string> 
         text: parsed.document.toString(),
         notices: parsed.warnings.map(({ message }) => message),
       }
-    : { problems: parsed.problems };
+    : { problems: printed(parsed.problems) };
 };
 
 describe('a values file', () => {
@@ -108,7 +111,7 @@ describe('a file that is no values file yet', () => {
     [
       object('HelmRelease', 'spec: {values: {replicaCount: 3}}\n'),
       /\(HelmRelease\), not values/,
-      "kubectl create --dry-run=client -f mine.yaml -o jsonpath='{.spec.values}'",
+      "kubectl create --dry-run=client -f mine.yaml -o 'jsonpath={.spec.values}'",
     ],
     ['apiVersion: v2\nname: xerv\nversion: 0.1.0\n', /describes a chart/, undefined],
   ])('is named, with the line that makes it usable: %j', (text, message, line) => {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { UninstallPlan } from '../../../../src/release/plan-uninstall.ts';
 import { finalState, nextSteps } from '../../../../src/release/uninstall/messages.ts';
+import { printed } from '../../../support/printed.ts';
 
 const entry = (name: string, kind: 'none' | 'known') => ({
   name,
@@ -20,7 +21,7 @@ test('a claim that never got a volume is not told as data', () => {
   expect(finalState(empty, options)).toBe(
     'data-xerv-0 never got a volume and holds no data. Namespace flows stays.',
   );
-  expect(nextSteps(empty, options)).toEqual([
+  expect(printed(nextSteps(empty, options))).toEqual([
     expect.stringMatching(/kubectl .*-n flows delete pvc data-xerv-0$/),
   ]);
   const both = planOf(entry('data-xerv-0', 'known'), entry('data-xerv-1', 'none'));

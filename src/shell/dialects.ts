@@ -1,0 +1,109 @@
+import type { Call } from './command.ts';
+
+/** `posix` keeps to what bash, zsh and fish read alike: $SHELL need not be the shell that runs. */
+export type Shell = 'posix' | 'powershell' | 'windows-powershell';
+
+/** Words of a command line. A row may end after each. */
+type Words = readonly string[];
+
+/** How a shell wants a command written. */
+export interface Dialect {
+  /** Matches words that need no quotes. */
+  readonly bare: RegExp;
+  readonly quote: (text: string) => string;
+  /** What the shell must hold so that a program receives the argument. */
+  readonly pass: (argument: string) => string;
+  /** One word from several pieces. */
+  readonly concatenate: (pieces: readonly string[]) => Words;
+  readonly withVariable: (name: string, value: Words, call: Words) => Words;
+  readonly withInput: (file: Words, call: Words) => Words;
+  readonly join: (first: Words, operator: NonNullable<Call['after']>, second: Words) => Words;
+  /** Ends a row that continues. */
+  readonly continuation: string;
+}
+
+function enclose(start: string, words: Words, end: string): Words {
+  return words.map(
+    (word, index) => `${index === 0 ? start : ''}${word}${index === words.length - 1 ? end : ''}`,
+  );
+}
+
+/** Within quotes, fish reads `\\` and `\'` as escapes. A terminal without Unicode shows ’ as '. */
+const quotePosix = (text: string) => `'${text.replace(/['‘’]|\\(?=[\\'‘’!]|$)/g, "'\\$&'")}'`;
+
+const posix: Dialect = {
+  // zsh expands =name, and fish %self.
+  bare: /^(?![=%])[\w@%+=:,./-]+$/,
+  quote: quotePosix,
+  pass: (argument) => argument,
+  concatenate: (pieces) => [
+    '"$(printf %s',
+    // Below double quotes, single quotes do not keep ! from the history.
+    ...enclose(
+      '',
+      pieces.map((piece) => quotePosix(piece).replaceAll('!', "'\\!'")),
+      ')"',
+    ),
+  ],
+  withVariable: (name, value, call) => [...enclose(`${name}=`, value, ''), ...call],
+  join: (first, operator, second) => [...first, operator, ...second],
+  withInput: (file, call) => [...call, '<', ...file],
+  continuation: '\\',
+};
+
+/** Double quotes where they are safe, because cmd.exe knows no others. */
+const quotePowerShell = (text: string) =>
+  /["“”„$`]/.test(text) ? `'${text.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${text}"`;
+
+const powershell: Dialect = {
+  // PowerShell has its own reading of a,b, @name, 1kb, -a.b and --.
+  bare: /^(?:(?:--|\.*\/)?[a-z_][\w@+=:./-]*|-[a-z]*|0|[1-9]\d{0,8})$/i,
+  quote: quotePowerShell,
+  pass: (argument) => argument,
+  concatenate: (pieces) =>
+    enclose(
+      '(',
+      pieces.map((piece, index) => `${index > 0 ? '+ ' : ''}${quotePowerShell(piece)}`),
+      ')',
+    ),
+  // A variable outlives the command, and KUBECONFIG would lead later ones to another cluster.
+  withVariable: (name, value, call) => [
+    ...['& {', '$old =', `$env:${name};`, `$env:${name} =`],
+    ...enclose(
+      '',
+      value.map((word) => (powershell.bare.test(word) ? `'${word}'` : word)),
+      ';',
+    ),
+    ...enclose('', call, ';'),
+    ...[`$env:${name} =`, '$old', '}'],
+  ],
+  // Version 5.1 has no &&.
+  join: (first, operator, second) =>
+    operator === '|'
+      ? [...first, '|', ...second]
+      : [...enclose('', first, ';'), 'if ($?) {', ...second, '}'],
+  withInput: (file, call) => ['Get-Content', '-LiteralPath', ...file, '|', ...call],
+  continuation: '`',
+};
+
+export const dialects: Readonly<Record<Shell, Dialect>> = {
+  posix,
+  powershell,
+  // Version 5.1 drops empty arguments, and double quotes without a backslash.
+  'windows-powershell': {
+    ...powershell,
+    pass: (argument) => argument.replace(/(\\*)"/g, '$1$1\\"') || '""',
+  },
+};
+
+/** The shell that started the program, as far as its variables tell. */
+export function detectShell(
+  { PSModulePath = '', SHELL = '', MSYSTEM }: Readonly<Record<string, string | undefined>>,
+  platform: string,
+): Shell {
+  if (SHELL.endsWith('pwsh')) return 'powershell';
+  if (platform !== 'win32') return PSModulePath ? 'powershell' : 'posix';
+  if (MSYSTEM || SHELL.includes('/')) return 'posix';
+  // Windows always sets the variable; PowerShell 7 adds its own folders.
+  return /\\Program Files\\PowerShell\\/i.test(PSModulePath) ? 'powershell' : 'windows-powershell';
+}

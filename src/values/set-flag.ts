@@ -1,0 +1,22 @@
+import type { setKinds } from './set.ts';
+
+/** Without what `--set` reads as syntax, and without the leading slash that Git Bash rewrites. */
+const isSimple = (value: unknown): value is string =>
+  typeof value === 'string' && /^(?!\/)[^\\,{}"\n]*$/.test(value);
+
+const looksTyped = (text: string) => /^(?:true|false|null|[-+\d.]*)$/i.test(text);
+
+/** The simplest flag that sets a value. JSON comes last: shells disagree about its quotes. */
+export function setFlag(
+  path: string,
+  value: unknown,
+): { readonly kind: (typeof setKinds)[number]; readonly expression: string } {
+  if (typeof value === 'boolean' || Number.isSafeInteger(value))
+    return { kind: 'set', expression: `${path}=${value}` };
+  if (isSimple(value))
+    return { kind: looksTyped(value) ? 'set-string' : 'set', expression: `${path}=${value}` };
+  const items: readonly unknown[] = Array.isArray(value) ? value : [];
+  if (items.length > 0 && items.every((item) => isSimple(item) && !looksTyped(item)))
+    return { kind: 'set', expression: `${path}={${items.join(',')}}` };
+  return { kind: 'set-json', expression: `${path}=${JSON.stringify(value)}` };
+}

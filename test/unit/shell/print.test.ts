@@ -1,0 +1,79 @@
+import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseInvocation } from '../../../src/cli/parse.ts';
+import { commandTarget, kubectlCommand, ownCommand, startedAs } from '../../../src/command-text.ts';
+import { cmd } from '../../../src/shell/command.ts';
+import { detectShell } from '../../../src/shell/dialects.ts';
+import { findOwnProgram } from '../../../src/shell/own-program.ts';
+import { printCommands } from '../../../src/shell/print.ts';
+import { applySets } from '../../../src/values/set.ts';
+import { setFlag } from '../../../src/values/set-flag.ts';
+
+test('JSON has POSIX commands, whatever the shell', () => {
+  const json = JSON.stringify({ next: `Try: ${cmd`kubectl ${'a "b"'} ${'c\\.d'}`}` });
+  expect(JSON.parse(printCommands(json, 'powershell'))).toEqual({
+    next: `Try: kubectl 'a "b"' 'c\\.d'`,
+  });
+});
+
+test('a value stays one word, without its password and its control characters', () => {
+  expect(printCommands(cmd`kubectl pod/${'a; b\u001b'} ${'redis://:hunter2@cache'}`)).toBe(
+    "kubectl 'pod/a; b\\u001b' 'redis://:[secret]@cache'",
+  );
+});
+
+test('text from outside is never taken for a command', () => {
+  const forged = cmd`kubectl get`.replace(/[\da-f-]{36}/, crypto.randomUUID());
+  expect(printCommands(forged)).toBe(forged);
+});
+
+test.each([
+  ['linux', { SHELL: '/usr/bin/fish' }, 'posix'],
+  ['darwin', { SHELL: '/bin/zsh', PSModulePath: '/opt/powershell/Modules' }, 'powershell'],
+  ['win32', { PSModulePath: 'C:\\Program Files\\PowerShell\\Modules' }, 'powershell'],
+  [
+    'win32',
+    { PSModulePath: 'C:\\Program Files\\WindowsPowerShell\\Modules' },
+    'windows-powershell',
+  ],
+  ['win32', { PSModulePath: 'C:\\Modules', MSYSTEM: 'MINGW64' }, 'posix'],
+])('the shell on %s with %o is %s', (platform, env, shell) => {
+  expect(detectShell(env, platform)).toBe(shell);
+});
+
+test('the simplest flag sets the same value as JSON', () => {
+  const scalars = ['slow', '', '3', '1e3', 'True', 'null', 'a,b', 'a=b', '/api', 0, -3, 0.5, false];
+  for (const value of [...scalars, ...scalars.map((one) => [one]), [], { b: 'c' }])
+    expect(applySets({ a: ['x', 'y'] }, [setFlag('a', value)], () => '').values).toEqual({
+      a: value,
+    });
+});
+
+test('commands start the program as the user did', async () => {
+  const home = await realpath(await mkdtemp(join(tmpdir(), 'xerv-start-')));
+  onTestFinished(() => rm(home, { recursive: true }));
+  const [clone, installed] = [join(home, 'my clone'), join(home, 'node_modules/ours')];
+  const script = 'bin/create-xerv-deploy.js';
+  await mkdir(join(installed, 'bin'), { recursive: true });
+  await writeFile(join(installed, script), '');
+  await symlink(join(installed, script), join(home, 'create-xerv-deploy'));
+  const start = (root: string, env: Record<string, string> = {}) =>
+    printCommands(startedAs(findOwnProgram(root, { PATH: home, ...env })));
+
+  expect(start(installed)).toBe('create-xerv-deploy');
+  expect(start(installed, { npm_command: 'exec' })).toBe('npx create-xerv-deploy');
+  expect(start(clone)).toBe(`node '${clone}/${script}'`);
+  expect(start(clone, { npm_command: 'exec', INIT_CWD: clone })).toBe(`node ${script}`);
+  expect(start(clone, { XERV_PLAYGROUND: '1', INIT_CWD: clone })).toBe('npm start --');
+  expect(start(clone, { XERV_PLAYGROUND: '1' })).toBe(`npm --prefix '${clone}' start --`);
+});
+
+test('on the playground, only other programs need its kubeconfig', () => {
+  const env = { XERV_DEPLOY_KUBECONFIG: 'play' };
+  const on = (...args: string[]) => commandTarget(parseInvocation(args, env, cmd`npm start --`));
+  expect(printCommands(ownCommand(on(), 'status'))).toBe('npm start -- status -n xerv');
+  expect(printCommands(kubectlCommand(on(), 'get'))).toBe('kubectl --kubeconfig play -n xerv get');
+  expect(printCommands(ownCommand(on('--kubeconfig', 'mine'), 'status'))).toContain('mine');
+});

@@ -105,6 +105,7 @@ export function formatRecording(recording: Recording, cluster: Pick<SharedCluste
     .replaceAll(cluster.context, 'CONTEXT')
     .replace(/https?:\/\/(localhost|127\.0\.0\.1):\d+/g, 'https://SERVER')
     .replace(/dial tcp [\d.:]+/g, 'dial tcp ADDRESS')
+    .replace(/proxy error from [\d.:]+/g, 'proxy error from GATEWAY')
     // Names of pods that nobody gave, and of objects that were tried elsewhere.
     .replace(/(pods \\"[a-z0-9-]*-)[a-z0-9]{5}\\"/g, '$1RANDOM\\"')
     .replace(/(-[0-9a-f]{8,10})-[a-z0-9]{5}"/g, '$1-RANDOM"')

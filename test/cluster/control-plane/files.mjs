@@ -2,18 +2,29 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatKubeconfig } from './kubeconfig.mjs';
-import { GATEWAY, LAYOUT } from './roles.mjs';
+import { LAYOUT } from './roles.mjs';
 import { formatTokenFile } from './users.mjs';
 
-/** Requests to pods go to the simulation and never leave the machine. */
-const EGRESS = `apiVersion: apiserver.k8s.io/v1beta1
-kind: EgressSelectorConfiguration
-egressSelections:
-- name: cluster
-  connection:
-    proxyProtocol: HTTPConnect
-    transport: { uds: { udsName: ${GATEWAY} } }
-`;
+/**
+ * Sends the API server's requests for pods to the simulation: their addresses are invented, and may
+ * belong to somebody on the real network. Uses TCP, because Node.js has no Unix sockets on Windows.
+ * @param {import('./roles.mjs').Place} place
+ */
+export async function writeEgress({ directory, ports }) {
+  const certificate = LAYOUT.certificate(directory);
+  const tcp = {
+    url: `https://127.0.0.1:${ports.kubelet}`,
+    tlsConfig: { caBundle: certificate, clientCert: certificate, clientKey: LAYOUT.key(directory) },
+  };
+  const configuration = {
+    apiVersion: 'apiserver.k8s.io/v1beta1',
+    kind: 'EgressSelectorConfiguration',
+    egressSelections: [
+      { name: 'cluster', connection: { proxyProtocol: 'HTTPConnect', transport: { tcp } } },
+    ],
+  };
+  await writeFile(LAYOUT.egress(directory), JSON.stringify(configuration));
+}
 
 /**
  * An empty directory for a control plane, with what the API server reads.
@@ -29,7 +40,6 @@ export async function makeDirectory(directory, tokens) {
   await Promise.all([
     writeFile(LAYOUT.serviceAccountKey(directory), key, { mode: 0o600 }),
     writeFile(LAYOUT.tokens(directory), formatTokenFile(tokens), { mode: 0o600 }),
-    writeFile(LAYOUT.egress(directory), EGRESS),
   ]);
 }
 

@@ -3,6 +3,7 @@ import { closeSync, openSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from '../../../scripts/run.mjs';
+import { ROLES } from './roles.mjs';
 
 /**
  * Ports of the loopback interface that nobody listens on. They are held together until all are
@@ -80,29 +81,57 @@ export function isAlive(pid) {
  * Which of the processes are alive and still what they were: an id may have been given to a
  * stranger since, and a stranger is never ended.
  * @param {readonly number[]} pids
- * @param {string} mark what stands in their command lines
+ * @param {string} directory of the control plane
  * @returns {Promise<number[]>}
  */
-export async function findOwnProcesses(pids, mark) {
-  const alive = pids.filter(isAlive);
-  if (alive.length === 0 || process.platform === 'win32') return alive;
-  // A process that has ended, but whose parent has not asked for its exit code, has state Z.
-  const listing = await run('ps', ['-ww', '-o', 'pid=,stat=,args=', '-p', alive.join(',')], {
+export async function findOwnProcesses(pids, directory) {
+  const alive = pids.filter((pid) => Number.isInteger(pid) && pid > 0 && isAlive(pid));
+  if (alive.length === 0) return [];
+  const { stdout } = await listCommandLines(alive);
+  return stdout.split(/\r?\n/).flatMap((line) => {
+    const [, pid, command = ''] = /^\s*(\d+)\s+(.*)$/.exec(line) ?? [];
+    return alive.includes(Number(pid)) && isRoleIn(directory, command) ? [Number(pid)] : [];
+  });
+}
+
+/**
+ * Prints a line for each process: its id and its command line. One that has ended has no arguments.
+ * @param {readonly number[]} pids
+ */
+function listCommandLines(pids) {
+  if (process.platform !== 'win32')
+    return run('ps', ['-ww', '-o', 'pid=,args=', '-p', pids.join(',')], { capture: true });
+  const filter = pids.map((pid) => `ProcessId=${pid}`).join(' OR ');
+  const script = [
+    '[Console]::OutputEncoding = [Text.Encoding]::UTF8;',
+    `Get-CimInstance Win32_Process -Filter '${filter}' |`,
+    "ForEach-Object { [Console]::WriteLine([string]$_.ProcessId + ' ' + $_.CommandLine) }",
+  ].join(' ');
+  return run('powershell', ['-NoProfile', '-NonInteractive', '-Command', script], {
     capture: true,
   });
-  return listing.stdout.split('\n').flatMap((line) => {
-    const [, pid, state = '', command = ''] = /^\s*(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
-    return pid && !state.startsWith('Z') && command.includes(mark) ? [Number(pid)] : [];
-  });
+}
+
+/**
+ * The directory alone proves nothing: the user's kubectl or editor names it, too.
+ * @param {string} directory
+ * @param {string} command
+ */
+function isRoleIn(directory, command) {
+  const line = command.replaceAll('"', '').replaceAll('\\', '/');
+  const path = directory.replaceAll('\\', '/');
+  if (line.includes(`/simulation/main.mjs ${path} `)) return true;
+  const [, program = ''] = /([^/]+?)(?:\.exe)? --/.exec(line) ?? [];
+  return Object.hasOwn(ROLES, program) && line.includes(`=${path}/`);
 }
 
 /**
  * Ends the processes and waits until they are gone.
  * @param {readonly number[]} pids
- * @param {string} mark as for findOwnProcesses
+ * @param {string} directory of the control plane; other processes are left alone
  */
-export async function endProcesses(pids, mark) {
-  for (let own = await findOwnProcesses(pids, mark); own.length > 0; ) {
+export async function endProcesses(pids, directory) {
+  for (let own = await findOwnProcesses(pids, directory); own.length > 0; ) {
     // SIGKILL at once: there is nothing to save, and the apiserver takes long to say goodbye.
     for (const pid of own) {
       try {
@@ -112,6 +141,6 @@ export async function endProcesses(pids, mark) {
       }
     }
     await sleep(20);
-    own = await findOwnProcesses(own, mark);
+    own = await findOwnProcesses(own, directory);
   }
 }

@@ -31,13 +31,6 @@ export const LAYOUT = {
   log: (directory, role) => join(directory, 'logs', `${role}.log`),
 };
 
-/**
- * The Unix socket, in the directory, to which the API server sends what is meant for pods. Node.js
- * has none on Windows.
- */
-export const GATEWAY = 'pods.sock';
-const HAS_GATEWAY = process.platform !== 'win32';
-
 /** Service account tokens name this issuer. */
 const ISSUER = 'https://kubernetes.default.svc';
 
@@ -66,7 +59,7 @@ export const ROLES = {
     `--service-account-issuer=${ISSUER}`,
     `--service-account-key-file=${LAYOUT.serviceAccountKey(directory)}`,
     `--service-account-signing-key-file=${LAYOUT.serviceAccountKey(directory)}`,
-    ...(HAS_GATEWAY ? [`--egress-selector-config-file=${LAYOUT.egress(directory)}`] : []),
+    `--egress-selector-config-file=${LAYOUT.egress(directory)}`,
     `--token-auth-file=${LAYOUT.tokens(directory)}`,
     ...(auditPolicy
       ? [

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { createClient, waitFor } from './api.mjs';
 import { applyContent, waitForContent } from './content.mjs';
 import { applyCrds } from './crds.mjs';
-import { makeDirectory, writeKubeconfigs } from './files.mjs';
+import { makeDirectory, writeEgress, writeKubeconfigs } from './files.mjs';
 import { readKubeconfig } from './kubeconfig.mjs';
 import { DEFAULT_NODES } from './nodes.mjs';
 import { stopControlPlane } from './playground.mjs';
@@ -92,6 +92,7 @@ async function startOnce({
   const [etcd = 0, etcdPeer = 0, apiserver = 0, kubelet = 0] = await findFreePorts(4);
   const server = `https://127.0.0.1:${apiserver}`;
   const place = { directory, auditPolicy, ports: { etcd, etcdPeer, apiserver, kubelet } };
+  await writeEgress(place);
   const roles = launcher({ programs, place, detached });
   const failure = () => roles.ended();
   const waiting = { timeout: READY_TIMEOUT, failure };

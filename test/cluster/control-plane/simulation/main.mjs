@@ -5,7 +5,7 @@ import { readKubeconfig } from '../kubeconfig.mjs';
 import { endProcesses } from '../processes.mjs';
 import { LAYOUT } from '../roles.mjs';
 import { readState } from '../state.mjs';
-import { serveKubelets, servePods } from './network.mjs';
+import { serveKubelets } from './network.mjs';
 import { Pod } from './pod.mjs';
 import { handleClaim, handleVolume } from './volumes.mjs';
 
@@ -66,7 +66,6 @@ client.watch('/api/v1/persistentvolumes', (type, volume) => {
 });
 
 await serveKubelets(directory, Number(kubeletPort), pods);
-servePods(pods);
 
 /** The API server has written its certificates by the time that it answers. */
 async function connect() {

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { GATEWAY, LAYOUT } from '../roles.mjs';
+import { LAYOUT } from '../roles.mjs';
 import { succeed } from './exec.mjs';
 
 /**
@@ -15,7 +15,7 @@ import { succeed } from './exec.mjs';
 
 /**
  * Answers the API server in the name of every kubelet, at the port that the nodes name: it asks
- * for logs, and runs commands.
+ * for logs, and runs commands. The gateway to the pods has the same port.
  * @param {string} directory
  * @param {number} port
  * @param {Map<string, Pod>} pods
@@ -54,6 +54,7 @@ export async function serveKubelets(directory, port, pods) {
       container && program === 'curl' ? runCurl(container, args, input) : '',
     );
   });
+  server.on('connect', createGateway(pods));
   server.listen(port, '127.0.0.1');
 }
 
@@ -118,8 +119,10 @@ function print({ body }) {
  * Takes the connections that the API server makes for others, such as `kubectl get --raw` of a
  * proxy's path: those to pods end here, where XERV answers, and none leaves this machine.
  * @param {Map<string, Pod>} pods
+ * @param {(port: number, host: string, onConnect: () => void) => import('node:stream').Duplex} [dial]
+ * @returns {(request: {url?: string | undefined}, socket: import('node:stream').Duplex) => void} handles CONNECT
  */
-export function servePods(pods) {
+export function createGateway(pods, dial = connect) {
   /** @type {WeakMap<import('node:stream').Duplex, Container>} */
   const clients = new WeakMap();
   const xerv = createServer(async (request, response) => {
@@ -133,15 +136,14 @@ export function servePods(pods) {
     response.writeHead(answer.status, { 'content-type': type });
     response.end(print(answer));
   });
-  const gateway = createServer((_, response) => response.writeHead(405).end());
-  gateway.on('connect', ({ url = '' }, socket) => {
+  return ({ url = '' }, socket) => {
     const [host = '', port] = url.split(':');
     const accept = () => socket.write('HTTP/1.1 200 OK\r\n\r\n');
     const refuse = () => socket.end('HTTP/1.1 502 Bad Gateway\r\n\r\n');
     socket.on('error', () => {});
     if (['127.0.0.1', 'localhost'].includes(host)) {
       // The kubelets, and what tests serve.
-      const target = connect(Number(port), '127.0.0.1', accept).on('error', refuse);
+      const target = dial(Number(port), '127.0.0.1', accept).on('error', refuse);
       socket.pipe(target).pipe(socket);
       return;
     }
@@ -154,8 +156,7 @@ export function servePods(pods) {
     accept();
     clients.set(socket, container);
     xerv.emit('connection', socket);
-  });
-  if (process.platform !== 'win32') gateway.listen(GATEWAY);
+  };
 }
 
 /**

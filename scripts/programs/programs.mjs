@@ -11,6 +11,7 @@ import {
 import { ensureGo } from './go.mjs';
 
 export const KUBERNETES = '1.34.3';
+export const OLDEST_KUBERNETES = '1.25.3';
 const HELM_4 = '4.2.0';
 const HELM_3 = '3.19.0';
 
@@ -90,16 +91,42 @@ const SETS = {
  */
 export function ensurePrograms(set, options) {
   const { title, packages } = SETS[set];
-  const pins = packages.map(({ spec }) => spec.replace('=', '-')).join('+');
   return ensureFolder(
     join(options.cacheDirectory, 'programs'),
-    `${process.platform}-${process.arch}+${pins}`,
+    folderName(packages),
     async (folder) => {
       const missing = await download(SETS[set], folder, options);
       if (missing.length > 0) await compileInto(folder, missing, options);
     },
     () => options.log(`Waiting for another process that installs ${title}.`),
   );
+}
+
+/**
+ * A control plane and a kubectl of the oldest Kubernetes that we support. Go never compiles them.
+ * @param {string} cacheDirectory
+ * @returns {Promise<string | undefined>} their folder; undefined without Linux x64 or a conda client
+ */
+export async function ensureOldestKubernetes(cacheDirectory) {
+  const client = await findCondaClient();
+  if (!client || process.platform !== 'linux' || process.arch !== 'x64') return undefined;
+  const packages = SETS.playground.packages
+    .filter(({ module }) => module === 'kubernetes')
+    .map(({ spec, programs }) => ({
+      spec: spec.replace(KUBERNETES, OLDEST_KUBERNETES),
+      files: programFiles(Object.keys(programs)),
+    }));
+  return ensureFolder(join(cacheDirectory, 'programs'), folderName(packages), async (folder) => {
+    const { missing, reason } = await installFromCondaForge(client, packages, folder);
+    if (missing.length > 0)
+      throw new Error(`Cannot install Kubernetes ${OLDEST_KUBERNETES}: ${reason}`);
+  });
+}
+
+/** @param {readonly {spec: string}[]} packages */
+function folderName(packages) {
+  const pins = packages.map(({ spec }) => spec.replace('=', '-')).join('+');
+  return `${process.platform}-${process.arch}+${pins}`;
 }
 
 /**
@@ -138,7 +165,7 @@ async function compileInto(folder, packages, { cacheDirectory, ...progress }) {
       module: join(import.meta.dirname, module),
       packages: own.flatMap(({ programs }) => Object.values(programs)),
       output: folder,
-      name: module,
+      name: own.flatMap(({ programs }) => Object.keys(programs)).join(', '),
       variables: VERSIONS,
       ...progress,
     });

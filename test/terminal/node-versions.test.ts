@@ -1,9 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { engines } from '../../package.json';
 import { ensureNode, supportedNodeVersions } from '../../scripts/node-versions.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { runProgram } from '../support/run.ts';
+import { newPlace, runWizard } from '../support/wizard.ts';
 
 describe.each(supportedNodeVersions)('on Node %s', (version) => {
   let node: string;
@@ -25,6 +27,17 @@ describe.each(supportedNodeVersions)('on Node %s', (version) => {
 });
 
 describeCluster('on each Node', (cluster) => {
+  // Ink and its libraries promise to run on a newer Node only.
+  it('the wizard installs on the oldest', async () => {
+    const oldest = '20.19.0';
+    expect(`${engines.node}.0`).toBe(`>=${oldest}`);
+    const wizard = runWizard(await newPlace(cluster), [], { node: await ensureNode(oldest) });
+    await wizard.on(/How do you want to run XERV/, 'tab');
+    await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
+    expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
+    expect(wizard.raw()).not.toMatch(/\(node:\d+\)/);
+  });
+
   it('the built program reads the status of a release', async () => {
     const { run } = await openWorkplace(cluster, await makeNamespace(cluster));
     expect(await run(['install', '--yes'])).toMatchObject({ code: 0, stderr: '' });

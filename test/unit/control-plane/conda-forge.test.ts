@@ -1,8 +1,9 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { installFromCondaForge } from '../../../scripts/programs/conda-forge.mjs';
+import { ensurePrograms } from '../../../scripts/programs/programs.mjs';
 
 /**
  * A client that has every package except `lacking`. It installs the file bin/NAME of each package,
@@ -10,10 +11,25 @@ import { installFromCondaForge } from '../../../scripts/programs/conda-forge.mjs
  */
 const client = (lacking: string) => `#!/bin/sh
 case "$*" in *${lacking}=*) echo '${lacking} does not exist' >&2; exit 1;; esac
+[ "$1" = --version ] && exit
 while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/bin"
+for package; do case "$package" in
+  kubernetes-server=*) (cd "$2/bin"; touch kube-apiserver kube-controller-manager kube-scheduler);;
+  kubernetes-client=*) touch "$2/bin/kubectl";;
+  kubernetes-helm=*) touch "$2/bin/helm";;
+esac; done
 for package; do case "$package" in *=*) echo "$CONDA_PKGS_DIRS" > "$2/bin/\${package%=*}";; esac; done
 echo more > "$2/bin/more"
+`;
+
+/** A Go that writes the packages of a build into the file that it would make for etcd. */
+const go = `#!/bin/sh
+[ "$1" = env ] && echo go1.26.0
+[ "$1" = build ] || exit 0
+while [ "\${1#-o=}" = "$1" ]; do shift; done
+folder=\${1#-o=}; shift
+echo "$@" >> "$folder/server"
 `;
 
 describe.skipIf(process.platform === 'win32')('installing from conda-forge', () => {
@@ -40,6 +56,22 @@ describe.skipIf(process.platform === 'win32')('installing from conda-forge', () 
   test("leaves the user's package cache alone", async () => {
     const { folder } = await install('nothing');
     expect(await readFile(join(folder, 'etcd'), 'utf8')).toBe(`${join(folder, 'downloads')}\n`);
+  });
+
+  test('compiles only the program that conda-forge lacks', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'xerv-conda-'));
+    onTestFinished(async () => {
+      vi.unstubAllEnvs();
+      await rm(directory, { recursive: true });
+    });
+    await writeFile(join(directory, 'micromamba'), client('etcd'), { mode: 0o755 });
+    await writeFile(join(directory, 'go'), go, { mode: 0o755 });
+    vi.stubEnv('PATH', `${directory}:${process.env.PATH}`);
+    const log = vi.fn();
+    const folder = await ensurePrograms('playground', { cacheDirectory: directory, log });
+    expect(await readFile(join(folder, 'etcd'), 'utf8')).toBe('go.etcd.io/etcd/server/v3\n');
+    expect(await readdir(folder)).toHaveLength(6);
+    expect(log).toHaveBeenLastCalledWith(expect.stringContaining('Compiled etcd in'));
   });
 
   test('names what conda-forge lacks, and installs the rest', async () => {

@@ -219,6 +219,8 @@ function pauseBeforeRetry(
   if (!isRead && retryAfterSeconds === undefined) return undefined;
   // A webhook that just timed out will not answer a moment later, nor will a pod out of reach.
   if (/webhook|^error trying to reach service/.test(message)) return undefined;
+  // Server-side apply reports an invalid object as status 500.
+  if (message.startsWith('failed to create typed patch object')) return undefined;
   return retryAfterSeconds === undefined
     ? firstPause * 3 ** attempt
     : Math.max(retryAfterSeconds * 1000, firstPause);

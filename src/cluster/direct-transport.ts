@@ -1,8 +1,16 @@
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { connectionFailureKind } from './api-failure.ts';
-import { isKubectlError } from './klog.ts';
+import { createKubectlLog, logAnswers } from './kubectl-log.ts';
 import { mergePatch } from './merge-patch.ts';
-import { type ApiRequest, noAnswer, type Transport, type TransportResult } from './transport.ts';
+import { takeTurns } from './take-turns.ts';
+import {
+  type ApiRequest,
+  loginLimit,
+  loginTimeoutMessage,
+  noAnswer,
+  type Transport,
+  type TransportResult,
+} from './transport.ts';
 import type { ClusterAccess, Exec } from './types.ts';
 
 interface DirectOptions {
@@ -15,8 +23,13 @@ interface DirectOptions {
   readonly pathPrefix: string;
 }
 
+/** The HTTP method behind each command of kubectl. */
+const methods = { get: 'GET', create: 'POST', replace: 'PUT', delete: 'DELETE', apply: 'PATCH' };
+
 /** Attempts of a patch that conflicts with other writers. */
 const patchAttempts = 5;
+/** `kubectl apply` reads the cluster's schemas before it sends the request. In milliseconds. */
+const timeForSchemas = 30_000;
 
 /**
  * Runs one `kubectl … --raw` per request, for machines without unix sockets. Bodies go over stdin.
@@ -26,7 +39,7 @@ const patchAttempts = 5;
 export function createDirectTransport(options: DirectOptions): Transport {
   let prefix: Promise<string> | undefined;
   const run = async (
-    [verb, raw, path, ...rest]: readonly [string, '--raw', string, ...string[]],
+    [verb, raw, path, ...rest]: readonly [keyof typeof methods, '--raw', string, ...string[]],
     request: ApiRequest,
     input?: string,
   ) => {
@@ -56,7 +69,8 @@ export function createDirectTransport(options: DirectOptions): Transport {
       if (!conflict || attempt === patchAttempts) return written;
     }
   };
-  return { send, close: async () => {} };
+  const inTurn = takeTurns();
+  return { send: (request) => inTurn(() => send(request)), close: async () => {} };
 }
 
 /**
@@ -85,50 +99,62 @@ function dryRunApply(options: DirectOptions, request: ApiRequest): Promise<Trans
     '--server-side',
     '--dry-run=server',
     '--validate=strict',
+    '--show-managed-fields',
     `--field-manager=${query.get('fieldManager')}`,
     `--force-conflicts=${query.get('force') === 'true'}`,
   ];
-  return runRaw(options, ['apply', ...flags, '-o', 'json', '-f', '-'], request, request.body);
+  const longer = { ...request, timeoutMilliseconds: request.timeoutMilliseconds + timeForSchemas };
+  return runRaw(options, ['apply', ...flags, '-o', 'json', '-f', '-'], longer, request.body);
 }
 
 async function runRaw(
   { kubectl, access, environment, exec, onStderrLine }: DirectOptions,
-  args: readonly string[],
+  args: readonly [keyof typeof methods, ...string[]],
   request: ApiRequest,
   input: string | undefined,
 ): Promise<TransportResult> {
-  const isWarning = (line: string) => isDryRun(request) && line.startsWith(warningPrefix);
-  const result = await exec(kubectl, [...args, ...kubectlAccessArguments(access)], {
+  const warnings: string[] = [];
+  const late = new AbortController();
+  let asksForLogin = false;
+  const timer = setInterval(() => {
+    // A login takes longer than a request. The request's own time starts again after it.
+    if (!asksForLogin) late.abort();
+    asksForLogin &&= log.isLoggingIn();
+  }, request.timeoutMilliseconds);
+  const log = createKubectlLog((line) => {
+    asksForLogin = true;
+    onStderrLine(line);
+  });
+  const result = await exec(kubectl, [...args, logAnswers, ...kubectlAccessArguments(access)], {
     env: environment,
-    timeoutMilliseconds: request.timeoutMilliseconds,
+    timeoutMilliseconds: request.timeoutMilliseconds + loginLimit,
     killAfterMilliseconds: 2_000,
     ...(input !== undefined && { input }),
-    ...(request.signal && { signal: request.signal }),
+    signal: AbortSignal.any([late.signal, ...(request.signal ? [request.signal] : [])]),
     onStderrLine: (line) => {
-      if (!isKubectlError(line) && !isWarning(line)) onStderrLine(line);
+      if (!line.startsWith(warningPrefix)) log.add(line);
+      else if (isDryRun(request)) warnings.push(line.slice(warningPrefix.length));
+      else if (log.isLoggingIn()) onStderrLine(line);
     },
   });
-  const lines = result.stderr.trim().split('\n');
-  const warnings = lines.filter(isWarning).map((line) => line.slice(warningPrefix.length));
-  const message = lines
-    .filter((line) => !isWarning(line))
-    .join('\n')
-    .replace(/^error: /, '');
+  clearInterval(timer);
   if (result.exitCode === 0) return withWarnings(answered(200, result.stdout), warnings);
-  if (result.cancelled) return noAnswer('cancelled', 'the request was cancelled');
-  if (result.timedOut)
+  if (late.signal.aborted)
     return noAnswer('timeout', `no answer within ${request.timeoutMilliseconds / 1000} s`);
+  if (result.cancelled) return noAnswer('cancelled', 'the request was cancelled');
+  if (result.timedOut) return noAnswer('unauthorized', loginTimeoutMessage);
   if (result.startFailure)
     return noAnswer('other', `kubectl could not be started: ${result.startFailure.message}`);
-  return withWarnings(fromKubectlMessage(message), warnings);
+  const refusal = log.refusal(methods[args[0]]);
+  const failure = refusal
+    ? answered(refusal.status, refusal.body)
+    : fromKubectlMessage(log.message());
+  return withWarnings(failure, warnings);
 }
 
 /** How kubectl prints the server's `Warning` headers. */
 const warningPrefix = 'Warning: ';
-/**
- * Only a dry run collects warnings. Elsewhere, such as from a credential plugin, the user sees
- * them.
- */
+/** Only a dry run collects the server's warnings. */
 const isDryRun = ({ path }: ApiRequest) => /[?&]dryRun=/.test(path);
 
 function withWarnings(result: TransportResult, warnings: readonly string[]): TransportResult {
@@ -154,13 +180,14 @@ const statuses: Readonly<Record<string, number>> = {
   ServerTimeout: 504,
 };
 
+/** For failures without an answer in the log. */
 function fromKubectlMessage(text: string): TransportResult {
   const [, reason, message] = /Error from server(?: \((\w+)\))?: ([\s\S]*)$/.exec(text) ?? [];
   const status = statuses[reason ?? ''];
   if (status && message)
     return answered(status, JSON.stringify({ kind: 'Status', reason, message }));
-  // kubectl prints this one without the prefix: `The ConfigMap "x" is invalid: …`.
-  if (/^The \S+ ".*" is invalid/.test(text))
+  // kubectl itself rejects some objects, such as one with a number for a label.
+  if (/^(?:The \S+ ".*" is invalid|unable to decode "STDIN")/.test(text))
     return answered(422, JSON.stringify({ kind: 'Status', reason: 'Invalid', message: text }));
   if (/\(Unauthorized\)/.test(text))
     return answered(401, JSON.stringify({ kind: 'Status', reason: 'Unauthorized', message: text }));

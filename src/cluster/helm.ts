@@ -40,6 +40,8 @@ export interface HelmDependencies {
 const limits = { version: 30_000, render: 120_000, change: 30 * 60_000 };
 /** After SIGTERM, helm gets this long to mark the release as failed, in milliseconds. */
 const timeToMarkFailed = 30_000;
+/** On Windows, a cancelled helm gets this long to finish its change, in milliseconds. */
+const timeToFinish = 120_000;
 
 interface Command extends HelmContext {
   readonly args: readonly string[];
@@ -146,7 +148,9 @@ export function createHelm(dependencies: HelmDependencies): Helm {
     };
     const isTransient = (result: HelmResult<string>) =>
       !result.ok && result.failure.kind === 'transient';
-    return retry(() => run(command, options), isTransient, signal);
+    const attempt = () =>
+      run(command, { ...options, ...(signal && { signal: stopSignal(signal) }) });
+    return retry(attempt, isTransient, signal);
   }
 
   return {
@@ -199,6 +203,18 @@ export function createHelm(dependencies: HelmDependencies): Helm {
     },
     showValues: (chart, options) => show('values', chart, options),
   };
+}
+
+/**
+ * When to stop a helm that changes a release. Windows has no SIGTERM: helm would die at once and leave
+ * the release pending. It does not wait for pods, so there we let it finish.
+ */
+function stopSignal(cancel: AbortSignal): AbortSignal {
+  if (process.platform !== 'win32' || cancel.aborted) return cancel;
+  const stop = new AbortController();
+  const stopLater = () => setTimeout(() => stop.abort(), timeToFinish).unref();
+  cancel.addEventListener('abort', stopLater, { once: true });
+  return stop.signal;
 }
 
 /** helm 4.2 prints these lines on stdout, before the manifests. */

@@ -1,9 +1,9 @@
 /** The prefix of Kubernetes' logging library: severity and date, time, thread, file and line. */
-const klogLine = /^[IWEF]\d{4} \d{2}:\d{2}:\d{2}\.\d+\s+\d+ [^\s:]+:\d+\] /;
+export const klogLine = /^[IWEF]\d{4} \d{2}:\d{2}:\d{2}\.\d+\s+\d+ [^\s:]+:\d+\] /;
 
 /** The start of kubectl's own error messages, which we report as the failure of the request. */
 const kubectlError =
-  /^(error: |Error from server|Error in configuration|Unable to connect to|The connection to the server|The \S+ ".*" is invalid)/i;
+  /^(error: |Error from server|Error in configuration|Unable to connect to|The connection to the server|The (?:\S+ ".*"|request) is invalid)/i;
 
 /** True for kubectl's own errors, false for other output such as a plugin's login prompt. */
 export function isKubectlError(line: string): boolean {

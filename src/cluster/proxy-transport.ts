@@ -5,6 +5,8 @@ import type { KubectlProxy } from './proxy.ts';
 import {
   type ApiAnswer,
   type ApiRequest,
+  loginLimit,
+  loginTimeoutMessage,
   noAnswer,
   type Transport,
   type TransportResult,
@@ -13,9 +15,6 @@ import {
 const cancelledMessage = 'the request was cancelled';
 /** Maximum size of an answer in bytes. Lists are paged, so only a broken server exceeds it. */
 const longestAnswer = 128 * 1024 * 1024;
-/** Time limit for a login that a credential plugin asks for, in milliseconds. */
-const loginLimit = 5 * 60_000;
-const loginTimeoutMessage = `getting credentials: no login within ${loginLimit / 60_000} min`;
 
 /**
  * Sends requests over the proxy's socket and reuses connections. We enforce the time limit, because

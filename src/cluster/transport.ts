@@ -25,6 +25,10 @@ export interface ApiAnswer {
 /** Server-side apply. It accepts JSON, which is valid YAML. */
 export const applyPatch = 'application/apply-patch+yaml';
 
+/** Time limit for a login that a credential plugin asks for, in milliseconds. */
+export const loginLimit = 5 * 60_000;
+export const loginTimeoutMessage = `getting credentials: no login within ${loginLimit / 60_000} min`;
+
 export type TransportResult =
   | { readonly answered: true; readonly answer: ApiAnswer }
   | { readonly answered: false; readonly failure: ApiFailure };

@@ -197,7 +197,7 @@ describeCluster('the API client', (cluster) => {
       expect(await api.get('/version', versionInfo)).toMatchObject({
         failure: { kind: 'unauthorized', message: expect.stringContaining('no-such-plugin') },
       });
-      if (temporaryDirectory === tmpdir()) expect(shown).toEqual([]);
+      expect(shown).toEqual([]);
     });
 
     test('a credential plugin that fails says why once, not for each request', async () => {
@@ -208,6 +208,20 @@ describeCluster('the API client', (cluster) => {
       expect(shown.filter((line) => line.includes('expired'))).toEqual([
         'Your session has expired',
       ]);
+    });
+
+    test('requests at the same time lead to one login', async () => {
+      const credential = JSON.stringify({
+        apiVersion: 'client.authentication.k8s.io/v1',
+        kind: 'ExecCredential',
+        status: { token: await tokenOf(cluster) },
+      });
+      const login = 'echo "Enter the code $$" >&2; sleep 1; touch "$0.token"';
+      const { api, shown } = await connectWith(
+        await writePlugin(`[ -e "$0.token" ] || { ${login}; }\necho '${credential}'`),
+      );
+      await Promise.all([1, 2, 3].map(() => value(api.get('/version', versionInfo))));
+      expect(shown).toEqual([expect.stringContaining('Enter the code')]);
     });
 
     test('a credential plugin that asks for a login', async () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { openApi } from '../../src/cluster/connection.ts';
 import { createExec } from '../../src/cluster/exec.ts';
 import { createHelm, type HelmDependencies } from '../../src/cluster/helm.ts';
@@ -375,6 +375,22 @@ describeCluster('helm', (cluster) => {
         newest: { revision: 1, status: 'uninstalled' },
         deployedRevision: undefined,
       });
+    });
+
+    test('on Windows, a cancelled upgrade finishes its write, and no other starts', async () => {
+      const controller = new AbortController();
+      const onWindows = () => {
+        // Only for helm.ts, which asks first: execa must start the program of this system.
+        const platform = vi.spyOn(process, 'platform', 'get').mockReturnValueOnce('win32');
+        const running = upgrade({ objects: [configMap('a')] }, controller.signal);
+        platform.mockRestore();
+        return running;
+      };
+      const running = onWindows();
+      controller.abort();
+      expect(await running).toMatchObject({ ok: true });
+      expect(await onWindows()).toMatchObject({ failure: { kind: 'cancelled' } });
+      expect((await history())?.newest).toMatchObject({ revision: 1, status: 'deployed' });
     });
 
     test('a cancelled upgrade is failed, not pending', async () => {

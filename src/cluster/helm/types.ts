@@ -48,7 +48,10 @@ export type HelmResult<T> =
   | { readonly ok: false; readonly failure: HelmFailure };
 
 export interface HelmCallOptions {
-  /** Aborting sends SIGTERM. An install or upgrade then marks the release as failed and exits. */
+  /**
+   * Aborting sends SIGTERM. An install or upgrade then marks the release as failed and exits. On
+   * Windows, helm finishes a change first.
+   */
   readonly signal?: AbortSignal;
   readonly timeoutMilliseconds?: number;
 }

@@ -244,7 +244,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     await mkdir(parent, { recursive: true });
     const api = await connect(kubectl, { temporaryDirectory: parent });
     expect(await api.get('/version', anything)).toMatchObject({ value: { ok: true } });
-    expect(await readFile(log, 'utf8')).toBe('get --raw /version --context=work\n');
+    expect(await readFile(log, 'utf8')).toBe('get --raw /version -v=9 --context=work\n');
     expect(await readdir(parent)).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 // Writes the generated files of the chart: values.yaml, values.schema.json, files/servers.json, the
 // tables of its README, and version, icon and changes in Chart.yaml.
 
+import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,6 +28,7 @@ export async function generateChartFiles() {
     bundledChartVersion,
     servers,
     readPresets,
+    repositoryUrl,
   } = await loadSources();
   const groups = describeValues();
   const readme = join(chart, 'README.md');
@@ -42,6 +44,7 @@ export async function generateChartFiles() {
     target: 'draft-7',
     metadata: documentation,
   });
+  const linked = withRepositoryLinks(await readFile(readme, 'utf8'), repositoryUrl);
   return new Map([
     [
       metadata,
@@ -50,8 +53,22 @@ export async function generateChartFiles() {
     [join(chart, 'values.yaml'), valuesYaml(groups)],
     [join(chart, 'files', 'servers.json'), `${JSON.stringify(servers, null, 2)}\n`],
     [join(chart, 'values.schema.json'), `${JSON.stringify(simplifySchema(schema), null, 2)}\n`],
-    [readme, withTables(await readFile(readme, 'utf8'), groups, await readPresets(root))],
+    [readme, withTables(linked, groups, await readPresets(root))],
   ]);
+}
+
+/**
+ * The chart's README is read outside of the repository, so its links to our pages are absolute.
+ * @param {string} readme
+ * @param {string} repositoryUrl
+ */
+export function withRepositoryLinks(readme, repositoryUrl) {
+  const link = /(?<=\]\()https:[^\s)]+?(?=\/(?:blob|tree)\/main\/([^\s)#]+))/g;
+  return readme.replace(link, (url, path) =>
+    /^(?:docs|companions|presets)\b/.test(path) && existsSync(join(root, path))
+      ? repositoryUrl
+      : url,
+  );
 }
 
 /** Writes the files that have changed. */
@@ -71,6 +88,7 @@ async function writeChartFiles() {
  *   & typeof import('../src/bundled-chart.ts')
  *   & typeof import('../src/values/servers.ts')
  *   & typeof import('../src/deploy/preset-files.ts')
+ *   & typeof import('../src/repository.ts')
  *   & Pick<typeof import('zod/mini'), 'toJSONSchema'>>}
  */
 async function loadSources() {
@@ -81,6 +99,7 @@ async function loadSources() {
         export * from './src/bundled-chart.ts';
         export * from './src/values/servers.ts';
         export * from './src/deploy/preset-files.ts';
+        export * from './src/repository.ts';
         export { toJSONSchema } from 'zod/mini';`,
       resolveDir: root,
     },

@@ -8,6 +8,7 @@ import { AskCancelled } from './plain/ask.ts';
 import type { Palette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
 import type { ReleaseEvent } from './release/events.ts';
+import { repositoryUrl } from './repository.ts';
 
 interface Output {
   /** To standard error. */
@@ -60,7 +61,7 @@ export function reportFailure(
       `${isBug}; ${state}`,
       stack,
       `node ${process.versions.node}, ${process.platform} ${process.arch}`,
-      'Please report it with these lines: https://github.com/ml-rust/create-xerv-deploy/issues',
+      `Please report it with these lines: ${repositoryUrl}/issues`,
       '',
     ].join('\n'),
   );

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
+import { repositoryUrl } from '../../src/repository.ts';
 import { alertNames } from '../../src/values/schema/monitoring.ts';
 import { render } from '../support/render.ts';
 
@@ -23,7 +24,7 @@ test('every alert links to its section of the runbooks', async () => {
   // As GitHub makes anchors of headings of one word.
   const anchors = [...page.matchAll(/^## (\w+)$/gm)].map(([, name = '']) => name.toLowerCase());
   const urls = (await readRules()).map(({ annotations }) => annotations.runbook_url);
-  const url = 'https://github.com/ml-rust/create-xerv-deploy/blob/main/docs/runbooks.md';
+  const url = `${repositoryUrl}/blob/main/docs/runbooks.md`;
   expect(urls.sort()).toEqual(anchors.map((anchor) => `${url}#${anchor}`).sort());
   expect(urls).toHaveLength(alertNames.length);
 });

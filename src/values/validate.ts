@@ -1,5 +1,6 @@
 import type * as z from 'zod/mini';
 import type { Problem } from '../errors.ts';
+import { repositoryUrl } from '../repository.ts';
 import { suggest } from '../suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
@@ -11,8 +12,7 @@ import { serverOf, servers } from './servers.ts';
 import { getNode, isTree, type Node, type Path, type Tree, withoutNulls } from './tree.ts';
 
 /** Where users can look up a path. */
-export const listOfValues =
-  'All values: https://github.com/ml-rust/create-xerv-deploy/blob/main/charts/xerv/README.md';
+export const listOfValues = `All values: ${repositoryUrl}/blob/main/charts/xerv/README.md`;
 
 /**
  * Finds all problems of values for the bundled chart. Messages quote a value only if it is a short

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { repositoryUrl } from '../../repository.ts';
 import { xervFeatures } from '../../xerv-features.ts';
 import { section, value } from './documented.ts';
 import { objects, optionalName, scalar, stringMap } from './formats.ts';
@@ -44,7 +45,7 @@ const alerts = section(
     extraRules: value(objects, [], 'More rules for the group, in the format of Prometheus.'),
     runbookUrl: value(
       z.string(),
-      'https://github.com/ml-rust/create-xerv-deploy/blob/main/docs/runbooks.md',
+      `${repositoryUrl}/blob/main/docs/runbooks.md`,
       'URL of the runbooks. The annotation runbook_url of each alert links to its section there. Empty: no such annotation.',
     ),
     rateWindow: value(

@@ -74,6 +74,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
         args: [
           'proxy',
           expect.stringMatching(/^--unix-socket=/),
+          expect.stringMatching(/^--reject-paths=/),
           '--context=work',
           '--as=jane',
           '--as-group=ops',

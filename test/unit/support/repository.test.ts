@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { withRepositoryLinks } from '../../../scripts/generate-chart.mjs';
 import { repositoryUrl } from '../../../src/repository.ts';
@@ -10,4 +10,10 @@ test('the links in the chart’s README follow the address of the repository', a
   expect(withRepositoryLinks(readme, moved)).toBe(
     readme.replaceAll(`](${repositoryUrl}`, `](${moved}`),
   );
+});
+
+test('no code repeats the address', async () => {
+  for (const file of await readdir('src', { recursive: true }))
+    if (/\.tsx?$/.test(file))
+      expect(await readFile(`src/${file}`, 'utf8'), file).not.toContain(repositoryUrl);
 });

@@ -1356,9 +1356,9 @@ podAnnotations: {}
 # Labels for the pods.
 podLabels: {}
 
-# How a raft StatefulSet starts its pods. Cannot be changed on a running release. OrderedReady
-# is what releases of the 0.1.0 chart have; after a full outage it may keep a quorum from
-# forming.
+# How a raft StatefulSet starts its pods. Plain helm cannot change it on a running release, but
+# create-xerv-deploy upgrade can. Releases of the 0.1.0 chart use OrderedReady, which may
+# prevent a quorum after a full outage.
 podManagementPolicy: Parallel
 
 # Update strategy of the Deployment or StatefulSet. Empty: RollingUpdate, or Recreate if one pod

@@ -11,7 +11,7 @@ export function commandLinePage(): string {
   return [
     '# Command line',
     '',
-    'Made from the tables in `src/cli` by `npm run generate`.',
+    'Generated from the tables in `src/cli` by `npm run generate`.',
     '',
     '| command | what it does |',
     '| --- | --- |',
@@ -22,11 +22,14 @@ export function commandLinePage(): string {
     '',
     'Without a command: the wizard on a terminal, otherwise the same as `install`. `--version` prints the version.',
     '',
-    'Every flag is also an environment variable, which the flag overrides. In a variable, a repeated flag',
+    'Every flag but `--help` has an environment variable, which the flag overrides. In a variable, a repeated flag',
     'has one value per line. A URL with a password is read only from its variable or from a values file,',
     'never from the argument list.',
     '',
     'A flag never takes the next flag as its value. Attach a value that looks like one: `--values-out=-a.yaml`.',
+    '',
+    '`XERV_DEPLOY_HELM` and `XERV_DEPLOY_KUBECTL` have no flag. They name the helm and kubectl to use instead of',
+    'those on the `PATH`.',
     '',
     '## Printed commands',
     '',
@@ -126,7 +129,7 @@ function flagSection(group: FlagGroup): string[] {
     ...(group === 'values'
       ? [
           '',
-          'Weakest first: live (`upgrade`), preset, file, the flags under Common choices, `--set`.',
+          'Later sources override earlier ones: live (`upgrade`), preset, file, the flags under Common choices, `--set`.',
         ]
       : []),
     '',
@@ -153,5 +156,6 @@ function flagRow(flag: Flag): string {
   const value = flag.kind === 'boolean' ? '' : ` ${flag.placeholder?.replaceAll('|', '\\|')}`;
   const short = flag.short ? `\`-${flag.short}\`, ` : '';
   const opposite = flag.hasOpposite ? `, \`--no-${flag.name}\`` : '';
-  return `| ${short}\`--${flag.name}${value}\`${opposite} | \`${environmentVariable(flag)}\` | ${flag.help.replaceAll('<', '&lt;')} |`;
+  const variable = flag.name === 'help' ? 'none' : `\`${environmentVariable(flag)}\``;
+  return `| ${short}\`--${flag.name}${value}\`${opposite} | ${variable} | ${flag.help.replaceAll('<', '&lt;')} |`;
 }

@@ -6,7 +6,7 @@ import { render } from '../support/render.ts';
 import { readUpstreamReadme } from './support/upstream-readme.ts';
 
 const folder = fileURLToPath(new URL('../../companions/', import.meta.url));
-const files = (await readdir(folder)).sort();
+const files = (await readdir(folder)).filter((file) => file !== 'README.md').sort();
 const texts = Object.fromEntries(
   await Promise.all(files.map(async (file) => [file, await readFile(folder + file, 'utf8')])),
 ) as Readonly<Record<string, string>>;
@@ -29,6 +29,11 @@ test('there is a file for everything that the README has beside the chart', () =
     'tempo.yaml',
     'xerv-federation.yaml',
   ]);
+});
+
+test('the index links to every file', async () => {
+  const index = await readFile(`${folder}README.md`, 'utf8');
+  expect(files.filter((file) => !index.includes(`](${file})`))).toEqual([]);
 });
 
 describe.each(files)('%s', (file) => {

@@ -1,11 +1,29 @@
-// Takes the README's pictures from real runs on a new control plane: `npm run pictures`.
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+// Records the README's animation from a real run on a new control plane: `npm run pictures`.
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startControlPlane } from '../test/cluster/control-plane/start.mjs';
 import { openTerminal } from './pictures/terminal.mjs';
 import { root, say, setUp } from './setup.mjs';
+
+const picture = 'docs/pictures/wizard.svg';
+const [enter, up, down] = ['\r', '\u001b[A', '\u001b[B'];
+
+/** @type {readonly [screen: RegExp, seconds: number, key: string][]} */
+const scenes = [
+  [/❯ Evaluation[\s\S]*Access[\s\S]*esc quit/, 2.5, down],
+  [/❯ Production Raft/, 2, enter],
+  [/◆ Backend/, 2, enter],
+  [/❯ 5 /, 1.2, up],
+  [/❯ 3/, 1, enter],
+  [/Which StorageClass/, 1.5, enter],
+  [/❯ 50Gi/, 1.2, enter],
+  [/◆ Mesh/, 2, enter],
+  [/◆ Observability/, 2, enter],
+  [/◆ Access/, 2, enter],
+  [/y install/, 5, 'y'],
+];
 
 const tools = await setUp();
 const directory = await mkdtemp(join(tmpdir(), 'xerv-pictures-'));
@@ -19,10 +37,13 @@ const controlPlane = await startControlPlane({
 try {
   const workingDirectory = join(directory, 'work');
   await mkdir(workingDirectory);
-  const terminal = openTerminal([process.execPath, join(root, 'bin/create-xerv-deploy.js')], {
+  // On the PATH, the program prints its name instead of this machine's folders.
+  const program = join(directory, 'create-xerv-deploy');
+  await symlink(join(root, 'bin/create-xerv-deploy.js'), program);
+  const terminal = openTerminal([process.execPath, program], {
     directory: workingDirectory,
     env: {
-      PATH: process.env.PATH ?? '',
+      PATH: [directory, process.env.PATH].join(delimiter),
       HOME: directory,
       XDG_STATE_HOME: join(directory, 'state'),
       KUBECONFIG: controlPlane.kubeconfig,
@@ -30,47 +51,34 @@ try {
       XERV_DEPLOY_KUBECTL: tools.kubectl,
     },
   });
-  const pictures = join(root, 'docs/pictures');
-  await mkdir(pictures, { recursive: true });
-  /**
-   * @param {string} name
-   * @param {string} title
-   * @param {RegExp} pattern
-   */
-  const take = async (name, title, pattern) => {
-    await writeFile(join(pictures, `${name}.svg`), await terminal.picture(pattern, title));
-    say(`docs/pictures/${name}.svg`);
-  };
-
-  /** A screen takes keys a moment after it is drawn. @param {string} key */
-  const press = (key) => sleep(200).then(() => terminal.write(key));
-  const [enter, tab, down] = ['\r', '\t', '\u001b[B'];
-  await take(
-    'start',
-    'The first screen: presets, and the answers that they fill in',
-    /❯ Evaluation[\s\S]*Access[\s\S]*esc quit/,
-  );
-  await press(down);
-  for (const screen of [/❯ Production Raft/, /◆ Backend/, /❯ 5 /, /Which StorageClass/, /❯ 50Gi/]) {
-    await terminal.picture(screen, '');
-    await press(enter);
+  for (const [screen, seconds, key] of scenes) {
+    await terminal.waitFor(screen);
+    // The checks of a screen finish after it is drawn.
+    await sleep(1500);
+    terminal.record(seconds);
+    terminal.write(key);
   }
-  await take(
-    'question',
-    'A question of the wizard, between the other topics and their answers',
-    /◆ Mesh[\s\S]*tab review/,
-  );
-  await press(tab);
-  await take(
-    'review',
-    'The review: the choices, what will change, and the checks',
-    /y install.*↓ more/,
-  );
-  await press('y');
-  await take('rollout', 'The rollout, with every step and pod', /[1-4] of 5 pods are ready/);
-  await terminal.picture(/XERV is running/, '');
-  await terminal.ended;
+  await recordRollout(terminal);
+  await terminal.waitFor(/XERV is running/);
+  terminal.record(5);
+  const title = 'The wizard installs XERV: a preset, the questions, the review and the rollout';
+  await writeFile(join(root, picture), terminal.toSvg(title));
+  say(picture);
 } finally {
   await controlPlane.stop();
   await rm(directory, { recursive: true, force: true });
+}
+
+/**
+ * Records a frame for each change, apart from clocks and spinners.
+ * @param {ReturnType<typeof openTerminal>} terminal
+ */
+async function recordRollout(terminal) {
+  let last = '';
+  while (!terminal.hasEnded()) {
+    const text = terminal.screen().replaceAll(/[\d\s\u2800-\u28ff]/g, '');
+    if (text !== '' && text !== last) terminal.record(0.7);
+    last = text;
+    await sleep(200);
+  }
 }

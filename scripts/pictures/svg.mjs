@@ -1,29 +1,52 @@
+/** @typedef {{elements: string[], seconds: number}} Frame */
+
 /**
- * Draws a terminal's screen as SVG with real text, in a dark theme.
+ * Draws a terminal's screen as SVG elements with real text, in a dark theme.
  * @param {import('@xterm/headless').Terminal} terminal
- * @param {{title: string, first?: number, lines?: number, steady?: (line: string) => string}} options
- *   title: for screen readers; first, lines: the part of the screen to draw; steady: replaces text that
- *   differs between runs by constant text of the same length
+ * @returns {string[]}
+ */
+export function drawScreen({ buffer: { active }, cols, rows }) {
+  return Array.from({ length: rows }, (_, row) =>
+    runsOf(active.getLine(active.baseY + row), cols).flatMap((run) => drawRun(run, row)),
+  ).flat();
+}
+
+/**
+ * Plays frames in a loop. It uses CSS, because a browser runs no script in an image. Without
+ * animation, the first frame stays.
+ * @param {readonly Frame[]} frames
+ * @param {{title: string, columns: number, rows: number}} options title: for screen readers
  * @returns {string}
  */
-export function toSvg(
-  terminal,
-  { title, first = 0, lines = terminal.rows - first, steady = (line) => line },
-) {
-  const { active } = terminal.buffer;
-  const rows = Array.from({ length: lines }, (_, index) =>
-    runsOf(active.getLine(active.baseY + first + index), terminal.cols, steady),
-  );
-  while (rows.at(-1)?.length === 0) rows.pop();
-  const width = terminal.cols * cell.width + 2 * margin;
-  const height = rows.length * cell.height + 2 * margin;
+export function toAnimatedSvg(frames, { title, columns, rows }) {
+  const width = round(columns * cell.width + 2 * margin);
+  const height = rows * cell.height + 2 * margin;
+  /** @param {number} index */
+  const startOf = (index) => frames.slice(0, index).reduce((sum, { seconds }) => sum + seconds, 0);
+  const duration = startOf(frames.length);
   return `${[
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeXml(title)}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img">`,
     `<title>${escapeXml(title)}</title>`,
+    '<style>',
+    'text { white-space: pre }',
+    '@keyframes play {',
+    ...frames.map(
+      (_, index) =>
+        `${round((100 * startOf(index)) / duration)}% { transform: translateY(${-index * height}px) }`,
+    ),
+    '}',
+    `@media (prefers-reduced-motion: no-preference) { #frames { animation: play ${round(duration)}s step-end infinite } }`,
+    '</style>',
     `<rect width="100%" height="100%" rx="8" fill="${theme.background}"/>`,
-    `<g font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="${fontSize}" xml:space="preserve">`,
-    ...rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row))),
+    // The inner viewport hides the other frames, however the image is scaled.
+    `<svg width="${width}" height="${height}">`,
+    `<g id="frames" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="${fontSize}" xml:space="preserve">`,
+    ...frames.map(
+      ({ elements }, index) =>
+        `<g transform="translate(0 ${index * height})">${elements.join('')}</g>`,
+    ),
     '</g>',
+    '</svg>',
     '</svg>',
   ].join('\n')}\n`;
 }
@@ -63,21 +86,16 @@ const theme = {
 /**
  * @param {import('@xterm/headless').IBufferLine | undefined} line
  * @param {number} columns
- * @param {(line: string) => string} steady
  * @returns {Run[]}
  */
-function runsOf(line, columns, steady) {
+function runsOf(line, columns) {
   /** @type {Run[]} */
   const runs = [];
-  const cells = Array.from({ length: columns }, (_, column) => ({
-    at: line?.getCell(column),
-    column,
-  })).filter(({ at }) => at && at.getWidth() > 0);
-  const characters = Array.from(steady(cells.map(({ at }) => at?.getChars() || ' ').join('')));
-  for (const [index, { at, column }] of cells.entries()) {
-    if (!at) continue;
+  for (let column = 0; column < columns; column++) {
+    const at = line?.getCell(column);
+    if (!at || at.getWidth() === 0) continue;
     const run = {
-      text: characters[index] ?? ' ',
+      text: at.getChars() || ' ',
       column,
       color: colorOf(at),
       bold: at.isBold() !== 0,

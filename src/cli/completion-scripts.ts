@@ -37,7 +37,8 @@ else
 fi
 `,
   fish: `# fish completion for create-xerv-deploy
-complete -c create-xerv-deploy -f -a '(commandline -cp | create-xerv-deploy completion candidates 2>/dev/null; or __fish_complete_path (commandline -ct))'
+# For an unknown command, fish completes files, also after --flag=.
+complete -c create-xerv-deploy -f -a '(commandline -cp | create-xerv-deploy completion candidates 2>/dev/null; or complete -C "__only_files "(commandline -ct))'
 `,
   // For Windows PowerShell 5.1 and PowerShell 7, which complete a file if there is no candidate.
   powershell: String.raw`# PowerShell completion for create-xerv-deploy

@@ -113,8 +113,6 @@ function startOf({ args, unexpected }: Arrived, environment: Environment): strin
       return ['npm', 'create', 'xerv-deploy', '--', ...others];
     case 'exec':
       return ['npx', 'create-xerv-deploy', ...others];
-    case 'start':
-      return ['npm', 'start', '--', ...others];
     case 'run':
     case 'run-script':
       // The npm script contains the other arguments.

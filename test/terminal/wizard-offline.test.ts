@@ -25,7 +25,7 @@ it('the wizard without a cluster keeps a file that is there, and says how to giv
   expect(await read('xerv-values.yaml.1')).toBe('replicaCount: 7\n');
   expect(await read('xerv-values.yaml')).toContain('existingSecret: xerv-redis');
   expect(await read('xerv-values.yaml')).not.toContain('hunter2');
-  const left = wizard.screen().replaceAll('\n', '');
+  const left = wizard.raw().split('No cluster was changed').at(-1);
   expect(left).toContain('kubectl -n xerv create secret generic xerv-redis --from-file=url=');
   expect(left).toContain('kubectl create namespace xerv');
 });

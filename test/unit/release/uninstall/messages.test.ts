@@ -13,6 +13,7 @@ const planOf = (...claims: object[]) =>
     target: { context: 'lab', namespace: 'flows', release: 'xerv', flags: undefined },
     namespaceEnds: false,
     claims,
+    secrets: [],
   }) as unknown as UninstallPlan;
 
 test('a claim that never got a volume is not told as data', () => {

@@ -3,8 +3,8 @@ import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
 import { drawScreen, toAnimatedSvg } from './svg.mjs';
 
-const columns = 88;
-const rows = 26;
+const columns = 100;
+const rows = 24;
 const timeoutMilliseconds = 60_000;
 
 /**

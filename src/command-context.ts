@@ -6,7 +6,6 @@ import type { ExitCode } from './exit-codes.ts';
 import type { Cleanup } from './files/cleanup.ts';
 import type { Ask } from './plain/ask.ts';
 import type { Palette } from './plain/palette.ts';
-import type { Ui } from './wizard/ui.ts';
 
 /** Everything that a command works with: the invocation, and the outside world. */
 export interface CommandContext {
@@ -31,8 +30,6 @@ export interface CommandContext {
   /** The same on standard error, for warnings beside data. */
   readonly say: (text: string) => void;
   readonly ask: Ask;
-  /** Opens the wizard's screens, or its lines. */
-  readonly openUi: () => Promise<Ui>;
   /** Aborts on Ctrl+C, SIGTERM and SIGHUP. */
   readonly signal: AbortSignal;
   /** Removes temporary files and child processes, however the process ends. */

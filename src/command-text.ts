@@ -1,33 +1,16 @@
-import { type CommandName, commandTable, type FlagGroup } from './cli/command-table.ts';
+import { commandTable, type FlagGroup } from './cli/command-table.ts';
 import { flagArguments } from './cli/flag.ts';
 import { flagsOf } from './cli/flag-table.ts';
-import type { FlagValues, GivenFlags } from './cli/flag-values.ts';
-import { type Command, commandOf, mapCalls, pack, unpack } from './shell/command.ts';
-import { maskUrl } from './values/mask.ts';
-
-/** What a printed command must contain so that it acts on the same target when a user pastes it. */
-export interface CommandTarget {
-  /** Empty without a kubeconfig context. */
-  readonly context: string;
-  /** Empty for cluster-scoped objects. */
-  readonly namespace: string;
-  readonly release: string;
-  /** The user's values for the flags in {@link repeated}, if any. */
-  readonly flags: RepeatedFlags | undefined;
-  /** How the user starts this program, if not by its plain name: a {@link Command}. */
-  readonly program?: string | undefined;
-  /** What the user typed. A function, because JSON output has the target and must not have this. */
-  readonly typed?: (() => TypedCommand) | undefined;
-  /** Whether the way to start this program gives a flag that value anyway. */
-  readonly implies?: (flag: string, value: string) => boolean;
-}
-
-/** A command as the user typed it. */
-export interface TypedCommand {
-  readonly command: CommandName;
-  readonly operands: readonly string[];
-  readonly flags: GivenFlags;
-}
+import type { FlagValues } from './cli/flag-values.ts';
+import {
+  type CommandTarget,
+  flag,
+  namespaceFlag,
+  type RepeatedFlags,
+} from './shell/cluster-commands.ts';
+import { type Command, pack, unpack } from './shell/command.ts';
+import type { CommandName, GivenFlags, TypedCommand } from './shell/typed-command.ts';
+import { maskUrl } from './values/url-credentials.ts';
 
 /** An invocation, as far as printed commands repeat it. */
 interface Invoked extends Omit<TypedCommand, 'flags'> {
@@ -35,8 +18,6 @@ interface Invoked extends Omit<TypedCommand, 'flags'> {
   readonly program: string | undefined;
   readonly typed: GivenFlags;
 }
-
-export type RepeatedFlags = Readonly<Record<string, readonly string[]>>;
 
 /**
  * Flags that a printed command must repeat, and the flag groups of the commands that accept them.
@@ -50,22 +31,6 @@ const repeated: Readonly<Record<string, readonly FlagGroup[]>> = {
   'chart-version': ['values'],
   'values-out': ['values', 'file'],
 };
-
-/** Our cluster flags, and what other programs call them. */
-const clusterFlags = {
-  kubectl: { kubeconfig: 'kubeconfig', context: 'context', as: 'as', 'as-group': 'as-group' },
-  helm: {
-    kubeconfig: 'kubeconfig',
-    context: 'kube-context',
-    as: 'kube-as-user',
-    'as-group': 'kube-as-group',
-  },
-  flux: { kubeconfig: 'kubeconfig', context: 'context', as: 'as', 'as-group': 'as-group' },
-  linkerd: { kubeconfig: 'kubeconfig', context: 'context', as: 'as', 'as-group': 'as-group' },
-  istioctl: { kubeconfig: 'kubeconfig', context: 'context' },
-} as const;
-
-type Program = keyof typeof clusterFlags;
 
 /**
  * Reads the flags to repeat, from arguments and environment: kubectl and helm do not know our
@@ -95,6 +60,7 @@ export function commandTarget(
     flags: readRepeatedFlags(flags),
     program,
     typed: () => ({ command, operands, flags: typed }),
+    retype: typedCommand,
     // `npm start` sets the playground's files.
     ...(unpack(program ?? '').calls[0]?.program === 'npm' && {
       implies: (name, value) =>
@@ -103,16 +69,6 @@ export function commandTarget(
         flags.text(name) === value,
     }),
   };
-}
-
-/** A kubectl command that a user can paste. */
-export function kubectlCommand(target: CommandTarget, ...args: readonly string[]): Command {
-  return join('kubectl', toCluster('kubectl', target), namespaceFlag(target), args);
-}
-
-/** A helm command that a user can paste. */
-export function helmCommand(target: CommandTarget, ...args: readonly string[]): Command {
-  return join('helm', args, toCluster('helm', target), namespaceFlag(target));
 }
 
 /** Flags with their values; an empty list removes a flag. */
@@ -206,33 +162,4 @@ export function adviceForKeys(text: string): string {
   if (calls.length === 0) return text;
   const hasKey = calls[0]?.isOwn && before.endsWith(': ');
   return (hasKey ? `${before.slice(0, -2)}.` : before + pack(calls)) + adviceForKeys(rest);
-}
-
-/** Leads a command that was made without a target to the target's cluster. */
-export function onCluster(target: CommandTarget, command: Command): Command {
-  return mapCalls(command, (call) => {
-    const { program, args } = call;
-    const isLocal =
-      !Object.hasOwn(clusterFlags, program) || (program === 'helm' && args[0] === 'repo');
-    return isLocal ? call : { ...call, args: [...toCluster(program as Program, target), ...args] };
-  });
-}
-
-function toCluster(program: Program, { context, flags }: CommandTarget): string[] {
-  const given: RepeatedFlags = { context: [context], ...flags };
-  return Object.entries(clusterFlags[program]).flatMap(([ours, theirs]) =>
-    flag(theirs, given[ours]),
-  );
-}
-
-function flag(name: string, values: readonly string[] = []): string[] {
-  return values.flatMap((value) => (value === '' ? [] : [`--${name}`, value]));
-}
-
-function namespaceFlag({ namespace }: CommandTarget): string[] {
-  return namespace === '' ? [] : ['-n', namespace];
-}
-
-function join(program: string, ...parts: readonly (readonly string[])[]): Command {
-  return commandOf(program, ...parts.flat());
 }

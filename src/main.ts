@@ -81,21 +81,21 @@ async function main(proc: NodeJS.Process): Promise<void> {
     ask: terminal.draws
       ? createAsk(signal, terminal.shell)
       : createLineAsk({ stdin: proc.stdin, write: show, signal }),
-    openUi: async () => {
-      const { stdin, stdout, env } = proc;
-      const interrupt = cancellation.cancel;
-      if (!terminal.draws) return openPlainUi({ stdin, say: show, palette, signal, interrupt });
-      if (!terminal.colors) env.FORCE_COLOR = '0';
-      const { openInkUi } = await import('./ui/open.tsx');
-      const { unicode, shell } = terminal;
-      return openInkUi({ stdin, stdout, unicode, shell, signal, interrupt });
-    },
     signal,
     cleanup,
     writes: createWrites(),
     concluded: (code) => {
       concluded = code;
     },
+  };
+  const openUi = async () => {
+    const { stdin, stdout, env } = proc;
+    const interrupt = cancellation.cancel;
+    if (!terminal.draws) return openPlainUi({ stdin, say: show, palette, signal, interrupt });
+    if (!terminal.colors) env.FORCE_COLOR = '0';
+    const { openInkUi } = await import('./ui/open.tsx');
+    const { unicode, shell } = terminal;
+    return openInkUi({ stdin, stdout, unicode, shell, signal, interrupt });
   };
   const ending = (code: ExitCode) => finalExitCode(code, cancellation.exitCode(), concluded);
   const reportEarlyExit = () => {
@@ -112,7 +112,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   proc.once('exit', reportEarlyExit);
   let code: ExitCode;
   try {
-    const command = usesWizard ? wizard : commands[invocation.command];
+    const command = usesWizard ? () => wizard(context, openUi) : commands[invocation.command];
     code = ending(await command(context));
   } catch (error) {
     code = reportFailure(error, context, invocation, cancellation.exitCode());

@@ -1,4 +1,4 @@
-import { type CommandTarget, kubectlCommand } from './command-text.ts';
+import { type CommandTarget, kubectlCommand } from './shell/cluster-commands.ts';
 import { type Command, mapCalls } from './shell/command.ts';
 import { passwordKey } from './values/bundled-server.ts';
 import type { Pipeline } from './values/pipeline.ts';

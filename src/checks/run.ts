@@ -1,6 +1,6 @@
 import type { Deployment } from '../cluster/deployment.ts';
 import { type Cluster, Unread } from '../cluster/reads.ts';
-import { onCluster } from '../command-text.ts';
+import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import type { Check, Finding, Remedy, Verdict } from './types.ts';
 import { unknown, unread } from './verdicts.ts';

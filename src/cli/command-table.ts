@@ -1,3 +1,4 @@
+import type { CommandName } from '../shell/typed-command.ts';
 /** A command, for parsing, help and the docs. */
 export interface CommandDescription {
   readonly name: string;
@@ -30,27 +31,6 @@ export type FlagGroup =
   | 'logs'
   | 'wizard'
   | 'screen';
-
-export const commandNames = [
-  'install',
-  'upgrade',
-  'rollback',
-  'restart',
-  'uninstall',
-  'check',
-  'plan',
-  'explain',
-  'status',
-  'list',
-  'history',
-  'logs',
-  'port-forward',
-  'render',
-  'presets',
-  'completion',
-] as const;
-
-export type CommandName = (typeof commandNames)[number];
 
 export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   install: {

@@ -1,4 +1,5 @@
-import { type CommandName, commandNames, commandTable, findCommand } from './command-table.ts';
+import { type CommandName, commandNames } from '../shell/typed-command.ts';
+import { commandTable, findCommand } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf } from './flag-table.ts';
 import { defaultCommand } from './parse.ts';

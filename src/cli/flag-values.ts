@@ -1,3 +1,4 @@
+import type { GivenFlags } from '../shell/typed-command.ts';
 /** The flags of an invocation, from arguments and environment variables. */
 export interface FlagValues {
   /** The last value; undefined if there is none. */
@@ -10,8 +11,6 @@ export interface FlagValues {
   readonly choice: (name: string) => boolean | undefined;
   readonly isOn: (name: string) => boolean;
 }
-
-export type GivenFlags = ReadonlyMap<string, readonly (string | boolean)[]>;
 
 export function readFlagValues(given: GivenFlags): FlagValues {
   const all = (name: string) => given.get(name) ?? [];

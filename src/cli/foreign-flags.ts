@@ -1,6 +1,7 @@
 import type { Problem } from '../errors.ts';
-import { maskUrl } from '../values/mask.ts';
-import { type CommandName, commandNames, commandTable } from './command-table.ts';
+import { type CommandName, commandNames } from '../shell/typed-command.ts';
+import { maskUrl } from '../values/url-credentials.ts';
+import { commandTable } from './command-table.ts';
 import { flagsOf } from './flag-table.ts';
 import { joinSplitSets } from './split-sets.ts';
 import { positionalsOf, readTokens, type Token } from './tokens.ts';

@@ -1,11 +1,6 @@
 import { exitCodeMeanings } from '../exit-codes.ts';
-import {
-  type CommandName,
-  commandNames,
-  commandTable,
-  type FlagGroup,
-  findCommand,
-} from './command-table.ts';
+import { type CommandName, commandNames } from '../shell/typed-command.ts';
+import { commandTable, type FlagGroup, findCommand } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagText } from './flag-table.ts';
 

@@ -1,14 +1,15 @@
 import { commandTarget, startedAs, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import type { Command } from '../shell/command.ts';
+import { type CommandName, commandNames, type GivenFlags } from '../shell/typed-command.ts';
 import { suggest } from '../suggest.ts';
 import { findPasswordsInArguments } from '../values/credentials.ts';
-import { type CommandName, commandNames, commandTable } from './command-table.ts';
+import { commandTable } from './command-table.ts';
 import { readEnvironment } from './environment-flags.ts';
 import { settleExclusions } from './exclusive-flags.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagTable } from './flag-table.ts';
-import { type FlagValues, type GivenFlags, readFlagValues } from './flag-values.ts';
+import { type FlagValues, readFlagValues } from './flag-values.ts';
 import { foreignCommands, translateForeign } from './foreign-flags.ts';
 import { findFlagsTakenByNpm } from './npm-flags.ts';
 import { positionalsOf, readTokens } from './tokens.ts';

@@ -1,6 +1,7 @@
 import { environmentVariable } from '../environment-variable.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
-import { type CommandName, commandNames, commandTable, type FlagGroup } from './command-table.ts';
+import { type CommandName, commandNames } from '../shell/typed-command.ts';
+import { commandTable, type FlagGroup } from './command-table.ts';
 import { exclusions } from './exclusive-flags.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagText } from './flag-table.ts';

@@ -1,4 +1,4 @@
-import { commandNames } from './command-table.ts';
+import { commandNames } from '../shell/typed-command.ts';
 
 const setFlag = /^--set(?:-string|-json|-file)?(?==|$)/;
 

@@ -1,4 +1,3 @@
-import { typedCommand } from '../command-text.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type ChosenEntries, readChosenEntries } from './chosen-entries.ts';
@@ -71,8 +70,8 @@ function explainIgnoredUser(
   return {
     message,
     why: `Two files of KUBECONFIG have a user ${user.name}, and kubectl uses the one of ${user.path}. The context is in ${ignoredUserIn}.\nThe cluster answers: ${why}`,
-    next: target
-      ? `Use only the file of the context:\n${typedCommand({ ...target, flags })}`
+    next: target?.retype
+      ? `Use only the file of the context:\n${target.retype({ ...target, flags })}`
       : `Use only the file of the context: --kubeconfig ${ignoredUserIn}`,
   };
 }

@@ -1,5 +1,5 @@
-import { kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { kubectlCommand } from '../shell/cluster-commands.ts';
 import { cmd } from '../shell/command.ts';
 import { type Cloud, findCloud } from './clouds.ts';
 import type { FailureContext } from './failure-context.ts';

@@ -1,4 +1,4 @@
-import type { CommandTarget } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';

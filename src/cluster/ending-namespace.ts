@@ -1,5 +1,5 @@
-import { type CommandTarget, kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { describeHeld, findHeldObjects } from './finalizers.ts';
 import { ownerOf, sourceOf } from './object-owner.ts';
 import { apiService, namespace as namespaceObject } from './objects.ts';

@@ -1,5 +1,5 @@
-import type { CommandTarget } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { ClusterAccess } from './types.ts';
 
 /** What the request was for; the message to the user names it. */

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
-import { type CommandTarget, kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { namespace as namespaceObject } from './objects.ts';
 import { paths } from './paths.ts';
 import type { ReadApi } from './types.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CommandTarget } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { connectionError } from './connection-error.ts';
 import { cannotImpersonate } from './failure-problem.ts';
 import { configMap, namespace as namespaceObject } from './objects.ts';

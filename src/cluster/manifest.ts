@@ -150,3 +150,13 @@ export function hooksOf({ metadata }: ManifestObject): readonly string[] {
 export function isPartOfRelease(object: ManifestObject): boolean {
   return hooksOf(object).length === 0;
 }
+
+/** The dispatch backend in the pods' environment variables. */
+export function backendOf(objects: readonly ManifestObject[]): string | undefined {
+  return (
+    workloadsOf(objects)
+      .flatMap(({ object }) => object.spec.template?.spec.containers ?? [])
+      .flatMap(({ env }) => env)
+      .find(({ name }) => name === 'XERV_DISPATCH_BACKEND')?.value ?? undefined
+  );
+}

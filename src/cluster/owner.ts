@@ -1,4 +1,4 @@
-import { type CommandTarget, onCluster } from '../command-text.ts';
+import { type CommandTarget, onCluster } from '../shell/cluster-commands.ts';
 import { bundledServerOf } from '../values/bundled-server.ts';
 import { identityLabels, type ManifestObject, workloadsOf } from './manifest.ts';
 import { type Owner, ownerOf, sourceOf } from './object-owner.ts';

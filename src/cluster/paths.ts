@@ -1,5 +1,4 @@
 import type { WorkloadKind } from './manifest.ts';
-import { labelPairs } from './reads/selectors.ts';
 
 const within = (group: string, plural: string) => (namespace: string) =>
   `/${group}/namespaces/${encodeURIComponent(namespace)}/${plural}`;
@@ -42,3 +41,7 @@ export const byName = (name: string) =>
 export function collectionOf(kind: WorkloadKind, namespace: string): string {
   return kind === 'StatefulSet' ? paths.statefulSets(namespace) : paths.deployments(namespace);
 }
+
+/** Labels as kubectl takes them: `app=x`. */
+export const labelPairs = (labels: Readonly<Record<string, unknown>>): string[] =>
+  Object.entries(labels).map(([key, value]) => `${key}=${value}`);

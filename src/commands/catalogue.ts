@@ -1,6 +1,6 @@
-import type { CommandName } from '../cli/command-table.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import type { CommandName } from '../shell/typed-command.ts';
 import { check } from './check.ts';
 import { completion } from './completion.ts';
 import { explain } from './explain.ts';

@@ -5,11 +5,11 @@ import type { Session } from '../deploy/session.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import type { Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { maskUrl } from '../values/mask.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
 import { connectionPaths, type PlannedSecret } from '../values/secrets.ts';
 import { encodeCredentials } from '../values/server-url.ts';
 import { getNode, type Tree } from '../values/tree.ts';
+import { maskUrl } from '../values/url-credentials.ts';
 
 type SavedSecret = PlanFile['secrets'][number];
 

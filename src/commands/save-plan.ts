@@ -10,9 +10,10 @@ import { DeployError } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
 import { diffTrees } from '../values/diff.ts';
-import { maskNode, maskUrl } from '../values/mask.ts';
+import { maskNode } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
+import { maskUrl } from '../values/url-credentials.ts';
 import { savedPipeline } from './plan-pipeline.ts';
 import { programVersion } from './program-version.ts';
 

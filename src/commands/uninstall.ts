@@ -1,11 +1,11 @@
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { askToChange, type Consent, misnamedConsent, unconfirmed } from '../deploy/consent.ts';
+import { askToChange, misnamedConsent, unconfirmed } from '../deploy/consent.ts';
 import { keptValuesLines, planKeptValues } from '../deploy/kept-values.ts';
 import { refuseProblems } from '../deploy/refuse.ts';
 import { repairRelease } from '../deploy/repair.ts';
 import { createReporter, reportAll, showReview } from '../deploy/report.ts';
 import { uninstallLines } from '../deploy/review.ts';
-import { openSession } from '../deploy/session.ts';
+import { type Consent, openSession } from '../deploy/session.ts';
 import { readTargetFlags } from '../deploy/target-flags.ts';
 import { uninstallEffects } from '../deploy/typed-name.ts';
 import type { Problem } from '../errors.ts';

@@ -6,15 +6,9 @@ import { exitCodes } from '../exit-codes.ts';
 import { describeTarget } from '../plain/event-lines.ts';
 import type { Action } from '../release/events.ts';
 import type { Target } from '../release/target.ts';
+import type { Consent } from './session.ts';
 import { readTargetFlags } from './target-flags.ts';
 import { type PlannedEffects, typedNameFor } from './typed-name.ts';
-
-declare const agreed: unique symbol;
-
-/** Proof that the user agreed to a change: a session opens the cluster for changes only with it. */
-export interface Consent {
-  readonly [agreed]: true;
-}
 
 /** Only code that asked the user may use it: `askToChange`, `repairRelease`, and the wizard after its review. */
 export const consentGiven = {} as Consent;

@@ -1,7 +1,7 @@
+import { backendOf } from '../cluster/manifest.ts';
 import { secret } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
-import { backendOf } from '../release/follow-rollout.ts';
 import { isBundled } from '../values/bundled-server.ts';
 import { connectionPaths } from '../values/secrets.ts';
 import { type ServerName, serverOf, servers, urlKey } from '../values/servers.ts';

@@ -1,6 +1,6 @@
 import { describeApiFailure } from '../cluster/failure-problem.ts';
 import type { CommandContext } from '../command-context.ts';
-import { kubectlCommand, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { expectedSeconds } from '../release/expected-seconds.ts';
@@ -16,6 +16,7 @@ import { pipelineSteps } from '../release/steps/keep-pipelines.ts';
 import { restartWorkload, rollsByItself } from '../release/steps/restart-pods.ts';
 import { type Step, shownSteps } from '../release/steps/step.ts';
 import type { Target } from '../release/target.ts';
+import { kubectlCommand } from '../shell/cluster-commands.ts';
 import { watchStep } from './choose-steps.ts';
 import { describeRolling } from './compare/disruption.ts';
 import { readLiveState } from './live-state.ts';

@@ -15,8 +15,7 @@ import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseDependencies, ReleaseReader } from '../release/types.ts';
-import { maskUrl } from '../values/mask.ts';
-import type { Consent } from './consent.ts';
+import { maskUrl } from '../values/url-credentials.ts';
 import { defaultNamespace, readTargetFlags } from './target-flags.ts';
 
 /** An open connection to one cluster, for one release. It only reads; changes need the user's consent. */
@@ -164,4 +163,11 @@ function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {
 /** Ends early, without an error, when the signal aborts. */
 async function pause(milliseconds: number, signal?: AbortSignal): Promise<void> {
   await sleep(milliseconds, undefined, signal ? { signal } : {}).catch(() => {});
+}
+
+declare const agreed: unique symbol;
+
+/** Proof that the user agreed to a change: a session opens the cluster for changes only with it. */
+export interface Consent {
+  readonly [agreed]: true;
 }

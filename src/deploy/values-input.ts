@@ -1,9 +1,10 @@
 import type { CommandContext } from '../command-context.ts';
-import { commandTarget, onCluster, typedCommand } from '../command-text.ts';
+import { commandTarget, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { questions } from '../questions/catalogue.ts';
 import { flagOf } from '../questions/question.ts';
+import { onCluster } from '../shell/cluster-commands.ts';
 import { chain, mapCalls } from '../shell/command.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { ValuesDocument } from '../values/document.ts';

@@ -1,7 +1,8 @@
 import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
-import { onCluster, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import type { Problem } from '../errors.ts';
+import { onCluster } from '../shell/cluster-commands.ts';
 import { describeState, isUntouched, recoveryCommands } from './describe-state.ts';
 import type { ReleaseEvent } from './events.ts';
 import { type Conflict, concludeConflict, findConflict } from './find-conflict.ts';

@@ -1,5 +1,6 @@
 import { claimsOf, type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { claimNames } from '../stateful-set-claims.ts';
 import { isSmaller } from '../values/quantity.ts';
 

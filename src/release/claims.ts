@@ -16,6 +16,7 @@ import {
 } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { ApiResult, ReadApi, Release } from '../cluster/types.ts';
+import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { ordinalOf } from '../stateful-set-claims.ts';
 import { templateClaims } from './claim-sizes.ts';
 import { claimsOfPod } from './pod-state.ts';
@@ -218,4 +219,29 @@ async function readVolumes(
   return new Map(
     volumes.flatMap((result) => (result.ok ? [[result.value.metadata.name, result.value]] : [])),
   );
+}
+
+/**
+ * Warns that the namespace and all data in it are being deleted, with a command that keeps the
+ * volumes.
+ * @param claims the release's PVCs, if the command should be included
+ */
+export function namespaceEnding(
+  target: CommandTarget,
+  claims: readonly Pick<ReleaseClaim, 'volume'>[],
+): string {
+  const erased = claims.flatMap(({ volume }) =>
+    volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
+  );
+  // YAML, because shells disagree about the quotes of JSON.
+  const patch = 'spec: {persistentVolumeReclaimPolicy: Retain}';
+  const anywhere = { ...target, namespace: '' };
+  return [
+    `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
+    ...(erased.length > 0
+      ? [
+          `To keep the volumes and their data, run this now: ${kubectlCommand(anywhere, 'patch', 'pv', ...erased, '-p', patch)}`,
+        ]
+      : []),
+  ].join(' ');
 }

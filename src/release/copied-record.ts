@@ -1,7 +1,8 @@
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../cluster/manifest.ts';
 import type { StoredRelease } from '../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { repairCommand } from './repair-command.ts';
 
 /**

@@ -1,5 +1,6 @@
 import type { Release, ReleaseHistory } from '../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
 
 /** Whether helm's record is the same as when the plan was made. */

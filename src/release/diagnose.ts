@@ -1,4 +1,4 @@
-import type { CommandTarget } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { redact as redactSecrets } from '../values/mask.ts';
 import { findClaimCauses } from './causes/claim.ts';
 import { findContainerCauses } from './causes/container.ts';

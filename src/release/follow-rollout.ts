@@ -1,4 +1,3 @@
-import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
 import { ownCommand } from '../command-text.ts';
 import { askXerv, hasPipelines } from './ask-xerv.ts';
@@ -216,14 +215,4 @@ function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Add
 function afterAnEdit({ target, editFiles = [] }: ChangePlan): string[] {
   const args = editFiles.flatMap((file) => ['-f', file]);
   return args.length > 0 ? [row('After an edit', ownCommand(target, 'install', ...args))] : [];
-}
-
-/** The dispatch backend in the pods' environment variables. */
-export function backendOf(objects: readonly ManifestObject[]): string | undefined {
-  return (
-    workloadsOf(objects)
-      .flatMap(({ object }) => object.spec.template?.spec.containers ?? [])
-      .flatMap(({ env }) => env)
-      .find(({ name }) => name === 'XERV_DISPATCH_BACKEND')?.value ?? undefined
-  );
 }

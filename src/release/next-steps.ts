@@ -3,7 +3,8 @@ import steps from '../../charts/xerv/files/next-steps.json' with { type: 'json' 
 import { type Exposure, findExposures } from '../checks/exposures.ts';
 import { keyOf, type ManifestObject } from '../cluster/manifest.ts';
 import { service } from '../cluster/objects.ts';
-import { type CommandTarget, kubectlCommand, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
+import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import type { Address, Addresses } from './read-addresses.ts';
 
 /** Where an Ingress, HTTPRoute or VirtualService publishes the API. */

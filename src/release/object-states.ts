@@ -4,8 +4,9 @@ import { isPartOfRelease, type ManifestObject } from '../cluster/manifest.ts';
 import { anyObject } from '../cluster/objects.ts';
 import { resourcePath } from '../cluster/resources.ts';
 import type { ReadApi } from '../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { readKind } from './read-kind.ts';
 import { repairCommand } from './repair-command.ts';
 

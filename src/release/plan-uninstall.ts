@@ -4,9 +4,8 @@ import { allWorkloadsOf, isKeptOnUninstall, type ManifestObject } from '../clust
 import type { Pod } from '../cluster/objects.ts';
 import { describeOwner, findOwner } from '../cluster/owner.ts';
 import type { Release } from '../cluster/types.ts';
-import { type CommandTarget, kubectlCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
-import { describeFate, type ReleaseClaim, readReleaseClaims } from './claims.ts';
+import { describeFate, namespaceEnding, type ReleaseClaim, readReleaseClaims } from './claims.ts';
 import { findOtherReleases } from './find-other-releases.ts';
 import { describeForgotten, findForgotten } from './pipelines/forgotten.ts';
 import { listIds, readStash, type SavedPipeline, stashName } from './pipelines/stash.ts';
@@ -147,31 +146,6 @@ export async function planUninstall(
 function inNamespace(entry: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
   if (!namespaceEnds) return entry;
   return { ...entry, onKeep: `${describeFate(entry.volume)}: its namespace is being deleted` };
-}
-
-/**
- * Warns that the namespace and all data in it are being deleted, with a command that keeps the
- * volumes.
- * @param claims the release's PVCs, if the command should be included
- */
-export function namespaceEnding(
-  target: CommandTarget,
-  claims: readonly Pick<ReleaseClaim, 'volume'>[],
-): string {
-  const erased = claims.flatMap(({ volume }) =>
-    volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
-  );
-  // YAML, because shells disagree about the quotes of JSON.
-  const patch = 'spec: {persistentVolumeReclaimPolicy: Retain}';
-  const anywhere = { ...target, namespace: '' };
-  return [
-    `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
-    ...(erased.length > 0
-      ? [
-          `To keep the volumes and their data, run this now: ${kubectlCommand(anywhere, 'patch', 'pv', ...erased, '-p', patch)}`,
-        ]
-      : []),
-  ].join(' ');
 }
 
 function isClaim({ kind }: ManifestObject): boolean {

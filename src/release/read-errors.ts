@@ -1,8 +1,9 @@
 import { describeApiFailure } from '../cluster/failure-problem.ts';
 import type { ApiFailure, ClusterAccess } from '../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import { DeployError, type Problem } from '../errors.ts';
 import { exitCodes } from '../exit-codes.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** Ends a command that only reads. */
 export function readError(

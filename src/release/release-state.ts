@@ -1,6 +1,7 @@
 import type { Release, ReleaseHistory } from '../cluster/types.ts';
-import { type CommandTarget, helmCommand, ownCommand, typedCommand } from '../command-text.ts';
+import { ownCommand, typedCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Action } from './events.ts';
 import { repairCommand } from './repair-command.ts';
 import { ranBefore } from './working-revisions.ts';
@@ -67,7 +68,7 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
     message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
     why: 'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
     next: [
-      `Wait if an operation is running: ${helmCommand(target, 'history', target.release)}`,
+      `Wait if an operation is running: ${ownCommand(target, 'history')}`,
       `If not, repair helm’s record and finish the change: ${repairCommand(target, 'upgrade')}`,
       ...(newest.status === 'pending-install'
         ? [

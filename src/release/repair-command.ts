@@ -1,5 +1,6 @@
 import type { ManifestObject } from '../cluster/manifest.ts';
-import { type CommandTarget, replacesValues, typedCommand } from '../command-text.ts';
+import { replacesValues, typedCommand } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Action } from './events.ts';
 
 /** What makes the chart create an object of a kind that not every cluster serves. */

@@ -4,8 +4,8 @@ import { describeApiFailure } from '../cluster/failure-problem.ts';
 import { namespace as namespaceObject } from '../cluster/objects.ts';
 import { paths } from '../cluster/paths.ts';
 import type { ApiFailure, ReleaseHistory, StoredRelease } from '../cluster/types.ts';
-import type { CommandTarget } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { copiedFrom, copiedProblem } from './copied-record.ts';
 import type { ReleaseReader } from './types.ts';
 

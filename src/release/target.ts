@@ -1,5 +1,5 @@
 import type { ClusterIdentity } from '../cluster/identity.ts';
-import type { CommandTarget } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /**
  * The cluster, namespace and release to work on. Shown before every change and whenever the user

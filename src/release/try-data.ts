@@ -1,5 +1,6 @@
 import type { Pod } from '../cluster/objects.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Diagnosis } from './events.ts';
 import { isPodReady } from './snapshot.ts';
 import type { ReleaseDependencies } from './types.ts';

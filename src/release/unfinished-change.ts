@@ -1,11 +1,9 @@
 import { type ManifestWorkload, workloadsOf } from '../cluster/manifest.ts';
-import { anyObject, type Workload, workload } from '../cluster/objects.ts';
-import { collectionOf } from '../cluster/paths.ts';
+import type { Workload } from '../cluster/objects.ts';
 import type { Release } from '../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import type { Problem } from '../errors.ts';
-import { giveUpFields, ownFields } from './field-manager.ts';
-import type { Change } from './steps/step.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** What a guided upgrade wants of the workload in the end, and does not have yet. */
 export interface UnfinishedChange {
@@ -14,7 +12,7 @@ export interface UnfinishedChange {
   readonly size?: string;
 }
 
-const annotations = {
+export const noteKeys = {
   replicas: 'create-xerv-deploy/members',
   size: 'create-xerv-deploy/volume-size',
 } as const;
@@ -29,44 +27,17 @@ export function changeNote(
 ): Record<string, string> {
   return Object.fromEntries(
     Object.entries(change).map(([key, value]) => [
-      annotations[key as keyof UnfinishedChange],
+      noteKeys[key as keyof UnfinishedChange],
       `${value} after revision ${revision}`,
     ]),
   );
-}
-
-/** Notes an unfinished change. Without the note, the same command still finishes it. */
-export async function noteChange(
-  { deps: { api }, plan }: Pick<Change, 'deps' | 'plan'>,
-  wanted: UnfinishedChange,
-  revision = plan.live?.revision,
-): Promise<void> {
-  const [main] = workloadsOf(plan.manifest.objects);
-  if (!main) return;
-  const path = `${collectionOf(main.kind, plan.target.namespace)}/${main.name}`;
-  const body = { metadata: { annotations: changeNote(wanted, revision) } };
-  const noted = await api.patch(ownFields(path), body, anyObject);
-  if (noted.ok) await giveUpFields(api, path);
-}
-
-/** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
-export async function dropEarlyNote({ deps, plan, done }: Change): Promise<void> {
-  const [main] = workloadsOf(plan.manifest.objects);
-  if (!main || !plan.live || done.halfway) return;
-  const { namespace, name, revision } = plan.live;
-  const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
-  const live = await deps.api.get(path, workload);
-  if (!live.ok || unfinishedChange(live.value, revision + 1).replicas === undefined) return;
-  const made = await deps.releases.revision({ namespace, name, revision: revision + 1 });
-  const body = { metadata: { annotations: { [annotations.replicas]: null } } };
-  if (made.ok && !made.value) await deps.api.patch(ownFields(path), body, anyObject);
 }
 
 /** Reads the note. `upgrade` finishes the change, and `status` shows it. */
 export function unfinishedChange(live: Workload | undefined, revision: number): UnfinishedChange {
   const read = (key: keyof UnfinishedChange) =>
     new RegExp(`^(\\S+) after revision ${revision}$`).exec(
-      live?.metadata.annotations[annotations[key]] ?? '',
+      live?.metadata.annotations[noteKeys[key]] ?? '',
     )?.[1];
   const [replicas, size] = [read('replicas'), read('size')];
   return {

@@ -1,6 +1,6 @@
 import type { Pod } from '../cluster/objects.ts';
 import type { ReadApi } from '../cluster/types.ts';
-import type { CommandTarget } from '../command-text.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
 import { defaultGraces, type Graces, type Suspicion } from './causes/suspicion.ts';
 import { findSuspicions, toDiagnoses } from './diagnose.ts';

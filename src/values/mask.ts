@@ -1,29 +1,7 @@
 import type { SecretMaterial } from './secret-material.ts';
 import { servers } from './servers.ts';
 import { isList, isTree, type Node } from './tree.ts';
-import { decode, findUserInfo, secretQueryParameter, userName } from './url-credentials.ts';
-
-/** Replaces secrets in everything that the program prints or writes. */
-export const secretMask = '[secret]';
-
-/** Masks the credentials of every URL in a text. The user name stays, unless it is a token. */
-export function maskUrl(text: string): string {
-  let masked = '';
-  let position = 0;
-  for (const { start, end, secret } of findUserInfo(text)) {
-    if (!secret || start < position) continue;
-    const [user = '', ...password] = text.slice(start, end).split(':');
-    const shown = password.length > 0 && userName.test(user) ? `${user}:` : '';
-    masked += text.slice(position, start) + shown + secretMask;
-    position = end;
-  }
-  return (masked + text.slice(position)).replace(secretQueryParameter, `$1${secretMask}`);
-}
-
-/** Whether a text contains a URL with a password or, for NATS, a token. */
-export function hasPassword(text: string): boolean {
-  return maskUrl(text) !== text;
-}
+import { decode, findUserInfo, maskUrl, secretMask } from './url-credentials.ts';
 
 /**
  * Removes the given secrets from a text: as they are, URL-encoded or in base64. For a secret URL,

@@ -119,3 +119,25 @@ export function decode(text: string): string {
     return text;
   }
 }
+
+/** Replaces secrets in everything that the program prints or writes. */
+export const secretMask = '[secret]';
+
+/** Masks the credentials of every URL in a text. The user name stays, unless it is a token. */
+export function maskUrl(text: string): string {
+  let masked = '';
+  let position = 0;
+  for (const { start, end, secret } of findUserInfo(text)) {
+    if (!secret || start < position) continue;
+    const [user = '', ...password] = text.slice(start, end).split(':');
+    const shown = password.length > 0 && userName.test(user) ? `${user}:` : '';
+    masked += text.slice(position, start) + shown + secretMask;
+    position = end;
+  }
+  return (masked + text.slice(position)).replace(secretQueryParameter, `$1${secretMask}`);
+}
+
+/** Whether a text contains a URL with a password or, for NATS, a token. */
+export function hasPassword(text: string): boolean {
+  return maskUrl(text) !== text;
+}

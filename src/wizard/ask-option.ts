@@ -4,7 +4,7 @@ import { findingLines } from '../deploy/review.ts';
 import { answerOf } from '../questions/describe.ts';
 import type { Question } from '../questions/question.ts';
 import { originOf } from '../values/layers.ts';
-import { hasPassword } from '../values/mask.ts';
+import { hasPassword } from '../values/url-credentials.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
 import { whyBlocked } from './blocked-options.ts';

@@ -1,6 +1,6 @@
 import type { Question } from '../questions/question.ts';
-import { hasPassword } from '../values/mask.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
+import { hasPassword } from '../values/url-credentials.ts';
 import { currentValues, type WizardState, withAnswers, withoutAnswers } from './state.ts';
 
 /**

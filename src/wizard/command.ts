@@ -1,7 +1,8 @@
-import { type TypedCommand, typedCommand } from '../command-text.ts';
+import { typedCommand } from '../command-text.ts';
 import { environmentVariable } from '../environment-variable.ts';
 import { yesNo } from '../questions/question.ts';
 import { withVariables } from '../shell/command.ts';
+import type { TypedCommand } from '../shell/typed-command.ts';
 import { setKinds } from '../values/set.ts';
 import { setFlag } from '../values/set-flag.ts';
 import { currentValues, targetOf, type WizardState } from './state.ts';

@@ -1,4 +1,4 @@
-import { type CommandTarget, kubectlCommand, ownCommand } from '../command-text.ts';
+import { ownCommand } from '../command-text.ts';
 import { includesFile } from '../deploy/edit-files.ts';
 import { fileText, readWritten } from '../deploy/values-file.ts';
 import { choosePath } from '../deploy/values-path.ts';
@@ -8,6 +8,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { writeValuesFile } from '../release/steps/write-values.ts';
 import { pipelineCommand, secretCommand } from '../secret-command.ts';
+import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { userValues } from '../values/layers.ts';
 import { extractSecrets } from '../values/secrets.ts';
 import { servers } from '../values/servers.ts';

@@ -5,9 +5,10 @@ import type { CommandContext } from '../command-context.ts';
 import { stateDirectory } from '../files/state-directory.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
 import { findCredentials } from '../values/credentials.ts';
-import { hasPassword, isSecretName } from '../values/mask.ts';
+import { isSecretName } from '../values/mask.ts';
 import { parsePath } from '../values/path.ts';
 import { type Node, setNode } from '../values/tree.ts';
+import { hasPassword } from '../values/url-credentials.ts';
 import type { Choices } from './choices.ts';
 
 /** One file for all wizards: the last one wins. */

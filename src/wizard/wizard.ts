@@ -8,10 +8,10 @@ import type { Problem } from '../errors.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { questions } from '../questions/catalogue.ts';
 import { userValues } from '../values/layers.ts';
-import { hasPassword } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
 import { leaves } from '../values/tree.ts';
+import { hasPassword } from '../values/url-credentials.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
@@ -23,15 +23,19 @@ import { recover } from './recover.ts';
 import { offerSession, resumeAsFlagged } from './resume.ts';
 import { readFiles } from './start.ts';
 import { type Ending, left, liveOf, type WizardState } from './state.ts';
+import type { Ui } from './ui.ts';
 import { uninstall } from './uninstall.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.
  * @throws DeployError (2) where the invocation is wrong
  */
-export async function wizard(context: CommandContext): Promise<ExitCode> {
+export async function wizard(
+  context: CommandContext,
+  openUi: () => Promise<Ui>,
+): Promise<ExitCode> {
   const start = await resumeAsFlagged(await readStart(context));
-  const ui = await context.openUi();
+  const ui = await openUi();
   let state: WizardState = { ...start, ui };
   let ending: Ending;
   try {

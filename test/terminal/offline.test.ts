@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { commandNames } from '../../src/cli/command-table.ts';
+import { commandNames } from '../../src/shell/typed-command.ts';
 import { runProgram } from '../support/run.ts';
 import { packageRoot } from '../support/terminal.ts';
 

@@ -4,13 +4,11 @@ import { parseInvocation } from '../../src/cli/parse.ts';
 import {
   adviceForKeys,
   commandTarget,
-  helmCommand,
-  kubectlCommand,
-  onCluster,
   ownCommand,
   readRepeatedFlags,
   typedCommand,
 } from '../../src/command-text.ts';
+import { helmCommand, kubectlCommand, onCluster } from '../../src/shell/cluster-commands.ts';
 import { chain, cmd, inTurn } from '../../src/shell/command.ts';
 import { printed } from '../support/printed.ts';
 

@@ -1,7 +1,7 @@
 import type { Deployment } from '../../cluster/deployment.ts';
+import { labelPairs } from '../../cluster/paths.ts';
 import { gateways } from '../../cluster/reads/gateways.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
-import { labelPairs } from '../../cluster/reads/selectors.ts';
 import { awaitAll, type ValueOf } from '../../cluster/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { gkeGatewayController, judgeGkeGateway } from '../cloud-load-balancers.ts';

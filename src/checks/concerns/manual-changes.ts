@@ -1,8 +1,9 @@
 import type { Deployment, ManualChoice } from '../../cluster/deployment.ts';
 import { type ManualChange, manualChanges } from '../../cluster/reads/change.ts';
 import { typedCommand } from '../../command-text.ts';
-import { isSecretName, maskNode, secretMask } from '../../values/mask.ts';
+import { isSecretName, maskNode } from '../../values/mask.ts';
 import type { Node } from '../../values/tree.ts';
+import { secretMask } from '../../values/url-credentials.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, warn } from '../verdicts.ts';
 

@@ -1,6 +1,6 @@
 import type { Deployment } from '../../cluster/deployment.ts';
+import { labelPairs } from '../../cluster/paths.ts';
 import type { namespaces } from '../../cluster/reads/namespaces.ts';
-import { labelPairs } from '../../cluster/reads/selectors.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { isTree } from '../../values/tree.ts';

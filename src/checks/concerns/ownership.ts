@@ -7,8 +7,8 @@ import { describeOwner, mayTakeOver, readOwner } from '../../cluster/owner.ts';
 import { type Cluster, unwrap } from '../../cluster/reads.ts';
 import { discoverResources, kindKey, resourcePath } from '../../cluster/resources.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { type CommandTarget, kubectlCommand, onCluster } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
+import { type CommandTarget, kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import type { Check, Verdict } from '../types.ts';
 import { orPass, pass, report, unanswered } from '../verdicts.ts';
 

@@ -1,9 +1,10 @@
 import type { Deployment } from '../../cluster/deployment.ts';
 import type { ManifestObject } from '../../cluster/manifest.ts';
+import { labelPairs } from '../../cluster/paths.ts';
 import { namespace } from '../../cluster/reads/namespace.ts';
 import { namespaces } from '../../cluster/reads/namespaces.ts';
 import { prometheusOperator } from '../../cluster/reads/prometheus-operator.ts';
-import { labelPairs, selectorText, selects } from '../../cluster/reads/selectors.ts';
+import { selectorText, selects } from '../../cluster/reads/selectors.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../cluster/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import type { Path } from '../../values/tree.ts';

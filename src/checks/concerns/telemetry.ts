@@ -1,6 +1,6 @@
 import type { Deployment } from '../../cluster/deployment.ts';
+import { labelPairs } from '../../cluster/paths.ts';
 import { grafana } from '../../cluster/reads/grafana.ts';
-import { labelPairs } from '../../cluster/reads/selectors.ts';
 import { services } from '../../cluster/reads/services.ts';
 import type { ValueOf } from '../../cluster/reads.ts';
 import { cmd } from '../../shell/command.ts';

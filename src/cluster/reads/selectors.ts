@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { expressions, mapOf } from '../objects/parts.ts';
+import { labelPairs } from '../paths.ts';
 
 export interface Expression {
   readonly key: string;
@@ -71,10 +72,6 @@ export function meetsExpression(
       return false;
   }
 }
-
-/** Labels as kubectl takes them: `app=x`. */
-export const labelPairs = (labels: Readonly<Record<string, unknown>>): string[] =>
-  Object.entries(labels).map(([key, value]) => `${key}=${value}`);
 
 /** Formats a selector like kubectl: `app=x,tier in (a,b),!old`. Empty if it selects everything. */
 export function selectorText(selector: LabelSelector | null): string {

@@ -1,6 +1,7 @@
 import type { FieldChange } from '../../release/preview.ts';
-import { isSecretName, maskNode, secretMask } from '../../values/mask.ts';
+import { isSecretName, maskNode } from '../../values/mask.ts';
 import { areEqual, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { secretMask } from '../../values/url-credentials.ts';
 
 /** Metadata that the server writes, which no plan should show. */
 const serverFields: ReadonlySet<string> = new Set([

@@ -1,6 +1,7 @@
 import { isSameCluster } from '../../cluster/identity.ts';
-import { type CommandTarget, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { LiveObject } from '../compare/objects.ts';
 import { isSameObject, lastChange } from './fingerprint.ts';
 import type { PlanBinding, PlanFile } from './schema.ts';

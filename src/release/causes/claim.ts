@@ -1,5 +1,6 @@
 import type { PersistentVolumeClaim } from '../../cluster/objects.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 
 /** Finds why a PVC gets no volume. Waiting for its pod (WaitForFirstConsumer) is normal. */

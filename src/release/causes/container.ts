@@ -1,6 +1,7 @@
 import type { ContainerStatus, Pod } from '../../cluster/objects.ts';
 import { xervContainer } from '../../cluster/xerv-workloads.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { bundledServerOf, resourcesPath } from '../../values/bundled-server.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';

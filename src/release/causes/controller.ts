@@ -5,7 +5,8 @@ import {
   type RefusalReason,
   readRefusal,
 } from '../../cluster/refusal.ts';
-import { kubectlCommand, onCluster, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import { cmd } from '../../shell/command.ts';
 import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
 import {

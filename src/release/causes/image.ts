@@ -1,6 +1,7 @@
 import { bundledServerVersion } from '../../bundled-chart.ts';
 import type { Pod } from '../../cluster/objects.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { defaultRepository, registryOf } from '../../values/image-name.ts';
 import type { Diagnosis } from '../events.ts';

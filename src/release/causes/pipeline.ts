@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import type { ContainerStatus, Pod } from '../../cluster/objects.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type CauseContext, oneLine, type Suspicion } from './suspicion.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */

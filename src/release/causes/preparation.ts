@@ -1,5 +1,5 @@
 import type { Event, Pod } from '../../cluster/objects.ts';
-import { kubectlCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';
 

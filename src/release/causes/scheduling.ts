@@ -5,7 +5,7 @@ import {
 } from '../../checks/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../../checks/taints.ts';
 import type { Pod } from '../../cluster/objects.ts';
-import { kubectlCommand, onCluster } from '../../command-text.ts';
+import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { lacksVolumeNode } from '../read-lost-volumes.ts';
 import { isPodReady } from '../snapshot.ts';

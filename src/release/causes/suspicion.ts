@@ -1,5 +1,5 @@
 import type { Event, Metadata } from '../../cluster/objects.ts';
-import type { CommandTarget } from '../../command-text.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Diagnosis } from '../events.ts';
 import type { Snapshot } from '../snapshot.ts';
 

@@ -1,5 +1,5 @@
 import type { Pod } from '../../cluster/objects.ts';
-import { kubectlCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { containersOf, describePod, secondsSince } from '../pod-state.ts';
 import { isCurrentPod, isPodReady, logKey, type WorkloadSnapshot } from '../snapshot.ts';
 import { type CauseContext, eventsOf, oneLine, quoteEvent, type Suspicion } from './suspicion.ts';

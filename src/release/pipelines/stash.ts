@@ -3,7 +3,8 @@ import { parseAnswer } from '../../cluster/api-answer.ts';
 import { anyObject, type Pod, pod as podSchema, secret } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
 import type { Api, ReadApi } from '../../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { serverOf } from '../request-xerv.ts';
 
 const savedPipeline = z.object({

@@ -1,5 +1,6 @@
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
-import { type CommandTarget, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { readSnapshot, releaseShape } from '../read-snapshot.ts';
 import type { WorkloadSnapshot } from '../snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';

@@ -1,9 +1,8 @@
-import { workloadsOf } from '../../cluster/manifest.ts';
+import { backendOf, workloadsOf } from '../../cluster/manifest.ts';
 import type { Workload } from '../../cluster/objects.ts';
 import { getNode, setNode } from '../../values/tree.ts';
-import { backendOf } from '../follow-rollout.ts';
 import { changesPods, type PlannedObject } from '../preview.ts';
-import { dropEarlyNote, noteChange } from '../unfinished-change.ts';
+import { dropEarlyNote, noteChange } from './note-change.ts';
 import { applyWithHelm } from './run-helm.ts';
 import type { Change, StepEnd } from './step.ts';
 

@@ -14,7 +14,7 @@ import type { ReleaseEvent } from '../events.ts';
 import { ownFields } from '../field-manager.ts';
 import { concludeCancelled, notice } from '../outcome.ts';
 import { claimsOfPod } from '../pod-state.ts';
-import { noteChange } from '../unfinished-change.ts';
+import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import { restartPod } from './restart-pods.ts';
 import type { Change, StepEnd } from './step.ts';

@@ -1,6 +1,7 @@
 import { workloadsOf } from '../../cluster/manifest.ts';
 import type { Pod } from '../../cluster/objects.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { askXerv } from '../ask-xerv.ts';
 import type { ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';

@@ -1,6 +1,6 @@
 import { helmJson } from '../../values/yaml.ts';
 import type { ApplyPlan } from '../types.ts';
-import { dropEarlyNote } from '../unfinished-change.ts';
+import { dropEarlyNote } from './note-change.ts';
 import type { Change, StepEnd } from './step.ts';
 
 type HelmInput = Pick<ApplyPlan, 'chart' | 'values' | 'description'>;

@@ -1,11 +1,10 @@
 import { optional } from '../../cluster/api-result.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
+import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
 import { anyObject, type Workload, workload } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
 import { ownCommand } from '../../command-text.ts';
 import type { ReleaseEvent } from '../events.ts';
 import { freeReplicas, giveUpFields, ownFields } from '../field-manager.ts';
-import { backendOf } from '../follow-rollout.ts';
 import { releaseShape } from '../read-snapshot.ts';
 import type { RolloutState } from '../rollout-state.ts';
 import { changeNote } from '../unfinished-change.ts';

@@ -1,8 +1,9 @@
 import { workloadsOf } from '../../cluster/manifest.ts';
 import { workload } from '../../cluster/objects.ts';
 import { paths } from '../../cluster/paths.ts';
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
 import type { Problem } from '../../errors.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { claimNames, ordinalOf } from '../../stateful-set-claims.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../claims.ts';
 import { ownClaims, type UninstallPlan } from '../plan-uninstall.ts';

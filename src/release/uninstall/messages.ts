@@ -1,11 +1,13 @@
-import { kubectlCommand, ownCommand } from '../../command-text.ts';
+import { ownCommand } from '../../command-text.ts';
 import { environmentVariable } from '../../environment-variable.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { serverNames, servers } from '../../values/servers.ts';
 import { getNode } from '../../values/tree.ts';
+import { namespaceEnding } from '../claims.ts';
 import type { ReleaseEvent } from '../events.ts';
-import { namespaceEnding, ownClaims, type UninstallPlan } from '../plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from '../plan-uninstall.ts';
 import type { PlannedFile } from '../types.ts';
 import type { Deletion } from './delete-claims.ts';
 

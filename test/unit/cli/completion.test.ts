@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { commandNames } from '../../../src/cli/command-table.ts';
 import { candidatesFor } from '../../../src/cli/completion.ts';
+import { commandNames } from '../../../src/shell/typed-command.ts';
 
 const presets = [{ name: 'evaluation' }, { name: 'istio' }];
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { commandNames, commandTable } from '../../../src/cli/command-table.ts';
+import { commandTable } from '../../../src/cli/command-table.ts';
 import type { Flag } from '../../../src/cli/flag.ts';
 import { flagsOf, flagTable, flagText } from '../../../src/cli/flag-table.ts';
 import { helpFor } from '../../../src/cli/help.ts';
 import { exitCodes } from '../../../src/exit-codes.ts';
+import { commandNames } from '../../../src/shell/typed-command.ts';
 
 const helpOf = (...args: string[]) => helpFor([...args, '--help']) ?? '';
 const shape = ({ name, short, kind }: Flag) => ({ name, short, kind });

@@ -1,0 +1,29 @@
+export const commandNames = [
+  'install',
+  'upgrade',
+  'rollback',
+  'restart',
+  'uninstall',
+  'check',
+  'plan',
+  'explain',
+  'status',
+  'list',
+  'history',
+  'logs',
+  'port-forward',
+  'render',
+  'presets',
+  'completion',
+] as const;
+
+export type CommandName = (typeof commandNames)[number];
+
+export type GivenFlags = ReadonlyMap<string, readonly (string | boolean)[]>;
+
+/** A command as the user typed it. */
+export interface TypedCommand {
+  readonly command: CommandName;
+  readonly operands: readonly string[];
+  readonly flags: GivenFlags;
+}

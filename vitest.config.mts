@@ -14,7 +14,9 @@ const setupFiles = ['test/support/seed.ts'];
 Object.assign(process.env, { GOGC: '400', GOMEMLIMIT: '700MiB' });
 
 // As after a global install, so that printed commands begin with the program's name.
-process.env.PATH = [join(import.meta.dirname, 'test/support/bin'), process.env.PATH].join(delimiter);
+process.env.PATH = [join(import.meta.dirname, 'test/support/bin'), process.env.PATH].join(
+  delimiter,
+);
 
 /** Ends a run with the line that CI counts the tests by. */
 const closingLine: Reporter = {

@@ -1,12 +1,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { createClient } from '../test/cluster/control-plane/api.mjs';
-import { readKubeconfig } from '../test/cluster/control-plane/kubeconfig.mjs';
-import { DEFAULT_NODES, makeNodes } from '../test/cluster/control-plane/nodes.mjs';
+import { createClient } from '../scripts/control-plane/api.mjs';
+import { readKubeconfig } from '../scripts/control-plane/kubeconfig.mjs';
+import { DEFAULT_NODES, makeNodes } from '../scripts/control-plane/nodes.mjs';
 
 /**
  * Creates nodes with 40 images each, and pods on them. Takes about 75 s for 5,000 nodes and 50,000
  * pods. Pauses the scheduler and the controllers.
- * @param {import('../test/cluster/control-plane/start.mjs').ControlPlane} controlPlane
+ * @param {import('../scripts/control-plane/start.mjs').ControlPlane} controlPlane
  * @param {{nodes: number, pods: number}} count
  * @returns {Promise<() => void>} resumes the paused processes, so that they can exit
  */
@@ -29,7 +29,7 @@ export async function fillCluster(controlPlane, count) {
 
 /**
  * Copies helm's record and the Deployment of release xerv in namespace default into new namespaces.
- * @param {import('../test/cluster/control-plane/start.mjs').ControlPlane} controlPlane
+ * @param {import('../scripts/control-plane/start.mjs').ControlPlane} controlPlane
  * @param {{secret: any, deployment: any}} original
  * @param {number} count
  * @returns {Promise<() => void>} resumes the paused processes
@@ -54,7 +54,7 @@ export async function copyRelease(controlPlane, { secret, deployment }, count) {
   return resume;
 }
 
-/** @param {import('../test/cluster/control-plane/start.mjs').ControlPlane} controlPlane */
+/** @param {import('../scripts/control-plane/start.mjs').ControlPlane} controlPlane */
 async function pause({ pids, kubeconfig }) {
   // These would schedule, change or delete the new objects.
   const roles = ['simulation', 'kube-scheduler', 'kube-controller-manager'];

@@ -85,10 +85,10 @@ async function writeChartFiles() {
  *
  * @returns {Promise<typeof import('../src/values/schema/index.ts')
  *   & typeof import('../src/values/schema/describe.ts')
- *   & typeof import('../src/bundled-chart.ts')
- *   & typeof import('../src/values/servers.ts')
- *   & typeof import('../src/deploy/preset-files.ts')
- *   & typeof import('../src/repository.ts')
+ *   & typeof import('../src/base/bundled-chart.ts')
+ *   & typeof import('../src/base/servers.ts')
+ *   & typeof import('../src/plan/input/preset-files.ts')
+ *   & typeof import('../src/base/repository.ts')
  *   & Pick<typeof import('zod/mini'), 'toJSONSchema'>>}
  */
 async function loadSources() {

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startControlPlane } from '../test/cluster/control-plane/start.mjs';
+import { startControlPlane } from './control-plane/start.mjs';
 import { openTerminal } from './pictures/terminal.mjs';
 import { root, say, setUp } from './setup.mjs';
 

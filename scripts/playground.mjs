@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withLock } from '../test/cluster/control-plane/lock.mjs';
-import { readControlPlane, stopControlPlane } from '../test/cluster/control-plane/playground.mjs';
 import { cacheDirectory } from './cache.mjs';
+import { withLock } from './control-plane/lock.mjs';
+import { readControlPlane, stopControlPlane } from './control-plane/playground.mjs';
 import { say } from './setup.mjs';
 
 /** The folder of the playground's state and kubeconfig. */
@@ -24,7 +24,7 @@ export async function bringUpPlayground({ programs }, log) {
     const running = await readControlPlane(directory);
     if (running) return running;
     log('Starting the playground: a real Kubernetes API with 6 simulated nodes (about 5 s)');
-    const { startControlPlane } = await import('../test/cluster/control-plane/start.mjs');
+    const { startControlPlane } = await import('./control-plane/start.mjs');
     return startControlPlane({
       programs,
       directory,

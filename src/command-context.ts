@@ -1,8 +1,8 @@
+import type { ExitCode } from './base/exit-codes.ts';
 import type { FlagValues } from './cli/flag-values.ts';
 import type { Invocation } from './cli/parse.ts';
 import type { Terminal } from './cli/terminal.ts';
 import type { Writes } from './cluster/writes.ts';
-import type { ExitCode } from './exit-codes.ts';
 import type { Cleanup } from './files/cleanup.ts';
 import type { Ask } from './plain/ask.ts';
 import type { Palette } from './plain/palette.ts';

@@ -1,16 +1,18 @@
 import { homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { version } from '../package.json';
+import { afterWrites, type ExitCode, exitCodes } from './base/exit-codes.ts';
 import { changesCluster } from './cli/command-table.ts';
 import { trimVariables } from './cli/environment-flags.ts';
 import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
+import { finalExitCode, listenForSignals } from './cli/signals.ts';
 import { detectTerminal } from './cli/terminal.ts';
 import { createWrites } from './cluster/writes.ts';
 import type { CommandContext } from './command-context.ts';
 import { commands } from './commands/catalogue.ts';
-import { afterWrites, type ExitCode, exitCodes } from './exit-codes.ts';
+import { reportFailure, reportForcedExit } from './commands/report-failure.ts';
 import { createCleanup } from './files/cleanup.ts';
 import { describeFileProblem, errorCode } from './files/file-problem.ts';
 import { createAsk } from './plain/ask.ts';
@@ -18,10 +20,8 @@ import { createLineAsk } from './plain/line-ask.ts';
 import { printOn, printYamlOn, sayOn } from './plain/output.ts';
 import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
-import { openPlainUi } from './plain/wizard-ui.ts';
-import { reportFailure, reportForcedExit } from './report-failure.ts';
 import { findOwnProgram } from './shell/own-program.ts';
-import { finalExitCode, listenForSignals } from './signals.ts';
+import { openPlainUi } from './ui/plain-ui.ts';
 import { wizard } from './wizard/wizard.ts';
 
 /** `src/` and `dist/` are both direct subfolders of the package. */

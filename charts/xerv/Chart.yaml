@@ -2,7 +2,7 @@ apiVersion: v2
 name: xerv
 description: XERV, a workflow orchestration platform
 type: application
-# From src/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
+# From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
 version: 0.5.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withLock } from '../../test/cluster/control-plane/lock.mjs';
+import { withLock } from '../control-plane/lock.mjs';
 
 /** What nobody used for so long is removed when something new is made. */
 const UNUSED_AFTER = 7 * 24 * 60 * 60 * 1000;

@@ -1,5 +1,5 @@
-import type { Deployment } from '../cluster/deployment.ts';
-import { type Cluster, Unread } from '../cluster/reads.ts';
+import type { Deployment } from '../facts/check-input.ts';
+import { type Cluster, Unread } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import type { Check, Finding, Remedy, Verdict } from './types.ts';

@@ -1,5 +1,5 @@
-import type { Deployment } from '../cluster/deployment.ts';
-import type { Cluster } from '../cluster/reads.ts';
+import type { Deployment } from '../facts/check-input.ts';
+import type { Cluster } from '../facts/reads.ts';
 import type { Command } from '../shell/command.ts';
 import type { Path } from '../values/tree.ts';
 

@@ -1,6 +1,6 @@
-import { toUnread, Unread } from '../cluster/reads.ts';
+import type { Problem } from '../base/errors.ts';
 import type { ApiResult } from '../cluster/types.ts';
-import type { Problem } from '../errors.ts';
+import { toUnread, Unread } from '../facts/reads.ts';
 import type { Remedy, Status, Verdict } from './types.ts';
 
 type Details = Omit<Verdict, 'status' | 'message'>;

@@ -1,5 +1,5 @@
-import { environmentVariable } from '../environment-variable.ts';
-import type { Problem } from '../errors.ts';
+import { environmentVariable } from '../base/environment-variable.ts';
+import type { Problem } from '../base/errors.ts';
 import type { Flag } from './flag.ts';
 
 /** Trims our variables: env files from Windows leave carriage returns. */

@@ -1,6 +1,6 @@
-import { environmentVariable } from '../environment-variable.ts';
-import type { Problem } from '../errors.ts';
-import { serverNames } from '../values/servers.ts';
+import { environmentVariable } from '../base/environment-variable.ts';
+import type { Problem } from '../base/errors.ts';
+import { serverNames } from '../base/servers.ts';
 
 /** Two flags that exclude each other: with both, one would have no effect. */
 interface Exclusion {

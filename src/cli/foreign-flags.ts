@@ -1,6 +1,6 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
+import { maskUrl } from '../base/url-credentials.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
-import { maskUrl } from '../values/url-credentials.ts';
 import { commandTable } from './command-table.ts';
 import { flagsOf } from './flag-table.ts';
 import { joinSplitSets } from './split-sets.ts';

@@ -1,4 +1,4 @@
-import { exitCodeMeanings } from '../exit-codes.ts';
+import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup, findCommand } from './command-table.ts';
 import type { Flag } from './flag.ts';

@@ -1,4 +1,4 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import { cmd } from '../shell/command.ts';
 import type { Flag } from './flag.ts';
 import { translateForeign } from './foreign-flags.ts';

@@ -1,8 +1,7 @@
-import { commandTarget, startedAs, typedCommand } from '../command-text.ts';
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
+import { suggest } from '../base/suggest.ts';
 import type { Command } from '../shell/command.ts';
 import { type CommandName, commandNames, type GivenFlags } from '../shell/typed-command.ts';
-import { suggest } from '../suggest.ts';
 import { findPasswordsInArguments } from '../values/credentials.ts';
 import { commandTable } from './command-table.ts';
 import { readEnvironment } from './environment-flags.ts';
@@ -12,6 +11,7 @@ import { flagsOf, flagTable } from './flag-table.ts';
 import { type FlagValues, readFlagValues } from './flag-values.ts';
 import { foreignCommands, translateForeign } from './foreign-flags.ts';
 import { findFlagsTakenByNpm } from './npm-flags.ts';
+import { commandTarget, startedAs, typedCommand } from './own-command.ts';
 import { positionalsOf, readTokens } from './tokens.ts';
 
 /** The parsed command line. */

@@ -1,5 +1,5 @@
-import { environmentVariable } from '../environment-variable.ts';
-import { exitCodeMeanings } from '../exit-codes.ts';
+import { environmentVariable } from '../base/environment-variable.ts';
+import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup } from './command-table.ts';
 import { exclusions } from './exclusive-flags.ts';

@@ -1,5 +1,5 @@
 import type * as z from 'zod/mini';
-import type { ApiResult } from './api-result.ts';
+import type { ApiResult } from './api/api-result.ts';
 
 export interface ExecResult {
   /** undefined if a signal ended the process. */
@@ -171,6 +171,6 @@ export interface ObjectMetadata {
   readonly finalizers?: readonly string[] | null | undefined;
 }
 
-export type * from './api-result.ts';
+export type * from './api/api-result.ts';
+export type * from './helm/storage/types.ts';
 export type * from './helm/types.ts';
-export type * from './releases/types.ts';

@@ -1,5 +1,5 @@
+import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
-import type { ExitCode } from '../exit-codes.ts';
 import type { CommandName } from '../shell/typed-command.ts';
 import { check } from './check.ts';
 import { completion } from './completion.ts';

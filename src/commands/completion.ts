@@ -1,12 +1,12 @@
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { suggest } from '../base/suggest.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { candidatesFor } from '../cli/completion.ts';
 import { completionScripts } from '../cli/completion-scripts.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readPresets } from '../deploy/preset-files.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { readTextFile } from '../files/read-text.ts';
-import { suggest } from '../suggest.ts';
+import { readPresets } from '../plan/input/preset-files.ts';
 
 const shells = Object.keys(completionScripts) as (keyof typeof completionScripts)[];
 

@@ -1,11 +1,11 @@
+import { DeployError } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { referenceOf } from '../checks/reference.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { unknownCheck } from '../deploy/skips.ts';
-import { DeployError } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatCheck, formatChecks } from '../plain/reference-lines.ts';
+import { unknownCheck } from '../plan/input/skips.ts';
 
 /** `explain [ID]`: what a check reads, and why it matters. Needs no cluster. */
 export async function explain(context: CommandContext): Promise<ExitCode> {

@@ -1,11 +1,11 @@
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { formatHistory, readHistory } from '../deploy/history.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { openSession } from '../deploy/session.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { findInContextNamespace } from '../release/context-namespace.ts';
-import { contextNamespaceNotice, notFoundError } from '../release/read-errors.ts';
-import { readTargetState } from '../release/target-state.ts';
+import { formatHistory, readHistory } from '../plan/rollback/history.ts';
+import { openSession } from '../plan/session.ts';
+import { contextNamespaceNotice, notFoundError } from '../release/pods/read-errors.ts';
+import { findInContextNamespace } from '../release/record/context-namespace.ts';
+import { readTargetState } from '../release/record/target-state.ts';
 
 /** `history`: the revisions with date, change, and whether each ran. */
 export async function history(context: CommandContext): Promise<ExitCode> {

@@ -1,13 +1,13 @@
+import type { Problem } from '../base/errors.ts';
+import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { applyPlan } from '../deploy/apply.ts';
-import { misnamedConsent } from '../deploy/consent.ts';
-import { makePlan, type PlanInput } from '../deploy/plan.ts';
-import { readRequest } from '../deploy/request.ts';
-import { openSession } from '../deploy/session.ts';
-import { settlePlan } from '../deploy/settle.ts';
-import { refuseOtherRelease } from '../deploy/values-owner.ts';
-import type { Problem } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
+import { readRequest } from '../plan/input/request.ts';
+import { makePlan, type PlanInput } from '../plan/plan.ts';
+import { openSession } from '../plan/session.ts';
+import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
+import { applyPlan } from '../review/confirm-and-apply.ts';
+import { misnamedConsent } from '../review/consent.ts';
+import { settlePlan } from '../review/plan-with-prompts.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */

@@ -1,11 +1,11 @@
-import { inParallel } from '../cluster/in-parallel.ts';
-import { type ListedRelease, type Listing, listReleases } from '../cluster/list-releases.ts';
-import { readReleaseDriver } from '../cluster/releases.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { inParallel } from '../base/in-parallel.ts';
+import { type ListedRelease, type Listing, listReleases } from '../cluster/helm/list-releases.ts';
+import { readReleaseDriver } from '../cluster/helm/storage/releases.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { openSession, type Session } from '../deploy/session.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatTable } from '../plain/table.ts';
-import { readError } from '../release/read-errors.ts';
+import { openSession, type Session } from '../plan/session.ts';
+import { readError } from '../release/pods/read-errors.ts';
 
 const parallelNamespaces = 4;
 

@@ -1,22 +1,22 @@
+import { DeployError, type Problem } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import { parseDuration } from '../cli/duration.ts';
 import type { FlagValues } from '../cli/flag-values.ts';
-import { createStreamKubectl } from '../cluster/stream-kubectl.ts';
-import { xervContainer } from '../cluster/xerv-workloads.ts';
+import { ownCommand, typedCommand } from '../cli/own-command.ts';
+import { xervContainer } from '../cluster/objects/xerv-workloads.ts';
+import { createStreamKubectl } from '../cluster/process/stream-kubectl.ts';
 import type { CommandContext } from '../command-context.ts';
-import { ownCommand, typedCommand } from '../command-text.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { openSession } from '../deploy/session.ts';
-import { DeployError, type Problem } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatLog, formatRawLog } from '../plain/log-lines.ts';
-import { findPods, type ReleasePods } from '../release/find-pods.ts';
+import { openSession } from '../plan/session.ts';
+import { findPods, type ReleasePods } from '../release/pods/find-pods.ts';
 import {
   containerNames,
   followLogs,
   type LogLine,
   type LogRequest,
   readLogs,
-} from '../release/logs.ts';
+} from '../release/pods/logs.ts';
 
 /** `logs`: the logs of all pods, each line with its pod. */
 export async function logs(context: CommandContext): Promise<ExitCode> {

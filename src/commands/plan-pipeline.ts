@@ -1,10 +1,10 @@
 import { scryptSync } from 'node:crypto';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { collect } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readPipeline } from '../deploy/pipeline-input.ts';
-import type { PlanFile } from '../deploy/plan-file/schema.ts';
-import { collect } from '../deploy/refuse.ts';
-import { DeployError, type Problem } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { readPipeline } from '../plan/input/pipeline-input.ts';
+import type { PlanFile } from '../plan/plan-file/schema.ts';
 import type { Pipeline } from '../values/pipeline.ts';
 import { type PlannedSecret, pendingPipeline } from '../values/secrets.ts';
 

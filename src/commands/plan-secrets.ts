@@ -1,15 +1,15 @@
+import { environmentVariable } from '../base/environment-variable.ts';
+import type { Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { maskUrl } from '../base/url-credentials.ts';
 import type { CommandContext } from '../command-context.ts';
-import type { PlanFile } from '../deploy/plan-file/schema.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import type { Session } from '../deploy/session.ts';
-import { environmentVariable } from '../environment-variable.ts';
-import type { Problem } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
+import type { PlanFile } from '../plan/plan-file/schema.ts';
+import type { Session } from '../plan/session.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
 import { connectionPaths, type PlannedSecret } from '../values/secrets.ts';
 import { encodeCredentials } from '../values/server-url.ts';
 import { getNode, type Tree } from '../values/tree.ts';
-import { maskUrl } from '../values/url-credentials.ts';
 
 type SavedSecret = PlanFile['secrets'][number];
 

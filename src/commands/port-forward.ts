@@ -1,11 +1,11 @@
-import { createStreamKubectl } from '../cluster/stream-kubectl.ts';
+import type { Problem } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { createStreamKubectl } from '../cluster/process/stream-kubectl.ts';
 import type { CommandContext } from '../command-context.ts';
-import { openSession } from '../deploy/session.ts';
-import type { Problem } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { describeTarget } from '../plain/event-lines.ts';
-import { findPods } from '../release/find-pods.ts';
-import { cannotListen, forwardApi } from '../release/forward-api.ts';
+import { openSession } from '../plan/session.ts';
+import { findPods } from '../release/pods/find-pods.ts';
+import { cannotListen, forwardApi } from '../release/pods/forward-api.ts';
 import { cmd } from '../shell/command.ts';
 
 const whoReachesIt =

@@ -1,9 +1,9 @@
+import { DeployError } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { readPreset, readPresets, unknownPreset } from '../deploy/preset-files.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { DeployError } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatPresets } from '../plain/reference-lines.ts';
+import { readPreset, readPresets, unknownPreset } from '../plan/input/preset-files.ts';
 
 /** `presets [NAME]`: lists the presets, or prints one as YAML. */
 export async function presets(context: CommandContext): Promise<ExitCode> {

@@ -1,16 +1,17 @@
+import type { Problem } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { servers } from '../base/servers.ts';
+import { commandTarget } from '../cli/own-command.ts';
+import { passwordCommand, pipelineCommand, secretCommand } from '../cluster/secret-command.ts';
 import type { CommandContext } from '../command-context.ts';
-import { commandTarget } from '../command-text.ts';
-import { describeChart } from '../deploy/draft.ts';
-import { findUnusedPipeline } from '../deploy/pipeline-input.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { openOfflineHelm, renderValues } from '../deploy/render.ts';
-import { readRequest } from '../deploy/request.ts';
-import { readTargetFlags } from '../deploy/target-flags.ts';
-import { sayWarnings } from '../deploy/values-input.ts';
-import { warnOfOtherRelease } from '../deploy/values-owner.ts';
-import type { Problem } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { passwordCommand, pipelineCommand, secretCommand } from '../secret-command.ts';
+import { describeChart } from '../plan/draft.ts';
+import { findUnusedPipeline } from '../plan/input/pipeline-input.ts';
+import { readRequest } from '../plan/input/request.ts';
+import { readTargetFlags } from '../plan/input/target-flags.ts';
+import { sayWarnings } from '../plan/input/values-input.ts';
+import { openOfflineHelm, renderValues } from '../plan/render.ts';
+import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { defaultPasswordSecret } from '../values/bundled-server.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/document.ts';
@@ -18,7 +19,6 @@ import { findIgnoredValues } from '../values/foreign-values.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import { extractSecrets } from '../values/secrets.ts';
-import { servers } from '../values/servers.ts';
 
 /**
  * `render`: prints the manifests as one YAML stream, headed by their values as a comment. Needs no

@@ -1,6 +1,6 @@
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
 import { formatJunit } from '../plain/junit.ts';

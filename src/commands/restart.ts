@@ -1,9 +1,9 @@
+import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { applyPlan } from '../deploy/apply.ts';
-import { misnamedConsent } from '../deploy/consent.ts';
-import { makeRestartPlan } from '../deploy/restart.ts';
-import { openSession } from '../deploy/session.ts';
-import type { ExitCode } from '../exit-codes.ts';
+import { makeRestartPlan } from '../plan/restart.ts';
+import { openSession } from '../plan/session.ts';
+import { applyPlan } from '../review/confirm-and-apply.ts';
+import { misnamedConsent } from '../review/consent.ts';
 
 /** `restart`: replaces the pods, so that they read their Secrets again. */
 export async function restart(context: CommandContext): Promise<ExitCode> {

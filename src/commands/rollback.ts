@@ -1,12 +1,12 @@
+import type { Problem } from '../base/errors.ts';
+import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { applyPlan } from '../deploy/apply.ts';
-import { misnamedConsent } from '../deploy/consent.ts';
-import { makeRollbackPlan } from '../deploy/rollback.ts';
-import { openSession } from '../deploy/session.ts';
-import { settlePlan } from '../deploy/settle.ts';
-import { readSkips } from '../deploy/skips.ts';
-import type { Problem } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
+import { readSkips } from '../plan/input/skips.ts';
+import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
+import { openSession } from '../plan/session.ts';
+import { applyPlan } from '../review/confirm-and-apply.ts';
+import { misnamedConsent } from '../review/consent.ts';
+import { settlePlan } from '../review/plan-with-prompts.ts';
 
 /** `rollback [REVISION]`: returns to an earlier revision, by default to the last one that ran. */
 export async function rollback(context: CommandContext): Promise<ExitCode> {

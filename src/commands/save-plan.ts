@@ -1,19 +1,19 @@
 import { resolve } from 'node:path';
+import { DeployError } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { maskUrl } from '../base/url-credentials.ts';
+import { ownCommand } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
-import { ownCommand } from '../command-text.ts';
-import type { DraftPlan } from '../deploy/plan.ts';
-import { chartDigest, digestOf, fingerprintOf } from '../deploy/plan-file/fingerprint.ts';
-import type { PlanBinding, PlanFile } from '../deploy/plan-file/schema.ts';
-import { formatPlanFile } from '../deploy/plan-file/store.ts';
-import type { Request } from '../deploy/request.ts';
-import { DeployError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
+import type { Request } from '../plan/input/request.ts';
+import type { DraftPlan } from '../plan/plan.ts';
+import { chartDigest, digestOf, fingerprintOf } from '../plan/plan-file/fingerprint.ts';
+import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
+import { formatPlanFile } from '../plan/plan-file/store.ts';
 import { diffTrees } from '../values/diff.ts';
 import { maskNode } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
-import { maskUrl } from '../values/url-credentials.ts';
 import { savedPipeline } from './plan-pipeline.ts';
 import { programVersion } from './program-version.ts';
 

@@ -1,9 +1,9 @@
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { openSession } from '../deploy/session.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { formatStatus } from '../plain/status-lines.ts';
-import type { Health } from '../release/health.ts';
-import { readStatus } from '../release/status.ts';
+import { openSession } from '../plan/session.ts';
+import type { Health } from '../release/status/health.ts';
+import { readStatus } from '../release/status/status.ts';
 
 /** For scripts: a rollout in progress counts as success, a fault does not. */
 const exitCodeOf: Readonly<Record<Health, ExitCode>> = {

@@ -1,21 +1,21 @@
+import type { KeptValues } from '../apply/uninstall/messages.ts';
+import { ownClaims, planUninstall, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
+import { missingDeletePermission } from '../apply/uninstall/protect.ts';
+import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
+import type { Problem } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { askToChange, misnamedConsent, unconfirmed } from '../deploy/consent.ts';
-import { keptValuesLines, planKeptValues } from '../deploy/kept-values.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import { repairRelease } from '../deploy/repair.ts';
-import { createReporter, reportAll, showReview } from '../deploy/report.ts';
-import { uninstallLines } from '../deploy/review.ts';
-import { type Consent, openSession } from '../deploy/session.ts';
-import { readTargetFlags } from '../deploy/target-flags.ts';
-import { uninstallEffects } from '../deploy/typed-name.ts';
-import type { Problem } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Reporter } from '../plain/reporter.ts';
+import { readTargetFlags } from '../plan/input/target-flags.ts';
+import { type Consent, openSession } from '../plan/session.ts';
+import { uninstallEffects } from '../plan/typed-name.ts';
+import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import { conclude, notice } from '../release/outcome.ts';
-import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
-import type { KeptValues } from '../release/uninstall/messages.ts';
-import { missingDeletePermission } from '../release/uninstall/protect.ts';
-import { uninstallRelease } from '../release/uninstall.ts';
+import { askToChange, misnamedConsent, unconfirmed } from '../review/consent.ts';
+import { repairRelease } from '../review/offer-repair.ts';
+import { createReporter, reportAll, showReview } from '../review/report.ts';
+import { uninstallLines } from '../review/review.ts';
 
 /** `uninstall`: shows what it removes and what happens to the data, asks for consent, and removes it. */
 export async function uninstall(context: CommandContext): Promise<ExitCode> {

@@ -1,4 +1,4 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 
 /** Explanations by the error code of the system call. */
 const reasons: Readonly<Record<string, { readonly why: string; readonly next?: string }>> = {

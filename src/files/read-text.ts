@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { DeployError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { DeployError } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
 import { describeFileProblem } from './file-problem.ts';
 
 export interface ReadOptions {

@@ -13,8 +13,8 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { DeployError } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { DeployError } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
 import type { Cleanup } from './cleanup.ts';
 import { describeFileProblem, errorCode } from './file-problem.ts';
 import { encodeLike } from './read-text.ts';

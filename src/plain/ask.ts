@@ -1,7 +1,7 @@
 import { confirm, input, select } from '@inquirer/prompts';
-import { toTerminal } from '../printable.ts';
+import { toTerminal } from '../base/printable.ts';
 import type { Shell } from '../shell/dialects.ts';
-import { fold } from './fold.ts';
+import { fold } from './wrap.ts';
 
 /** Questions on a terminal. */
 export interface Ask {

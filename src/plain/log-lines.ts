@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
-import type { LogLine } from '../release/logs.ts';
-import { maskUrl } from '../values/url-credentials.ts';
+import { maskUrl } from '../base/url-credentials.ts';
+import type { LogLine } from '../release/pods/logs.ts';
 import type { Palette } from './palette.ts';
 
 const span = z.looseObject({ name: z.string() });

@@ -1,7 +1,7 @@
-import { toAscii, toTerminal } from '../printable.ts';
+import { toAscii, toTerminal } from '../base/printable.ts';
 import type { Shell } from '../shell/dialects.ts';
 import { printCommands } from '../shell/print.ts';
-import { fold } from './fold.ts';
+import { fold } from './wrap.ts';
 
 /** Standard output or standard error. */
 interface Stream {

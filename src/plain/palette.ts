@@ -1,4 +1,4 @@
-import { ownEscape } from '../printable.ts';
+import { ownEscape } from '../base/printable.ts';
 
 /** Styles and signs of the plain output. */
 export interface Palette {

@@ -1,4 +1,4 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import { indented } from './indented.ts';
 import type { Palette } from './palette.ts';
 

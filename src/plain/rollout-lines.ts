@@ -1,5 +1,5 @@
 import type { PodState, ReleaseEvent } from '../release/events.ts';
-import { countRestarts, describeReason } from '../release/pod-state.ts';
+import { countRestarts, describeReason } from '../release/rollout/pod-state.ts';
 import type { Palette } from './palette.ts';
 
 type Rollout = Extract<ReleaseEvent, { type: 'rollout' }>;

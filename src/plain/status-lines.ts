@@ -1,5 +1,5 @@
-import type { Problem } from '../errors.ts';
-import type { ReleaseStatus } from '../release/status.ts';
+import type { Problem } from '../base/errors.ts';
+import type { ReleaseStatus } from '../release/status/status.ts';
 import { describeTarget, formatDiagnosis } from './event-lines.ts';
 import { hanging, indented } from './indented.ts';
 import type { Palette } from './palette.ts';

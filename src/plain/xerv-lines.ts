@@ -1,4 +1,4 @@
-import type { XervAnswer } from '../release/ask-xerv.ts';
+import type { XervAnswer } from '../release/pods/ask-xerv.ts';
 import type { Palette } from './palette.ts';
 
 /** What XERV in all pods says, in a sentence or two. */

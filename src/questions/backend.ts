@@ -1,6 +1,6 @@
+import { serverNames } from '../base/servers.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
-import { serverNames } from '../values/servers.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseCount } from './parse.ts';

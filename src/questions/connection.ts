@@ -1,6 +1,6 @@
+import { type ServerName, serverNames, servers, urlKey } from '../base/servers.ts';
 import type { Values } from '../values/schema/index.ts';
 import { encodeCredentials, urlProblem } from '../values/server-url.ts';
-import { type ServerName, serverNames, servers, urlKey } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { knownFact, plainOption } from './options.ts';

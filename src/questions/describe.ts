@@ -1,8 +1,8 @@
+import { maskUrl } from '../base/url-credentials.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { leaves, type Path } from '../values/tree.ts';
-import { maskUrl } from '../values/url-credentials.ts';
 import { questions } from './catalogue.ts';
 import { type Question, type Section, sections, yesNo } from './question.ts';
 

@@ -1,4 +1,4 @@
-import { bundledServerVersion } from '../bundled-chart.ts';
+import { bundledServerVersion } from '../base/bundled-chart.ts';
 import { mirroredImage } from '../values/global.ts';
 import { isImageName } from '../values/image-name.ts';
 import { textQuestion } from './kinds.ts';

@@ -1,4 +1,4 @@
-import type { ClusterFacts, FactName, FactValue } from '../cluster/facts.ts';
+import type { ClusterFacts, FactName, FactValue } from '../facts/facts.ts';
 import { getNode, type Path, type Tree } from '../values/tree.ts';
 import type { Option } from './question.ts';
 

@@ -1,5 +1,5 @@
+import { urlKey } from '../base/servers.ts';
 import type { MissingUnit } from '../values/quantity.ts';
-import { urlKey } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
 import { type Answer, accept, reject } from './question.ts';
 

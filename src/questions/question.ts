@@ -1,5 +1,5 @@
-import type { ClusterFacts, FactName } from '../cluster/facts.ts';
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
+import type { ClusterFacts, FactName } from '../facts/facts.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Path, Tree } from '../values/tree.ts';
 

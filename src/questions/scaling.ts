@@ -1,5 +1,5 @@
+import { hasFeature } from '../base/xerv-features.ts';
 import { replicaRange, scalerOf } from '../values/scale.ts';
-import { hasFeature } from '../xerv-features.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { plainOption } from './options.ts';
 import { parseCount } from './parse.ts';

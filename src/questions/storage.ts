@@ -1,4 +1,4 @@
-import type { FactValue } from '../cluster/facts.ts';
+import type { FactValue } from '../facts/facts.ts';
 import { findMissingUnit } from '../values/quantity.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';

@@ -1,8 +1,8 @@
+import { type ServerName, serverOf, servers } from '../base/servers.ts';
+import { hasFeature } from '../base/xerv-features.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
-import { type ServerName, serverOf, servers } from '../values/servers.ts';
 import type { Tree } from '../values/tree.ts';
-import { hasFeature } from '../xerv-features.ts';
 import { textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseHostAndPort, parseHttpUrl, splitList } from './parse.ts';

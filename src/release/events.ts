@@ -1,5 +1,5 @@
-import type { Problem } from '../errors.ts';
-import type { XervAnswer } from './ask-xerv.ts';
+import type { Problem } from '../base/errors.ts';
+import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { ForgottenPipelines, Preview } from './preview.ts';
 import type { Target } from './target.ts';
 

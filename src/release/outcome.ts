@@ -1,7 +1,7 @@
-import type { Problem } from '../errors.ts';
-import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import type { XervAnswer } from './ask-xerv.ts';
+import type { Problem } from '../base/errors.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import type { Diagnosis, ReleaseEvent } from './events.ts';
+import type { XervAnswer } from './pods/ask-xerv.ts';
 
 export type OutcomeEvent = Extract<ReleaseEvent, { type: 'outcome' }>;
 

@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from '../cluster/identity.ts';
+import type { ClusterIdentity } from '../cluster/kubeconfig/identity.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /**

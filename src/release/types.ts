@@ -1,6 +1,5 @@
-import type { ContextNamespace } from '../cluster/deployment.ts';
-import type { Manifest } from '../cluster/manifest.ts';
-import type { RunInPod } from '../cluster/run-in-pod.ts';
+import type { Manifest } from '../cluster/objects/manifest.ts';
+import type { RunInPod } from '../cluster/process/run-in-pod.ts';
 import type {
   Api,
   ClusterAccess,
@@ -11,13 +10,14 @@ import type {
   ReleaseStorage,
 } from '../cluster/types.ts';
 import type { Writes } from '../cluster/writes.ts';
+import type { ContextNamespace } from '../facts/check-input.ts';
 import type { Cleanup } from '../files/cleanup.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
-import type { Graces } from './causes/suspicion.ts';
 import type { Action } from './events.ts';
-import type { ClosedWays } from './next-steps.ts';
 import type { ForgottenPipelines } from './preview.ts';
+import type { Graces } from './rollout/causes/possible-cause.ts';
+import type { ClosedWays } from './status/next-steps.ts';
 import type { Target } from './target.ts';
 
 /** A chart reference for helm. */

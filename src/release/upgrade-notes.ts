@@ -1,6 +1,6 @@
 import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' };
-import { isNewerChart } from '../bundled-chart.ts';
-import { type ManifestObject, workloadsOf } from '../cluster/manifest.ts';
+import { isNewerChart } from '../base/bundled-chart.ts';
+import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import { areEqual, getNode, type Node, type Tree } from '../values/tree.ts';
 

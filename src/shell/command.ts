@@ -1,4 +1,4 @@
-import { maskUrl } from '../values/url-credentials.ts';
+import { maskUrl } from '../base/url-credentials.ts';
 
 /** One program of a command line. */
 export interface Call {

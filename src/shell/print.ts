@@ -1,4 +1,4 @@
-import { toTerminal } from '../printable.ts';
+import { toTerminal } from '../base/printable.ts';
 import { type Call, replaceCommands } from './command.ts';
 import { type Dialect, dialects, type Shell } from './dialects.ts';
 

@@ -1,7 +1,7 @@
 import { Box, useWindowSize } from 'ink';
 import { useContext } from 'react';
-import { breakCommands } from '../plain/fold.ts';
 import { findDetails, type Line, type Sign, widthOf } from '../plain/line.ts';
+import { breakCommands } from '../plain/wrap.ts';
 import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
 

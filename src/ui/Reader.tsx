@@ -1,6 +1,6 @@
 import { useWindowSize } from 'ink';
 import { useContext, useState } from 'react';
-import { foldRows } from '../plain/fold.ts';
+import { foldRows } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
 import type { Reply } from '../wizard/ui.ts';
 import { Look } from './Look.ts';

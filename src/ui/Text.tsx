@@ -1,7 +1,7 @@
 // biome-ignore lint/style/noRestrictedImports: this is the one place
 import { Text as InkText, type TextProps, Transform } from 'ink';
 import { Children, useContext } from 'react';
-import { toAscii, toTerminal } from '../printable.ts';
+import { toAscii, toTerminal } from '../base/printable.ts';
 import { printCommands } from '../shell/print.ts';
 import { Look } from './Look.ts';
 

@@ -1,5 +1,5 @@
 import { usePaste } from 'ink';
-import { hasPassword } from '../values/url-credentials.ts';
+import { hasPassword } from '../base/url-credentials.ts';
 import { Text } from './Text.tsx';
 import { type Field, fieldWith, typeInto } from './text-field.ts';
 import { showTyped } from './typed-url.ts';

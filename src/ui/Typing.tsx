@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { useState } from 'react';
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import type { Reply, TextScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';

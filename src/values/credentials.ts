@@ -1,9 +1,9 @@
-import { environmentVariable } from '../environment-variable.ts';
-import type { Problem } from '../errors.ts';
+import { environmentVariable } from '../base/environment-variable.ts';
+import type { Problem } from '../base/errors.ts';
+import { serverNames } from '../base/servers.ts';
+import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { isSecretName } from './mask.ts';
-import { serverNames } from './servers.ts';
 import { getNode, leaves, type Path, type Tree } from './tree.ts';
-import { hasPassword, secretMask } from './url-credentials.ts';
 
 /** A value with a credential in plain text. */
 export interface Credential {

@@ -1,5 +1,5 @@
-import { defaultPort, type ServerName } from './servers.ts';
-import { decode, findUserInfo } from './url-credentials.ts';
+import { defaultPort, type ServerName } from '../base/servers.ts';
+import { decode, findUserInfo } from '../base/url-credentials.ts';
 
 /** Port of the NATS monitoring endpoint, which KEDA queries. */
 const natsMonitoringPort = 8222;

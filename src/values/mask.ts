@@ -1,7 +1,7 @@
+import { servers } from '../base/servers.ts';
+import { decode, findUserInfo, maskUrl, secretMask } from '../base/url-credentials.ts';
 import type { SecretMaterial } from './secret-material.ts';
-import { servers } from './servers.ts';
 import { isList, isTree, type Node } from './tree.ts';
-import { decode, findUserInfo, maskUrl, secretMask } from './url-credentials.ts';
 
 /**
  * Removes the given secrets from a text: as they are, URL-encoded or in base64. For a secret URL,

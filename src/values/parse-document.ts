@@ -9,7 +9,7 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import { ValuesDocument } from './document.ts';
 import type { Tree } from './tree.ts';
 import { helmYaml, maxAliasCount, unreadableCharacter } from './yaml.ts';

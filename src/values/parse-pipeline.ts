@@ -1,7 +1,7 @@
 import { isScalar, LineCounter, parseAllDocuments } from 'yaml';
-import { DeployError, type Problem } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { xervFeatures } from '../xerv-features.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { xervFeatures } from '../base/xerv-features.ts';
 import type { Pipeline } from './pipeline.ts';
 import { SecretMaterial } from './secret-material.ts';
 

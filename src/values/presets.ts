@@ -1,4 +1,4 @@
-import { hasFeature } from '../xerv-features.ts';
+import { hasFeature } from '../base/xerv-features.ts';
 import { getNode, isTree, type Tree } from './tree.ts';
 import { readYaml } from './yaml.ts';
 

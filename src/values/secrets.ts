@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
+import { type ServerName, serverNames, urlKey } from '../base/servers.ts';
+import { hasPassword } from '../base/url-credentials.ts';
 import { isBundled } from './bundled-server.ts';
 import { type Layer, type Layers, type Origin, userValues } from './layers.ts';
 import { type Pipeline, pipelineKey } from './pipeline.ts';
 import { SecretMaterial } from './secret-material.ts';
 import { encodeCredentials } from './server-url.ts';
-import { type ServerName, serverNames, urlKey } from './servers.ts';
 import { deleteNode, getNode, type Path } from './tree.ts';
-import { hasPassword } from './url-credentials.ts';
 
 /** A Secret to create before helm runs. Its content never enters the values or a file. */
 export type PendingSecret = SecretContent &

@@ -1,5 +1,5 @@
-import { type ServerName, servers } from './servers.ts';
-import { findUserInfo } from './url-credentials.ts';
+import { type ServerName, servers } from '../base/servers.ts';
+import { findUserInfo } from '../base/url-credentials.ts';
 
 /**
  * Encodes the characters of user names and passwords at which clients stop reading, such as `/`, `#` and

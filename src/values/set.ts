@@ -1,10 +1,10 @@
-import { DeployError, type Problem } from '../errors.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { maskUrl } from '../base/url-credentials.ts';
 import type { Layer } from './layers.ts';
 import { maskExpression } from './mask.ts';
 import { mergeTrees } from './merge.ts';
 import { parsePath, printPath } from './path.ts';
 import { getNode, isList, isTree, type Node, type Path, setNode, type Tree } from './tree.ts';
-import { maskUrl } from './url-credentials.ts';
 
 /** The flags in the order in which helm applies them, whatever their order on the command line. */
 export const setKinds = ['set-json', 'set', 'set-string', 'set-file'] as const;

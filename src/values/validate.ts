@@ -1,14 +1,14 @@
 import type * as z from 'zod/mini';
-import type { Problem } from '../errors.ts';
-import { repositoryUrl } from '../repository.ts';
-import { suggest } from '../suggest.ts';
+import type { Problem } from '../base/errors.ts';
+import { repositoryUrl } from '../base/repository.ts';
+import { serverOf, servers } from '../base/servers.ts';
+import { suggest } from '../base/suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
 import { ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';
 import { valuesSchema } from './schema/index.ts';
-import { serverOf, servers } from './servers.ts';
 import { getNode, isTree, type Node, type Path, type Tree, withoutNulls } from './tree.ts';
 
 /** Where users can look up a path. */

@@ -1,4 +1,4 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import { type Command, cmd, mapCalls } from '../shell/command.ts';
 import { chartDefaults } from './chart-values.ts';
 import type { ValuesDocument } from './document.ts';

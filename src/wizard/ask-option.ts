@@ -1,16 +1,16 @@
-import { serverAddressCheck } from '../checks/concerns/server-address.ts';
+import { hasPassword } from '../base/url-credentials.ts';
+import { serverAddressCheck } from '../checks/backend/server-address.ts';
 import type { Finding } from '../checks/types.ts';
-import { findingLines } from '../deploy/review.ts';
 import { answerOf } from '../questions/describe.ts';
 import type { Question } from '../questions/question.ts';
+import { findingLines } from '../review/review.ts';
 import { originOf } from '../values/layers.ts';
-import { hasPassword } from '../values/url-credentials.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
 import { whyBlocked } from './blocked-options.ts';
+import { judgeOptions } from './check-options.ts';
 import { checkAgain, checkAgainKey } from './connect.ts';
 import { act, actionsFor, isFixedByKey } from './fixes.ts';
-import { judgeOptions } from './judge-options.ts';
 import { categories, type Decision, dependentIds, listsNames, selectedOption } from './path.ts';
 import {
   currentValues,

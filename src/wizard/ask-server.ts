@@ -1,6 +1,6 @@
-import { findServerHosts } from '../cluster/reads/server-services.ts';
+import { defaultPort, type ServerName, servers } from '../base/servers.ts';
+import { findServerHosts } from '../facts/reads/server-services.ts';
 import { answerOf } from '../questions/describe.ts';
-import { defaultPort, type ServerName, servers } from '../values/servers.ts';
 import { askOption } from './ask-option.ts';
 import { askText, withText } from './ask-text.ts';
 import { checkAgain, checkAgainKey } from './connect.ts';

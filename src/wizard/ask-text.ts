@@ -1,6 +1,6 @@
+import { hasPassword } from '../base/url-credentials.ts';
 import type { Question } from '../questions/question.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
-import { hasPassword } from '../values/url-credentials.ts';
 import { currentValues, type WizardState, withAnswers, withoutAnswers } from './state.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { catalogue } from '../checks/catalogue.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Finding } from '../checks/types.ts';
-import { savedCluster } from '../cluster/reads.ts';
+import { savedCluster } from '../facts/reads.ts';
 import { questions } from '../questions/catalogue.ts';
 import type { DecisionOption } from './path.ts';
 import { currentValues, knownOf, targetOf, type WizardState, withAnswers } from './state.ts';

@@ -1,5 +1,5 @@
-import { describeRelease, findOtherRelease } from '../deploy/values-owner.ts';
 import { readTextFile } from '../files/read-text.ts';
+import { describeRelease, findOtherRelease } from '../plan/values-file/values-owner.ts';
 import { parseHeader } from '../values/header.ts';
 import { connect } from './connect.ts';
 import { liveOf, targetOf, type WizardState, withChoices } from './state.ts';

@@ -1,4 +1,4 @@
-import { formatDate, readHistory } from '../deploy/history.ts';
+import { formatDate, readHistory } from '../plan/rollback/history.ts';
 import type { WizardState } from './state.ts';
 
 const unknown = '? unknown';

@@ -1,5 +1,5 @@
-import { typedCommand } from '../command-text.ts';
-import { environmentVariable } from '../environment-variable.ts';
+import { environmentVariable } from '../base/environment-variable.ts';
+import { typedCommand } from '../cli/own-command.ts';
 import { yesNo } from '../questions/question.ts';
 import { withVariables } from '../shell/command.ts';
 import type { TypedCommand } from '../shell/typed-command.ts';

@@ -1,23 +1,26 @@
-import { looksLikeProduction } from '../checks/production.ts';
-import { readFacts } from '../cluster/facts.ts';
-import { listContexts } from '../cluster/kubeconfig.ts';
-import { persistentVolumeClaim } from '../cluster/objects.ts';
-import { paths } from '../cluster/paths.ts';
-import { openCluster } from '../cluster/reads.ts';
-import { shareReads } from '../cluster/share-reads.ts';
-import { subjectOf } from '../cluster/subject.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { looksLikeProduction } from '../checks/shared/production.ts';
+import { paths } from '../cluster/api/paths.ts';
+import { shareReads } from '../cluster/api/share-reads.ts';
+import { listContexts } from '../cluster/kubeconfig/kubeconfig.ts';
+import { persistentVolumeClaim } from '../cluster/objects/objects.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readLiveState } from '../deploy/live-state.ts';
-import { openSession, type Session } from '../deploy/session.ts';
-import { DeployError, type Problem } from '../errors.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { readFacts } from '../facts/facts.ts';
+import { subjectOf } from '../facts/read-scope.ts';
+import { openCluster } from '../facts/reads.ts';
 import type { Line } from '../plain/line.ts';
+import { readLiveState } from '../plan/live-state.ts';
+import { openSession, type Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
-import { findReleaseClaims } from '../release/claims.ts';
-import { findInContextNamespace, needsContextNamespace } from '../release/context-namespace.ts';
-import { isInstalled } from '../release/release-state.ts';
-import type { TargetState } from '../release/target-state.ts';
+import {
+  findInContextNamespace,
+  needsContextNamespace,
+} from '../release/record/context-namespace.ts';
+import { isInstalled } from '../release/record/release-state.ts';
+import type { TargetState } from '../release/record/target-state.ts';
+import { findReleaseClaims } from '../release/volumes/claims.ts';
 import { contextFor } from './context-for.ts';
 import { type ConnectedCluster, type WizardState, withChoices } from './state.ts';
 import type { KeyAction } from './ui.ts';

@@ -1,8 +1,8 @@
 import type { Terminal } from '../cli/terminal.ts';
-import type { Plan } from '../deploy/plan.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { createPalette } from '../plain/palette.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
+import type { Plan } from '../plan/plan.ts';
 import { formatChanges } from '../values/diff.ts';
 import { maskManifest } from './masked-manifest.ts';
 import type { Reply, ReviewScreen, Ui } from './ui.ts';

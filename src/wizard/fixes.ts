@@ -1,6 +1,6 @@
-import { manualChangesCheck } from '../checks/concerns/manual-changes.ts';
+import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
-import type { ManualChoice } from '../cluster/deployment.ts';
+import type { ManualChoice } from '../facts/check-input.ts';
 import { overlap, printPath } from '../values/path.ts';
 import { type WizardState, withChoices, writtenPaths } from './state.ts';
 import type { KeyAction } from './ui.ts';

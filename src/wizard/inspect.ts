@@ -1,16 +1,16 @@
-import { xervContainer } from '../cluster/xerv-workloads.ts';
-import { ownCommand } from '../command-text.ts';
-import { formatHistory, readHistory } from '../deploy/history.ts';
-import { refuseProblems } from '../deploy/refuse.ts';
-import type { Session } from '../deploy/session.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import { xervContainer } from '../cluster/objects/xerv-workloads.ts';
 import { formatLog } from '../plain/log-lines.ts';
 import { createPalette } from '../plain/palette.ts';
 import { formatProblems } from '../plain/problems.ts';
-import { findPods } from '../release/find-pods.ts';
-import { readLogs } from '../release/logs.ts';
-import { notFoundError } from '../release/read-errors.ts';
-import { readTargetState } from '../release/target-state.ts';
+import { formatHistory, readHistory } from '../plan/rollback/history.ts';
+import type { Session } from '../plan/session.ts';
+import { findPods } from '../release/pods/find-pods.ts';
+import { readLogs } from '../release/pods/logs.ts';
+import { notFoundError } from '../release/pods/read-errors.ts';
+import { readTargetState } from '../release/record/target-state.ts';
 import { problemsOf } from './connect.ts';
 import type { WizardState } from './state.ts';
 

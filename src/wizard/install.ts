@@ -1,4 +1,4 @@
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes } from '../base/exit-codes.ts';
 import { askDecision, isOpen, isWorthAsking } from './ask.ts';
 import { askObservability, observabilityIds } from './ask-observability.ts';
 import { decisionFor, find, idsOf, lacksAddress } from './path.ts';

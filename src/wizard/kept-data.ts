@@ -1,5 +1,5 @@
-import { findKeptValues } from '../deploy/kept-values.ts';
 import type { Line } from '../plain/line.ts';
+import { findKeptValues } from '../plan/values-file/kept-values.ts';
 import { liveOf, type WizardState } from './state.ts';
 
 /** The data that an uninstall has left. */

@@ -1,6 +1,6 @@
-import { adviceForKeys } from '../command-text.ts';
+import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
-import { type ReleaseStatus, readStatus } from '../release/status.ts';
+import { type ReleaseStatus, readStatus } from '../release/status/status.ts';
 import { chooseRevision } from './choose-revision.ts';
 import { problemLines } from './connect.ts';
 import type { Failure } from './follow.ts';

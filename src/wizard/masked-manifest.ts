@@ -1,7 +1,7 @@
 import { parseAllDocuments, stringify } from 'yaml';
+import { secretMask } from '../base/url-credentials.ts';
 import { maskNode } from '../values/mask.ts';
 import { areEqual, isTree, type Node, type Tree } from '../values/tree.ts';
-import { secretMask } from '../values/url-credentials.ts';
 
 /** A manifest as it may be shown: a document without anything secret stays as it was rendered. */
 export function maskManifest(manifest: string): string {

@@ -1,9 +1,9 @@
+import { type ServerName, serverNames, servers } from '../base/servers.ts';
 import type { Category } from '../checks/types.ts';
-import type { ClusterFacts, FactName } from '../cluster/facts.ts';
+import type { ClusterFacts, FactName } from '../facts/facts.ts';
 import { questions } from '../questions/catalogue.ts';
 import type { Question, Section } from '../questions/question.ts';
 import { originOf } from '../values/layers.ts';
-import { type ServerName, serverNames, servers } from '../values/servers.ts';
 import { getNode } from '../values/tree.ts';
 import type { ChosenValues } from './values-of.ts';
 

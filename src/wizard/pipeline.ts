@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
+import type { Problem } from '../base/errors.ts';
+import { collect } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readPipeline, readPipelineFlags } from '../deploy/pipeline-input.ts';
-import { collect } from '../deploy/refuse.ts';
-import type { Problem } from '../errors.ts';
+import { readPipeline, readPipelineFlags } from '../plan/input/pipeline-input.ts';
 import { type Layers, pipelineLayer } from '../values/layers.ts';
 import type { Choices } from './choices.ts';
 

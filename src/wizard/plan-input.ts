@@ -1,7 +1,7 @@
-import { chartOf } from '../deploy/chart.ts';
-import type { PlanInput } from '../deploy/plan.ts';
-import type { ValuesInput } from '../deploy/values-input.ts';
 import { readTextFile } from '../files/read-text.ts';
+import { chartOf } from '../plan/input/chart.ts';
+import type { ValuesInput } from '../plan/input/values-input.ts';
+import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, type WizardState } from './state.ts';

@@ -1,7 +1,7 @@
-import { adviceForKeys } from '../command-text.ts';
-import { readLiveState } from '../deploy/live-state.ts';
+import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
-import { isAboutImage } from '../release/causes/image.ts';
+import { readLiveState } from '../plan/live-state.ts';
+import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { endingOf, type Failure } from './follow.ts';
 import { rollBack } from './roll-back.ts';
 import { askSetting, changeSetting } from './settings.ts';

@@ -1,8 +1,8 @@
-import { consentGiven } from '../deploy/consent.ts';
-import { makeRestartPlan } from '../deploy/restart.ts';
-import { reviewScreen } from '../deploy/review.ts';
-import { typedNameFor } from '../deploy/typed-name.ts';
-import { applyRelease } from '../release/apply.ts';
+import { applyRelease } from '../apply/apply.ts';
+import { makeRestartPlan } from '../plan/restart.ts';
+import { typedNameFor } from '../plan/typed-name.ts';
+import { consentGiven } from '../review/consent.ts';
+import { reviewScreen } from '../review/review.ts';
 import { problemLines, problemsOf } from './connect.ts';
 import { type Failure, follow } from './follow.ts';
 import type { Ending, WizardState } from './state.ts';

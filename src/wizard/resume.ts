@@ -1,5 +1,5 @@
-import { refuseProblems } from '../deploy/refuse.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
 import type { Choices } from './choices.ts';
 import { readSavedPipeline } from './pipeline.ts';
 import { forgetSession, readSession } from './saved-session.ts';

@@ -1,12 +1,12 @@
+import { applyRelease } from '../apply/apply.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
-import { consentGiven } from '../deploy/consent.ts';
-import { type DraftPlan, makePlan } from '../deploy/plan.ts';
-import { reviewScreen } from '../deploy/review.ts';
-import { typedNameFor } from '../deploy/typed-name.ts';
-import { DeployError, type Problem } from '../errors.ts';
-import { applyRelease } from '../release/apply.ts';
+import { type DraftPlan, makePlan } from '../plan/plan.ts';
+import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
+import { consentGiven } from '../review/consent.ts';
+import { reviewScreen } from '../review/review.ts';
 import { missingAddOns } from './add-ons.ts';
 import { chosenCommand, commandOf } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines } from './connect.ts';

@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
+import { hasPassword } from '../base/url-credentials.ts';
 import type { CommandContext } from '../command-context.ts';
 import { stateDirectory } from '../files/state-directory.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
@@ -8,7 +9,6 @@ import { findCredentials } from '../values/credentials.ts';
 import { isSecretName } from '../values/mask.ts';
 import { parsePath } from '../values/path.ts';
 import { type Node, setNode } from '../values/tree.ts';
-import { hasPassword } from '../values/url-credentials.ts';
 import type { Choices } from './choices.ts';
 
 /** One file for all wizards: the last one wins. */

@@ -1,13 +1,13 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { limitsNote } from '../base/xerv-features.ts';
 import type { CommandContext } from '../command-context.ts';
-import { defaultName } from '../deploy/values-path.ts';
-import { DeployError, type Problem } from '../errors.ts';
 import { type ReadOptions, readTextFile } from '../files/read-text.ts';
+import { defaultName } from '../plan/values-file/values-path.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { Tree } from '../values/tree.ts';
 import { parseValuesFile } from '../values/values-file.ts';
-import { limitsNote } from '../xerv-features.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease } from './choose-release.ts';
 import { findKeptData } from './kept-data.ts';

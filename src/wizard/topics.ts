@@ -1,8 +1,8 @@
+import { serverNames, serverOf } from '../base/servers.ts';
 import { answerOf } from '../questions/describe.ts';
 import { words } from '../questions/options.ts';
 import { replicaRange, scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
-import { serverNames, serverOf } from '../values/servers.ts';
 import { observabilityIds, tickedItems } from './ask-observability.ts';
 import { find, lacksAddress } from './path.ts';
 import type { TopicRow } from './ui.ts';

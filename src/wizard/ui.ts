@@ -1,4 +1,4 @@
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
 import type { Line } from '../plain/line.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';

@@ -1,10 +1,10 @@
-import { consentGiven } from '../deploy/consent.ts';
-import { keptValuesLines, planKeptValues } from '../deploy/kept-values.ts';
-import { uninstallLines } from '../deploy/review.ts';
-import { typedNameFor, uninstallEffects } from '../deploy/typed-name.ts';
-import { ownClaims, planUninstall, type UninstallPlan } from '../release/plan-uninstall.ts';
-import { missingDeletePermission } from '../release/uninstall/protect.ts';
-import { uninstallRelease } from '../release/uninstall.ts';
+import { ownClaims, planUninstall, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
+import { missingDeletePermission } from '../apply/uninstall/protect.ts';
+import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
+import { typedNameFor, uninstallEffects } from '../plan/typed-name.ts';
+import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
+import { consentGiven } from '../review/consent.ts';
+import { uninstallLines } from '../review/review.ts';
 import { problemLines } from './connect.ts';
 import { type Failure, follow } from './follow.ts';
 import type { Ending, WizardState } from './state.ts';

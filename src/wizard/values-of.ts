@@ -1,5 +1,5 @@
-import type { ClusterFacts } from '../cluster/facts.ts';
-import type { Problem } from '../errors.ts';
+import type { Problem } from '../base/errors.ts';
+import type { ClusterFacts } from '../facts/facts.ts';
 import { questions } from '../questions/catalogue.ts';
 import { type Answer, flagOf, type Question } from '../questions/question.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';

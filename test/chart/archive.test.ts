@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runOrThrow } from '../../scripts/run.mjs';
 import { root } from '../../scripts/setup.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
-import { bundledChart } from '../../src/bundled-chart.ts';
+import { bundledChart } from '../../src/base/bundled-chart.ts';
 import { chart, helms } from '../support/render.ts';
 import { runProgram } from '../support/run.ts';
 

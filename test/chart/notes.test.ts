@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { xervFeatures } from '../../src/xerv-features.ts';
+import { xervFeatures } from '../../src/base/xerv-features.ts';
 import { renderNotes } from '../support/render.ts';
 
 const selector = '-l app.kubernetes.io/name=xerv,app.kubernetes.io/instance=xerv';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { repositoryUrl } from '../../src/repository.ts';
+import { repositoryUrl } from '../../src/base/repository.ts';
 import { alertNames } from '../../src/values/schema/monitoring.ts';
 import { render } from '../support/render.ts';
 

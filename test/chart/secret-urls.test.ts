@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { hasPassword } from '../../src/base/url-credentials.ts';
 import { encodeCredentials } from '../../src/values/server-url.ts';
-import { hasPassword } from '../../src/values/url-credentials.ts';
 import { render } from '../support/render.ts';
 
 /** Whether a URL holds a credential: the chart and the program must agree. */

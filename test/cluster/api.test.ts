@@ -3,10 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
-import { readIdentity } from '../../src/cluster/identity.ts';
-import { inParallel } from '../../src/cluster/in-parallel.ts';
-import { configMap, node, secret, storageClass, versionInfo } from '../../src/cluster/objects.ts';
-import { checkPermissions } from '../../src/cluster/permissions.ts';
+import { inParallel } from '../../src/base/in-parallel.ts';
+import { checkPermissions } from '../../src/cluster/api/permissions.ts';
+import { readIdentity } from '../../src/cluster/kubeconfig/identity.ts';
+import {
+  configMap,
+  node,
+  secret,
+  storageClass,
+  versionInfo,
+} from '../../src/cluster/objects/objects.ts';
 import type { Api } from '../../src/cluster/types.ts';
 import {
   type ClusterUser,

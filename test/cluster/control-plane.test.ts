@@ -4,10 +4,10 @@ import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { readControlPlane, stopControlPlane } from '../../scripts/control-plane/playground.mjs';
+import { findOwnProcesses } from '../../scripts/control-plane/processes.mjs';
+import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import { describeCluster, eventually } from '../support/cluster.ts';
-import { readControlPlane, stopControlPlane } from './control-plane/playground.mjs';
-import { findOwnProcesses } from './control-plane/processes.mjs';
-import { startControlPlane } from './control-plane/start.mjs';
 
 describeCluster('a control plane of its own', ({ programs }) => {
   const makeDirectory = async () => {
@@ -23,7 +23,7 @@ describeCluster('a control plane of its own', ({ programs }) => {
   const launch = async (directory: string, detached: boolean): Promise<ChildProcess> => {
     const script = `
       const { startControlPlane } = await import(${JSON.stringify(
-        new URL('control-plane/start.mjs', import.meta.url).href,
+        new URL('../../scripts/control-plane/start.mjs', import.meta.url).href,
       )});
       await startControlPlane(${JSON.stringify({ programs, directory, detached, nodes: { count: 1 } })});
       console.log('started');

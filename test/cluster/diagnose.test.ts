@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { applyRelease } from '../../src/release/apply.ts';
-import { readStatus } from '../../src/release/status.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
+import { readStatus } from '../../src/release/status/status.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { printed } from '../support/printed.ts';
 import {

@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
+import { applyCrds } from '../../scripts/control-plane/crds.mjs';
 import {
   configMapObject,
   daemonSet,
@@ -19,7 +20,6 @@ import {
 import { applyObjects, makeSubject, seeFacts } from '../support/facts.ts';
 import { useOwnCluster } from '../support/own-cluster.ts';
 import type { FactName } from '../support/reads.ts';
-import { applyCrds } from './control-plane/crds.mjs';
 
 /** The recorded facts show everything else that is read. */
 describeCluster('reading a cluster', (shared) => {

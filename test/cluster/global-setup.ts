@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { cacheDirectory } from '../../scripts/cache.mjs';
+import { ensureCrds } from '../../scripts/control-plane/collect-crds.mjs';
+import { ensureControlPlane } from '../../scripts/control-plane/programs.mjs';
+import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import type { SharedCluster, SkippedCluster } from '../support/cluster.ts';
-import { ensureCrds } from './control-plane/collect-crds.mjs';
-import { ensureControlPlane } from './control-plane/programs.mjs';
-import { startControlPlane } from './control-plane/start.mjs';
 
 /**
  * Starts a control plane for one of vitest's projects: `cluster` has the CRDs of every add-on,

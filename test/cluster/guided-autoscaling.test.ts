@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { workload } from '../../src/cluster/objects.ts';
-import { paths } from '../../src/cluster/paths.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
+import { paths } from '../../src/cluster/api/paths.ts';
+import { workload } from '../../src/cluster/objects/objects.ts';
 import type { ReadApi } from '../../src/cluster/types.ts';
-import { applyRelease } from '../../src/release/apply.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import {

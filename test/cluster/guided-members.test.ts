@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { workload } from '../../src/cluster/objects.ts';
-import { paths } from '../../src/cluster/paths.ts';
+import { paths } from '../../src/cluster/api/paths.ts';
+import { workload } from '../../src/cluster/objects/objects.ts';
 import type { ReadApi } from '../../src/cluster/types.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { applyRelease } from '../../src/release/apply.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { openApi } from '../../src/cluster/connection.ts';
-import { createExec } from '../../src/cluster/exec.ts';
-import { createHelm, type HelmDependencies } from '../../src/cluster/helm.ts';
-import { resolveAccess } from '../../src/cluster/kubeconfig.ts';
-import { createCommandStorage } from '../../src/cluster/releases/commands.ts';
-import { openReleaseStorage } from '../../src/cluster/releases.ts';
+import { openApi } from '../../src/cluster/api/connection.ts';
+import { createHelm, type HelmDependencies } from '../../src/cluster/helm/helm.ts';
+import { createCommandStorage } from '../../src/cluster/helm/storage/commands.ts';
+import { openReleaseStorage } from '../../src/cluster/helm/storage/releases.ts';
+import { resolveAccess } from '../../src/cluster/kubeconfig/kubeconfig.ts';
+import { createExec } from '../../src/cluster/process/exec.ts';
 import type { ApiResult, Helm, HelmResult, ReleaseStorage } from '../../src/cluster/types.ts';
 import {
   type ClusterUser,

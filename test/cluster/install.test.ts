@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { applyRelease } from '../../src/release/apply.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
 import { SecretMaterial } from '../../src/values/secret-material.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { apply } from '../support/pods.ts';

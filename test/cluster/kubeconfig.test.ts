@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { resolveAccess } from '../../src/cluster/kubeconfig.ts';
+import { resolveAccess } from '../../src/cluster/kubeconfig/kubeconfig.ts';
 import { describeCluster } from '../support/cluster.ts';
 import { runCommand } from '../support/run-command.ts';
 

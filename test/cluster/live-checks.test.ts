@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { readTargetState } from '../../src/release/record/target-state.ts';
 import type { Target } from '../../src/release/target.ts';
-import { readTargetState } from '../../src/release/target-state.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from '../support/check-input.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { versionInfo } from '../../src/cluster/objects.ts';
+import { versionInfo } from '../../src/cluster/objects/objects.ts';
 import { describeCluster, eventually, kubectl, type SharedCluster } from '../support/cluster.ts';
 import { connect, makeDirectory, value } from '../support/cluster-connection.ts';
 import { findProcesses } from '../support/processes.ts';

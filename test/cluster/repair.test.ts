@@ -67,7 +67,7 @@ describeCluster('a release whose record makes helm fail', (cluster) => {
     expect(outcomeOf(removed), removed.stderr).toMatchObject({ outcome: 'done' });
   });
 
-  // test/unit/release/repair.test.ts waits the minute that a running helm is given.
+  // test/unit/apply/repair.test.ts waits the minute that a running helm is given.
   test('can be changed after an uninstall was interrupted', async () => {
     const namespace = await makeNamespace(cluster);
     const { run } = await openWorkplace(cluster, namespace);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { anyObject } from '../../src/cluster/objects.ts';
-import { typedNameFor } from '../../src/deploy/typed-name.ts';
-import { applyRelease } from '../../src/release/apply.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
+import { anyObject } from '../../src/cluster/objects/objects.ts';
+import { typedNameFor } from '../../src/plan/typed-name.ts';
 import type { ReleaseDependencies } from '../../src/release/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import {

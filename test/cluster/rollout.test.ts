@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { applyRelease } from '../../src/release/apply.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
 import type { Diagnosis } from '../../src/release/events.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { planUninstall } from '../../src/release/plan-uninstall.ts';
+import { planUninstall } from '../../src/apply/uninstall/plan-uninstall.ts';
+import { uninstallRelease } from '../../src/apply/uninstall/uninstall.ts';
 import type { ReleaseDependencies } from '../../src/release/types.ts';
-import { uninstallRelease } from '../../src/release/uninstall.ts';
 import {
   describeCluster,
   eventually,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { planUninstall } from '../../src/apply/uninstall/plan-uninstall.ts';
+import { uninstallRelease } from '../../src/apply/uninstall/uninstall.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
-import { planUninstall } from '../../src/release/plan-uninstall.ts';
 import type { ReleaseDependencies } from '../../src/release/types.ts';
-import { uninstallRelease } from '../../src/release/uninstall.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { apply } from '../support/pods.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { applyRelease } from '../../src/release/apply.ts';
+import { applyRelease } from '../../src/apply/apply.ts';
 import { SecretMaterial } from '../../src/values/secret-material.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectlJson, makeNamespace } from '../support/cluster.ts';

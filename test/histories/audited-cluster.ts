@@ -2,11 +2,11 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createClient } from '../../scripts/control-plane/api.mjs';
+import { formatKubeconfig, readKubeconfig } from '../../scripts/control-plane/kubeconfig.mjs';
+import { LAYOUT } from '../../scripts/control-plane/roles.mjs';
+import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
-import { createClient } from '../cluster/control-plane/api.mjs';
-import { formatKubeconfig, readKubeconfig } from '../cluster/control-plane/kubeconfig.mjs';
-import { LAYOUT } from '../cluster/control-plane/roles.mjs';
-import { startControlPlane } from '../cluster/control-plane/start.mjs';
 
 /** A request that the API server accepted, and that was no dry run. */
 export interface Write {

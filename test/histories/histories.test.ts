@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { cacheDirectory } from '../../scripts/cache.mjs';
-import { ensureControlPlane } from '../cluster/control-plane/programs.mjs';
+import { ensureControlPlane } from '../../scripts/control-plane/programs.mjs';
 import { growOnRestart } from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import { describeResult, explore, type History, type Result, replay } from './history.ts';

@@ -1,7 +1,7 @@
 import type { TestProject } from 'vitest/node';
 import { cacheDirectory } from '../../scripts/cache.mjs';
+import { ensureControlPlane } from '../../scripts/control-plane/programs.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
-import { ensureControlPlane } from '../cluster/control-plane/programs.mjs';
 import { ensureNodePrograms, findMissingPrograms, findObstacle } from './support/programs.ts';
 import { startRealCluster } from './support/real-cluster.ts';
 

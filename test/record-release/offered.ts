@@ -22,7 +22,7 @@ const testedApart = ['help', 'version', 'kubeconfig', 'plan', 'facts', 'resume',
 
 type Tables = typeof import('../../src/cli/command-table.ts') &
   typeof import('../../src/cli/flag-table.ts') &
-  typeof import('../../src/exit-codes.ts');
+  typeof import('../../src/base/exit-codes.ts');
 
 /** What a release offers, by file name. The example inputs come from the previous release. */
 export async function recordOffered(

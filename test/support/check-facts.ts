@@ -1,4 +1,4 @@
-import type { ManifestObject } from '../../src/cluster/manifest.ts';
+import type { ManifestObject } from '../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import type { FactValue } from './reads.ts';
 

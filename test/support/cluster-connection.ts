@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { openApi } from '../../src/cluster/connection.ts';
-import { createExec } from '../../src/cluster/exec.ts';
-import { resolveAccess } from '../../src/cluster/kubeconfig.ts';
+import { openApi } from '../../src/cluster/api/connection.ts';
+import { resolveAccess } from '../../src/cluster/kubeconfig/kubeconfig.ts';
+import { createExec } from '../../src/cluster/process/exec.ts';
 import type { Api } from '../../src/cluster/types.ts';
 import type { ClusterUser, SharedCluster } from './cluster.ts';
 

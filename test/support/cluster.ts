@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, inject, onTestFinished } from 'vitest';
+import { type Client, createClient } from '../../scripts/control-plane/api.mjs';
+import { readKubeconfig } from '../../scripts/control-plane/kubeconfig.mjs';
 import type { Tools } from '../../scripts/tools.mjs';
-import { type Client, createClient } from '../cluster/control-plane/api.mjs';
-import { readKubeconfig } from '../cluster/control-plane/kubeconfig.mjs';
 import { type CommandResult, runCommand } from './run-command.ts';
 
-/** The users that the shared control plane knows; see test/cluster/control-plane/users.mjs. */
+/** The users that the shared control plane knows; see scripts/control-plane/users.mjs. */
 export type ClusterUser = 'admin' | 'viewer' | 'editor' | 'nobody' | 'expired';
 
 /** The control plane that serves the whole run: 6 nodes in 3 zones. */

@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { applyCrds } from '../cluster/control-plane/crds.mjs';
+import { applyCrds } from '../../scripts/control-plane/crds.mjs';
 import { clientOf, type SharedCluster } from './cluster.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { tmpdir } from 'node:os';
 import { onTestFinished } from 'vitest';
-import { openApi } from '../../src/cluster/connection.ts';
-import { createExec } from '../../src/cluster/exec.ts';
-import { openCluster } from '../../src/cluster/reads.ts';
-import { scheduledWorkloads } from '../../src/cluster/scheduling/workloads.ts';
-import type { Subject } from '../../src/cluster/subject.ts';
+import { openApi } from '../../src/cluster/api/connection.ts';
+import { createExec } from '../../src/cluster/process/exec.ts';
 import type { Api } from '../../src/cluster/types.ts';
+import type { Subject } from '../../src/facts/read-scope.ts';
+import { openCluster } from '../../src/facts/reads.ts';
+import { scheduledWorkloads } from '../../src/facts/scheduling/workloads.ts';
 import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
 import { type ClusterFacts, type FactName, readFacts, reads } from './reads.ts';
 import { makeWorkload, type WorkloadOptions } from './workloads.ts';

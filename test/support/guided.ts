@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { pod, workload } from '../../src/cluster/objects.ts';
-import { paths } from '../../src/cluster/paths.ts';
+import { paths } from '../../src/cluster/api/paths.ts';
+import { pod, workload } from '../../src/cluster/objects/objects.ts';
 import type { ReadApi } from '../../src/cluster/types.ts';
-import { isPodReady } from '../../src/release/snapshot.ts';
+import { isPodReady } from '../../src/release/rollout/snapshot.ts';
 import type { Workplace } from './on-cluster.ts';
 import type { CommandResult } from './run-command.ts';
 import { program } from './terminal.ts';

@@ -1,12 +1,12 @@
 import { catalogue } from '../../src/checks/catalogue.ts';
 import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding } from '../../src/checks/types.ts';
-import type { Deployment } from '../../src/cluster/deployment.ts';
-import { openCluster } from '../../src/cluster/reads.ts';
-import { subjectOf } from '../../src/cluster/subject.ts';
-import { recordProblems } from '../../src/deploy/record-problems.ts';
+import type { Deployment } from '../../src/facts/check-input.ts';
+import { subjectOf } from '../../src/facts/read-scope.ts';
+import { openCluster } from '../../src/facts/reads.ts';
+import { recordProblems } from '../../src/plan/record-problems.ts';
+import type { TargetState } from '../../src/release/record/target-state.ts';
 import type { Target } from '../../src/release/target.ts';
-import type { TargetState } from '../../src/release/target-state.ts';
 import type { ReleaseReader } from '../../src/release/types.ts';
 import { printed } from './printed.ts';
 import type { FactValue } from './reads.ts';

@@ -1,6 +1,6 @@
 /** Meshes as checks are told of them. */
 
-import type { ManifestObject } from '../../src/cluster/manifest.ts';
+import type { ManifestObject } from '../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { anyListener } from './check-facts.ts';
 import type { CheckSituation } from './check-input.ts';

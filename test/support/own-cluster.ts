@@ -2,7 +2,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { startControlPlane } from '../cluster/control-plane/start.mjs';
+import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import type { ClusterUser, SharedCluster } from './cluster.ts';
 
 interface OwnClusterOptions {

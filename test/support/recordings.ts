@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Finding } from '../../src/checks/types.ts';
-import { parseManifest } from '../../src/cluster/manifest.ts';
-import { known, openCluster } from '../../src/cluster/reads.ts';
-import { subjectOf } from '../../src/cluster/subject.ts';
-import { dryRunObjects } from '../../src/deploy/dry-run.ts';
-import { isInstalled } from '../../src/release/release-state.ts';
-import { readTargetState } from '../../src/release/target-state.ts';
+import { parseManifest } from '../../src/cluster/objects/manifest.ts';
+import { subjectOf } from '../../src/facts/read-scope.ts';
+import { known, openCluster } from '../../src/facts/reads.ts';
+import { dryRunObjects } from '../../src/plan/dry-run/dry-run.ts';
+import { isInstalled } from '../../src/release/record/release-state.ts';
+import { readTargetState } from '../../src/release/record/target-state.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from './check-input.ts';
 import type { ClusterUser, SharedCluster } from './cluster.ts';

@@ -8,8 +8,8 @@ import {
   pod,
   type Workload,
   workload,
-} from '../../src/cluster/objects.ts';
-import type { Snapshot, WorkloadSnapshot } from '../../src/release/snapshot.ts';
+} from '../../src/cluster/objects/objects.ts';
+import type { Snapshot, WorkloadSnapshot } from '../../src/release/rollout/snapshot.ts';
 
 /** Objects as the API server sends them, through the same schemas; what is left out is healthy. */
 

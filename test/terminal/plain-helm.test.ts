@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { bundledChartVersion } from '../../src/bundled-chart.ts';
+import { bundledChartVersion } from '../../src/base/bundled-chart.ts';
 import {
   describeCluster,
   eventually,

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
-import { parseManifest } from '../../src/cluster/manifest.ts';
+import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { planOutput } from '../../src/release/preview-schema.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';

@@ -1,4 +1,4 @@
-import { helmAccessArguments } from '../access-arguments.ts';
+import { helmAccessArguments } from '../process/access-arguments.ts';
 import type {
   ChartSource,
   ClusterAccess,

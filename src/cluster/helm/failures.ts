@@ -1,4 +1,4 @@
-import { explainRefusal, readRefusal } from '../refusal.ts';
+import { explainRefusal, readRefusal } from '../failures/refusal.ts';
 import type { HelmFailure } from '../types.ts';
 
 /** What a helm command was about; messages to the user name it. */

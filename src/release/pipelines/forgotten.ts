@@ -1,16 +1,15 @@
 import { parse } from 'yaml';
-import { inParallel } from '../../cluster/in-parallel.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/manifest.ts';
-import type { Pod } from '../../cluster/objects.ts';
-import { secret } from '../../cluster/objects.ts';
-import { paths } from '../../cluster/paths.ts';
-import type { Problem } from '../../errors.ts';
+import type { Problem } from '../../base/errors.ts';
+import { inParallel } from '../../base/in-parallel.ts';
+import { hasFeature } from '../../base/xerv-features.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import { secret } from '../../cluster/objects/objects.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { printCommands } from '../../shell/print.ts';
 import { getNode } from '../../values/tree.ts';
-import { hasFeature } from '../../xerv-features.ts';
-import { askXervPatiently } from '../ask-xerv.ts';
-import type { Disruption, ForgottenPipelines } from '../preview.ts';
+import { askXervPatiently } from '../pods/ask-xerv.ts';
 import {
   addressOf,
   localUrl,
@@ -19,8 +18,9 @@ import {
   type XervAccess,
   type XervReply,
   xervPath,
-} from '../request-xerv.ts';
-import { ordinalOfPod } from '../running-pods.ts';
+} from '../pods/request-xerv.ts';
+import { ordinalOfPod } from '../pods/running-pods.ts';
+import type { Disruption, ForgottenPipelines } from '../preview.ts';
 
 interface ForgottenInput {
   readonly target: CommandTarget;

@@ -1,11 +1,11 @@
 import * as z from 'zod/mini';
-import { parseAnswer } from '../../cluster/api-answer.ts';
-import { anyObject, type Pod, pod as podSchema, secret } from '../../cluster/objects.ts';
-import { paths } from '../../cluster/paths.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { parseAnswer } from '../../cluster/api/api-answer.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { anyObject, type Pod, pod as podSchema, secret } from '../../cluster/objects/objects.ts';
 import type { Api, ReadApi } from '../../cluster/types.ts';
-import { ownCommand } from '../../command-text.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
-import { serverOf } from '../request-xerv.ts';
+import { serverOf } from '../pods/request-xerv.ts';
 
 const savedPipeline = z.object({
   pod: z.string(),

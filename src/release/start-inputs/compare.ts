@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
-import { optional } from '../../cluster/api-result.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { shareReads } from '../../cluster/api/share-reads.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import { managedMetadata, mapOf } from '../../cluster/objects/parts.ts';
-import type { Pod } from '../../cluster/objects.ts';
-import { paths } from '../../cluster/paths.ts';
-import { shareReads } from '../../cluster/share-reads.ts';
 import type { InputDigests, ReadApi } from '../../cluster/types.ts';
 import { getNode, hasNode, isTree, type Tree } from '../../values/tree.ts';
 import { type InputUse, inputUses } from './references.ts';

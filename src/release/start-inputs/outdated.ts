@@ -1,8 +1,8 @@
+import { ownCommand } from '../../cli/own-command.ts';
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
-import { ownCommand } from '../../command-text.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
-import { readSnapshot, releaseShape } from '../read-snapshot.ts';
-import type { WorkloadSnapshot } from '../snapshot.ts';
+import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
+import type { WorkloadSnapshot } from '../rollout/snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
 
 /** How the running pods differ from pods that would start now. */

@@ -1,4 +1,4 @@
-import type { Pod } from '../../cluster/objects.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 
 /** What a container reads once, when it starts. */
 export interface StartInput {

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
-import { xervFeatures } from '../../xerv-features.ts';
-import { type ServerName, serverNames, servers, urlKey } from '../servers.ts';
+import { type ServerName, serverNames, servers, urlKey } from '../../base/servers.ts';
+import { xervFeatures } from '../../base/xerv-features.ts';
 import { section, value } from './documented.ts';
 import { object, optionalImage, optionalName, secretKey, whole } from './formats.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { xervFeatures } from '../../xerv-features.ts';
+import { xervFeatures } from '../../base/xerv-features.ts';
 import { section, value } from './documented.ts';
 import {
   object,

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
-import { repositoryUrl } from '../../repository.ts';
-import { xervFeatures } from '../../xerv-features.ts';
+import { repositoryUrl } from '../../base/repository.ts';
+import { xervFeatures } from '../../base/xerv-features.ts';
 import { section, value } from './documented.ts';
 import { objects, optionalName, scalar, stringMap } from './formats.ts';
 import { prometheusDuration } from './metrics.ts';

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { chmod, cp, mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { withLock } from '../../../scripts/control-plane/lock.mjs';
 import { ensureFolder } from '../../../scripts/programs/cached-folder.mjs';
 import { compile } from '../../../scripts/programs/compile.mjs';
 import { ensureGo, runGo } from '../../../scripts/programs/go.mjs';
-import { withLock } from '../../cluster/control-plane/lock.mjs';
 import { PROGRAMS } from './programs.mjs';
 
 const SOURCE = import.meta.dirname;

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { findFreePorts } from '../../cluster/control-plane/processes.mjs';
+import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { type AddOnCluster, apply, applyCrds } from './add-on-cluster.ts';
 
 const NAMESPACE = 'keda';

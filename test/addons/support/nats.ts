@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { findFreePorts } from '../../cluster/control-plane/processes.mjs';
+import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import type { AddOnCluster } from './add-on-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { findFreePorts } from '../../cluster/control-plane/processes.mjs';
+import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { kubectlJson } from '../../support/cluster.ts';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import { type AddOnCluster, applyCrds } from './add-on-cluster.ts';

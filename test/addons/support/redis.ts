@@ -1,4 +1,4 @@
-import { findFreePorts } from '../../cluster/control-plane/processes.mjs';
+import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import { runCommand } from '../../support/run-command.ts';
 import type { AddOnCluster } from './add-on-cluster.ts';

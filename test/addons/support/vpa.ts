@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { findFreePorts } from '../../cluster/control-plane/processes.mjs';
+import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { kubectlJson } from '../../support/cluster.ts';
 import { type AddOnCluster, applyCrds } from './add-on-cluster.ts';
 

@@ -4,7 +4,7 @@ import { chown, mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { run, runOrThrow } from '../../../scripts/run.mjs';
-import { servers } from '../../../src/values/servers.ts';
+import { servers } from '../../../src/base/servers.ts';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 
 /** Each pod has a container that does nothing but keep its network. */

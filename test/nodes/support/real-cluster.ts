@@ -1,9 +1,9 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeDirectory, writeKubeconfigs } from '../../../scripts/control-plane/files.mjs';
+import { LAYOUT, ROLES } from '../../../scripts/control-plane/roles.mjs';
+import { makeTokens, USERS } from '../../../scripts/control-plane/users.mjs';
 import type { Tools } from '../../../scripts/tools.mjs';
-import { makeDirectory, writeKubeconfigs } from '../../cluster/control-plane/files.mjs';
-import { LAYOUT, ROLES } from '../../cluster/control-plane/roles.mjs';
-import { makeTokens, USERS } from '../../cluster/control-plane/users.mjs';
 import {
   type ClusterUser,
   eventually,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../../src/checks/catalogue.ts';
 import type { CheckId } from '../../../src/checks/types.ts';
-import { identityLabels, parseManifest } from '../../../src/cluster/manifest.ts';
+import { identityLabels, parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { type CheckSituation, runCheck, statusesOf } from '../../support/check-input.ts';
 

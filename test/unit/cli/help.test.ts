@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { exitCodes } from '../../../src/base/exit-codes.ts';
 import { commandTable } from '../../../src/cli/command-table.ts';
 import type { Flag } from '../../../src/cli/flag.ts';
 import { flagsOf, flagTable, flagText } from '../../../src/cli/flag-table.ts';
 import { helpFor } from '../../../src/cli/help.ts';
-import { exitCodes } from '../../../src/exit-codes.ts';
 import { commandNames } from '../../../src/shell/typed-command.ts';
 
 const helpOf = (...args: string[]) => helpFor([...args, '--help']) ?? '';

@@ -3,7 +3,7 @@ import type {
   ApiRequest,
   Transport,
   TransportResult,
-} from '../../../src/cluster/transport.ts';
+} from '../../../src/cluster/api/transport.ts';
 
 /** A transport that answers what it is told and keeps what it was asked. */
 export interface FakeTransport extends Transport {

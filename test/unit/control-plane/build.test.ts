@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cacheDirectory } from '../../../scripts/cache.mjs';
+import { withLock } from '../../../scripts/control-plane/lock.mjs';
 import { ensureFolder } from '../../../scripts/programs/cached-folder.mjs';
 import { compile } from '../../../scripts/programs/compile.mjs';
 import { ensureGo, findGo } from '../../../scripts/programs/go.mjs';
 import { run } from '../../../scripts/run.mjs';
-import { withLock } from '../../cluster/control-plane/lock.mjs';
 
 let directory: string;
 beforeAll(async () => {

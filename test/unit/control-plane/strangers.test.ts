@@ -4,10 +4,14 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { writeEgress } from '../../cluster/control-plane/files.mjs';
-import { endProcesses, findOwnProcesses, isAlive } from '../../cluster/control-plane/processes.mjs';
-import { LAYOUT, ROLES } from '../../cluster/control-plane/roles.mjs';
-import { createGateway } from '../../cluster/control-plane/simulation/network.mjs';
+import { writeEgress } from '../../../scripts/control-plane/files.mjs';
+import {
+  endProcesses,
+  findOwnProcesses,
+  isAlive,
+} from '../../../scripts/control-plane/processes.mjs';
+import { LAYOUT, ROLES } from '../../../scripts/control-plane/roles.mjs';
+import { createGateway } from '../../../scripts/control-plane/simulation/network.mjs';
 import { makeTestDirectory } from '../../support/raw-chart.ts';
 
 afterEach(() => {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DeployError } from '../../../src/errors.ts';
+import { DeployError } from '../../../src/base/errors.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { readTextFile } from '../../../src/files/read-text.ts';
 import { writeFileAtomically } from '../../../src/files/write-file.ts';

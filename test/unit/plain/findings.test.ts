@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { findingProblems } from '../../../src/deploy/finding-problems.ts';
 import { formatFindings } from '../../../src/plain/finding-lines.ts';
 import { formatHeading } from '../../../src/plain/heading.ts';
 import { formatJunit } from '../../../src/plain/junit.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { formatProblems } from '../../../src/plain/problems.ts';
+import { findingProblems } from '../../../src/plan/finding-problems.ts';
 import { cmd, inTurn } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { toTerminal } from '../../../src/base/printable.ts';
 import { formatLog, formatRawLog } from '../../../src/plain/log-lines.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
-import { toTerminal } from '../../../src/printable.ts';
 
 const palette = createPalette({ colors: false, unicode: true });
 const line = (text: string) => ({ pod: 'xerv-0', time: '', text });

@@ -1,4 +1,4 @@
-import { createApi } from '../../../src/cluster/api.ts';
+import { createApi } from '../../../src/cluster/api/api.ts';
 import type { Api } from '../../../src/cluster/types.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Manifest } from '../../../src/cluster/manifest.ts';
-import { gitOwnerOf, ownerOf } from '../../../src/cluster/object-owner.ts';
+import type { Step } from '../../../src/apply/steps/step.ts';
+import { Manifest } from '../../../src/cluster/objects/manifest.ts';
+import { gitOwnerOf, ownerOf } from '../../../src/cluster/objects/object-owner.ts';
 import type { ReadApi, Release } from '../../../src/cluster/types.ts';
-import { ownedProblems } from '../../../src/deploy/owned-release.ts';
-import type { Step } from '../../../src/release/steps/step.ts';
+import { ownedProblems } from '../../../src/plan/owned-release.ts';
 import { printed } from '../../support/printed.ts';
 
 const marks = { labels: {}, annotations: {}, ownerReferences: [] };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Manifest } from '../../../src/cluster/manifest.ts';
-import { pod, workload } from '../../../src/cluster/objects.ts';
+import { Manifest } from '../../../src/cluster/objects/manifest.ts';
+import { pod, workload } from '../../../src/cluster/objects/objects.ts';
 import { compareInputs, digestsOf } from '../../../src/release/start-inputs/compare.ts';
 import { findOutdated } from '../../../src/release/start-inputs/outdated.ts';
 import { inputUses } from '../../../src/release/start-inputs/references.ts';

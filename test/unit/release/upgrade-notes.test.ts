@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { bundledChartVersion, isNewerChart } from '../../../src/bundled-chart.ts';
-import { parseManifest } from '../../../src/cluster/manifest.ts';
+import { bundledChartVersion, isNewerChart } from '../../../src/base/bundled-chart.ts';
+import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import {
   type CarriedNote,
   carriedNotes,

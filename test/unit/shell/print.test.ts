@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { commandTarget, ownCommand, startedAs } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { commandTarget, ownCommand, startedAs } from '../../../src/command-text.ts';
 import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
 import { cmd } from '../../../src/shell/command.ts';
 import { detectShell } from '../../../src/shell/dialects.ts';

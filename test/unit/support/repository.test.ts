@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { withRepositoryLinks } from '../../../scripts/generate-chart.mjs';
-import { repositoryUrl } from '../../../src/repository.ts';
+import { repositoryUrl } from '../../../src/base/repository.ts';
 
 test('the links in the chart’s README follow the address of the repository', async () => {
   const readme = await readFile('charts/xerv/README.md', 'utf8');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { ManualChange } from '../../../src/cluster/reads/change.ts';
 import type { ReadApi } from '../../../src/cluster/types.ts';
-import { giveKedaAccess } from '../../../src/deploy/keda-access.ts';
-import { valuesToKeep } from '../../../src/deploy/manual-values.ts';
+import type { ManualChange } from '../../../src/facts/reads/change.ts';
+import { giveKedaAccess } from '../../../src/plan/values/keda-access.ts';
+import { valuesToKeep } from '../../../src/plan/values/manual-values.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { type Layer, userValues } from '../../../src/values/layers.ts';
 import { extractSecrets } from '../../../src/values/secrets.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { redactLine } from '../../../src/release/diagnose.ts';
+import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
+import { redactLine } from '../../../src/release/rollout/diagnose.ts';
 import { formatChanges } from '../../../src/values/diff.ts';
 import { maskExpression, maskNode, maskTyped, redact } from '../../../src/values/mask.ts';
-import { hasPassword, maskUrl } from '../../../src/values/url-credentials.ts';
 
 describe('a password in a URL', () => {
   it.each([

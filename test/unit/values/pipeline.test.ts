@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
-import { findUnusedPipeline } from '../../../src/deploy/pipeline-input.ts';
+import { findUnusedPipeline } from '../../../src/plan/input/pipeline-input.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { type Layer, pipelineLayer, userValues } from '../../../src/values/layers.ts';
 import { parsePipeline } from '../../../src/values/parse-pipeline.ts';

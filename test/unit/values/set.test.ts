@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { DeployError } from '../../../src/errors.ts';
+import { DeployError } from '../../../src/base/errors.ts';
 import { type Layer, originOf, userValues } from '../../../src/values/layers.ts';
 import { applySets, listSetFiles, type SetExpression, setKinds } from '../../../src/values/set.ts';
 import type { Tree } from '../../../src/values/tree.ts';

@@ -1,0 +1,239 @@
+import { environmentVariable } from '../base/environment-variable.ts';
+import type { Problem } from '../base/errors.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import { concludeCancelled, concludeFailed, type Outcome, step } from '../release/outcome.ts';
+import { describeState, isUntouched, recoveryCommands } from '../release/record/describe-state.ts';
+import type { ReleaseDependencies } from '../release/types.ts';
+import { onCluster } from '../shell/cluster-commands.ts';
+import { type Conflict, concludeConflict, findConflict } from './find-conflict.ts';
+import { concludeRollout } from './follow-rollout.ts';
+import { deleteSecrets } from './secrets.ts';
+import { withSavedPipelines } from './steps/keep-pipelines.ts';
+import { restoreStatefulSets } from './steps/replace-stateful-set.ts';
+import { runHelm } from './steps/run-helm.ts';
+import type { Change, SteppedPlan } from './steps/step.ts';
+
+/**
+ * Runs the steps of a confirmed install, upgrade or rollback. An abort sends helm SIGTERM while it
+ * runs; later it only stops the watching.
+ * @returns how it ended, after the outcome event; it throws only for bugs
+ */
+export async function* applyRelease(
+  deps: ReleaseDependencies,
+  plan: SteppedPlan,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const conflict = (await findConflict(deps, plan)) ?? (await findOutdatedStep(deps, plan));
+  if (conflict)
+    return yield* concludeConflict(
+      deps,
+      `The ${plan.action} was not started`,
+      conflict,
+      'Nothing was changed, neither on disk nor in the cluster.',
+    );
+  const change: Change = {
+    deps,
+    plan,
+    signal,
+    done: {
+      wroteValues: false,
+      namespaceCreated: false,
+      secrets: [],
+      removedSets: [],
+      startedHelm: false,
+    },
+  };
+  const events = runSteps(change, plan.steps);
+  for (;;) {
+    const next = await events.next();
+    if (next.done) return next.value;
+    yield await withSavedPipelines(next.value, change);
+  }
+}
+
+async function findOutdatedStep(
+  deps: ReleaseDependencies,
+  { steps }: SteppedPlan,
+): Promise<Conflict | undefined> {
+  for (const precondition of new Set(steps.map((one) => one.precondition))) {
+    const problem = await precondition?.(deps);
+    if (problem) return { why: 'it changed after you reviewed it', problem };
+  }
+  return undefined;
+}
+
+async function* runSteps(
+  change: Change,
+  steps: SteppedPlan['steps'],
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { signal } = change;
+  for (const [index, { step: name, run }] of steps.entries()) {
+    // Check for an abort only between steps, so that every write gets its answer.
+    if (signal.aborted && !change.done.startedHelm) return yield* cancelBeforeHelm(change);
+    if (signal.aborted && steps.slice(index).some((one) => one.run === runHelm))
+      return yield* cancelHalfway(change);
+    yield step(name, 'started');
+    const running = run(change);
+    const end = running instanceof Promise ? await running : yield* running;
+    if (!end) {
+      yield step(name, 'done');
+      continue;
+    }
+    if ('helm' in end) return yield* failInHelm(change, end.helm);
+    if (!('problem' in end)) return end;
+    const fail = change.done.startedHelm || change.done.rollout ? failAfterHelm : failBeforeHelm;
+    return yield* fail(change, end.problem);
+  }
+  return yield* concludeRollout(change);
+}
+
+const beforeHelm = ({ plan }: Change) =>
+  plan.action === 'restart' ? '' : ' before helm was started';
+
+async function* cancelBeforeHelm(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+  return yield* concludeCancelled({
+    message: `Cancelled${beforeHelm(change)}.`,
+    state: describeChange(change, await undoSteps(change)),
+  });
+}
+
+/** The running pods have changed; others were still to join them. */
+function cancelHalfway({ plan: { target }, done }: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+  return concludeCancelled({
+    message: 'Stopped before all pods were added.',
+    state: `Release ${target.release} is deployed at revision ${done.halfway}.`,
+    next: [`Finish it: ${ownCommand(target, 'upgrade')}`],
+  });
+}
+
+async function* failBeforeHelm(
+  change: Change,
+  problem: Problem,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const left = await undoSteps(change);
+  return yield* concludeFailed(change.deps.writes.any(), {
+    message: `The ${change.plan.action} stopped${beforeHelm(change)}.`,
+    state: describeChange(change, left),
+    problems: [problem],
+  });
+}
+
+/** helm is done and the pods run; only a later step failed. */
+function failAfterHelm(
+  { deps, plan: { action, target } }: Change,
+  problem: Problem,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  return concludeFailed(deps.writes.any(), {
+    message: `The ${action} is not finished: ${problem.message}`,
+    state: `Release ${target.release} is deployed.`,
+    problems: [problem],
+    next: [`Finish it: ${ownCommand(target, 'upgrade')}`],
+  });
+}
+
+/** Reads the release again, because helm's error does not say what it has changed. */
+async function* failInHelm(
+  change: Change,
+  failure: HelmFailure,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { deps, plan, done } = change;
+  const { target, live, action } = plan;
+  const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
+  const history = read.ok ? read.value : undefined;
+  const untouched = read.ok && isUntouched(history, live);
+  if (untouched) done.startedHelm = false;
+  // If the record cannot be read, pods may need the Secrets: keep them.
+  const keepsSecrets = !read.ok || isReferredTo(history, done.secrets);
+  const left = await undoSteps(change, { keepsSecrets });
+  const state = untouched
+    ? describeChange(change, left)
+    : read.ok
+      ? [describeState(history, target, plan.ranBefore), ...left.sets].join(' ')
+      : `Could not read the release's state: ${read.failure.message}${describeKept(done.secrets)}`;
+  const next = untouched
+    ? []
+    : [
+        `See the state: ${ownCommand(target, 'status')}`,
+        // helm does not mark a rollback that it was asked to stop.
+        ...(plan.action === 'rollback' && failure.kind === 'cancelled'
+          ? [`Finish it: ${ownCommand(target, 'rollback', String(plan.revision))}`]
+          : []),
+        ...recoveryCommands(history, target, plan.ranBefore),
+      ];
+  if (failure.kind === 'cancelled')
+    return yield* concludeCancelled({
+      message: 'Cancelled while helm was running; helm was asked to stop.',
+      state,
+      next,
+    });
+  return yield* concludeFailed(deps.writes.any(), {
+    message: `The ${action} failed: ${failure.message}`,
+    state,
+    problems: [
+      {
+        message: failure.message,
+        why: failure.detail,
+        next: [failure.next, ...(failure.command ? [onCluster(target, failure.command)] : [])].join(
+          '\n',
+        ),
+      },
+    ],
+    next,
+  });
+}
+
+function describeKept(secrets: readonly string[]): string {
+  return secrets.length > 0 ? ` Secrets kept, as pods may need them: ${secrets.join(', ')}.` : '';
+}
+
+function isReferredTo(history: ReleaseHistory | undefined, secrets: readonly string[]): boolean {
+  return secrets.some((name) => history?.newest.manifest.text.includes(name));
+}
+
+/** What remains after undoing the steps before helm. */
+interface UndoResult {
+  /** Unused Secrets that could not be deleted. */
+  readonly secrets: readonly string[];
+  /** What happened to each removed StatefulSet, one sentence each. */
+  readonly sets: readonly string[];
+}
+
+/** Undoes steps: creates removed StatefulSets again, and deletes the Secrets that nothing uses. */
+async function undoSteps(change: Change, { keepsSecrets = false } = {}): Promise<UndoResult> {
+  const { deps, plan, done } = change;
+  const sets = await restoreStatefulSets(change);
+  const secrets = keepsSecrets
+    ? []
+    : await deleteSecrets(deps.api, plan.target.namespace, done.secrets);
+  return { secrets, sets };
+}
+
+function describeChange({ deps, plan, done }: Change, left: UndoResult): string {
+  const { target, live, valuesFile } = plan;
+  const release = live
+    ? `Release ${target.release} is ${deps.writes.any() ? 'still' : 'unchanged'} at revision ${live.revision}.`
+    : `No release ${target.release} was created.`;
+  return [
+    release,
+    ...(deps.writes.any() ? [deps.writes.describe()] : []),
+    ...left.sets,
+    ...(done.namespaceCreated ? [`Namespace ${target.namespace} was created and stays.`] : []),
+    ...(valuesFile && done.wroteValues
+      ? [
+          `${valuesFile.shown} contains the new values, but they are not applied.`,
+          // The file refers to a Secret that we have deleted again.
+          ...plan.secrets
+            .filter(({ pending }) => !pending.isGenerated)
+            .filter(({ name }) => done.secrets.includes(name) && !left.secrets.includes(name))
+            .map(({ pending: { backend } }) =>
+              backend === 'pipeline'
+                ? 'The pipeline is not in it: give --pipeline FILE again.'
+                : `The URL of ${backend} with its password is not in it: set ${environmentVariable({ name: `${backend}-url` })} again.`,
+            ),
+        ]
+      : []),
+    ...(left.secrets.length > 0 ? [`Secrets left behind: ${left.secrets.join(', ')}.`] : []),
+  ].join(' ');
+}

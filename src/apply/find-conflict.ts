@@ -1,0 +1,75 @@
+import type { Problem } from '../base/errors.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import type { ApiFailure, Release } from '../cluster/types.ts';
+import { concludeFailed } from '../release/outcome.ts';
+import { isInstalled } from '../release/record/release-state.ts';
+import type { ChangePlan, ReleaseDependencies, ReleaseReader } from '../release/types.ts';
+
+/** Why a change must not start. */
+export interface Conflict {
+  /** The end of a sentence: "The upgrade was not started: …". */
+  readonly why: string;
+  readonly problem: Problem;
+}
+
+/** Failures that make every later request fail, too. */
+const connectionFailures: readonly ApiFailure['kind'][] = [
+  'unreachable',
+  'timeout',
+  'unauthorized',
+];
+
+/**
+ * Checks whether someone changed the release after the plan was made. helm would continue from the
+ * new state and do something that the user did not confirm.
+ * @param goneIsFine whether a release that is gone is fine, as for an uninstall
+ * @returns the conflict, or why the cluster cannot be reached; undefined if the release is
+ *   unchanged, or if the user may not read helm's record (helm will report that)
+ */
+export async function findConflict(
+  { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
+  { target, live, copy }: Pick<ChangePlan, 'target' | 'live' | 'copy'>,
+  { goneIsFine = false } = {},
+): Promise<Conflict | undefined> {
+  const read = await releases.history({ namespace: target.namespace, name: target.release });
+  if (!read.ok)
+    return connectionFailures.includes(read.failure.kind)
+      ? {
+          why: 'the cluster does not answer',
+          problem: describeApiFailure(read.failure, { doing: 'ask the cluster', access }),
+        }
+      : undefined;
+  const now = isInstalled(read.value) ? read.value.newest : undefined;
+  if (goneIsFine && now === undefined) return undefined;
+  const before = live ?? copy;
+  if (now?.revision === before?.revision && now?.updated === before?.updated) return undefined;
+  return {
+    why: 'it changed after you reviewed it',
+    problem: {
+      message: `Release ${target.release} was changed in the meantime: it was ${describe(before)}, now it is ${describe(now)}.`,
+      next: `See the state, then run this again: ${ownCommand(target, 'status')}`,
+    },
+  };
+}
+
+/**
+ * Ends a change that must not start.
+ * @param message such as `The upgrade was not started`
+ * @param untouched the state, if nothing was written before
+ */
+export const concludeConflict = (
+  { writes }: Pick<ReleaseDependencies, 'writes'>,
+  message: string,
+  { why, problem }: Conflict,
+  untouched: string,
+) =>
+  concludeFailed(writes.any(), {
+    message: `${message}: ${why}.`,
+    state: writes.describe(untouched),
+    problems: [problem],
+  });
+
+function describe(release: Release | undefined): string {
+  return release ? `${release.status} at revision ${release.revision}` : 'not installed';
+}

@@ -1,0 +1,223 @@
+import { ownCommand } from '../cli/own-command.ts';
+import type { RevisionMark, RevisionName } from '../cluster/types.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import {
+  concludeCancelled,
+  concludeDone,
+  concludeFailed,
+  notice,
+  type Outcome,
+} from '../release/outcome.ts';
+import { askXerv, hasPipelines } from '../release/pods/ask-xerv.ts';
+import { rollBackTo } from '../release/record/describe-state.ts';
+import { releaseShape } from '../release/rollout/read-snapshot.ts';
+import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
+import { type WatchResult, watchRollout } from '../release/rollout/watch.ts';
+import { findOutdated } from '../release/start-inputs/outdated.ts';
+import {
+  describeAddresses,
+  firstCommands,
+  row,
+  warnOfOpenApi,
+} from '../release/status/next-steps.ts';
+import { objectProblems, readObjectStates } from '../release/status/object-states.ts';
+import { type Addresses, readAddresses } from '../release/status/read-addresses.ts';
+import type { ChangePlan } from '../release/types.ts';
+import { concludeReplaced, findReplacement, guardRevision, ownRevision } from './own-revision.ts';
+import { tryData } from './probe-volume.ts';
+import type { Change, StepEnd } from './steps/step.ts';
+
+/**
+ * Watches the rollout until all pods are ready. It never rolls back.
+ * @param isLast false while helm has yet to run again: a rollback does not stop there
+ */
+export async function* watchPods(
+  change: Change,
+  { isLast = true } = {},
+): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { deps, plan, signal, done } = change;
+  const { target } = plan;
+  const guard = guardRevision(change);
+  let replacement: string | undefined;
+  const watched = yield* watchRollout(
+    deps,
+    {
+      target,
+      shape: releaseShape(plan.manifest.objects),
+      timeoutSeconds: plan.timeoutSeconds,
+      secrets: plan.secrets.map(({ pending }) => pending.material.reveal()),
+      isReplaced: async (snapshot) => {
+        replacement = await guard(snapshot);
+        return replacement !== undefined;
+      },
+    },
+    signal,
+  );
+  const isEnd = watched.kind === 'ready' && isLast;
+  // Asked while the volume is tried: without an answer it takes seconds.
+  const answers = isEnd ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
+  const result = isEnd ? yield* tryReady(deps, target, watched, signal) : watched;
+  if (result.kind !== 'blind') replacement ??= await findReplacement(change);
+  if (replacement) return yield* concludeReplaced(change, replacement);
+  const status = `See the state: ${ownCommand(target, 'status')}`;
+  switch (result.kind) {
+    case 'ready':
+      if (isLast) await markRevision(change, 'ran');
+      done.rollout = result.state;
+      if (answers) done.xerv = await answers;
+      return undefined;
+    case 'stopped':
+      return yield* concludeCancelled({
+        message: 'Stopped watching; the rollout continues in the cluster.',
+        state: `Release ${target.release} is deployed. ${describeServing(result.state)}`,
+        next: [status],
+      });
+    case 'blind':
+      return yield* concludeFailed(deps.writes.any(), {
+        message: `The rollout can no longer be watched: ${result.message}`,
+        state: `Release ${target.release} is deployed; the state of its pods is unknown.`,
+        next: [status],
+      });
+    case 'failing':
+    case 'timeout':
+      await markRevision(change, watched.kind === 'ready' ? 'unwritable' : 'failed');
+      return yield* concludeFailed(deps.writes.any(), {
+        message: failureMessage(result, plan),
+        state: `${describeServing(result.state)} Nothing was rolled back.`,
+        diagnoses: result.diagnoses,
+        next: [status, ...rollbackSteps(change)],
+      });
+  }
+}
+
+/** The record to keep notes on. A command that changes nothing has no consent, so it leaves none. */
+function writableRecord(change: Change): RevisionName | undefined {
+  const own = ownRevision(change);
+  if (!own || !(change.done.startedHelm || change.deps.writes.any())) return undefined;
+  const { namespace, release: name } = change.plan.target;
+  return { namespace, name, revision: own.revision };
+}
+
+async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
+  const record = writableRecord(change);
+  // A restart keeps manual changes, so its pods say nothing about the revision.
+  if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
+}
+
+/** XERV becomes ready even if it cannot write its data. */
+async function* tryReady(
+  deps: Change['deps'],
+  target: ChangePlan['target'],
+  ready: Extract<WatchResult, { kind: 'ready' }>,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, WatchResult> {
+  const data = await tryData(deps, target, ready.pods, signal);
+  if (data.kind === 'unwritable')
+    return { kind: 'failing', state: ready.state, diagnoses: [data.diagnosis] };
+  if (data.kind === 'unknown' && !signal.aborted)
+    yield notice(`Not checked whether XERV can write its data: ${data.why}`);
+  return ready;
+}
+
+/** Reports the result after the last step, if the cluster has every object of the release. */
+export async function* concludeRollout(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+  // Steps after the watch can take minutes.
+  const replacement = await findReplacement(change);
+  if (replacement) return yield* concludeReplaced(change, replacement);
+  const { deps, plan, done } = change;
+  const { target } = plan;
+  const objects = plan.manifest.objects;
+  const wrong = objectProblems(await readObjectStates(deps.api, target, objects), target);
+  if (wrong.length > 0)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: `The ${plan.action} is done, but not all of it is in the cluster.`,
+      state: `Release ${target.release} is deployed in namespace ${target.namespace}.`,
+      problems: wrong,
+      next: [`See the state: ${ownCommand(target, 'status')}`],
+    });
+  const restored = plan.action === 'rollback' ? `Revision ${plan.revision} is restored. ` : '';
+  const [addresses, outdated] = await Promise.all([
+    readAddresses(deps.api, target.namespace, objects),
+    findOutdated(deps.api, target, {
+      manifest: plan.manifest,
+      inputDigests: plan.live?.inputDigests,
+    }),
+  ]);
+  const record = writableRecord(change);
+  if (record) await deps.releases.noteInputs(record, outdated.digests);
+  const upToDate = deps.writes.any() || outdated.isOutdated ? '' : 'Already up to date. ';
+  return yield* concludeDone({
+    message: `${upToDate}${restored}${doneMessage(done.rollout)}`,
+    state: [
+      `Release ${target.release} is deployed in namespace ${target.namespace}.`,
+      ...warnOfOpenApi(objects),
+    ].join(' '),
+    next: [
+      ...outdated.notices.flatMap((text) => text.split('\n')),
+      ...nextSteps(change, addresses),
+    ],
+    xerv: done.xerv,
+  });
+}
+
+function doneMessage(rollout: RolloutState | undefined): string {
+  return rollout && rollout.wanted > 0
+    ? `XERV is running: ${rollout.ready} of ${rollout.wanted} ready`
+    : 'XERV is installed with no pods';
+}
+
+/** Whether XERV still serves. Earlier events have the exact numbers. */
+function describeServing(state: RolloutState | undefined): string {
+  if (!state) return '';
+  const { earlierReady, wanted } = state;
+  return earlierReady > 0
+    ? `XERV is still up: ${earlierReady} of ${wanted} pods run the previous revision.`
+    : `${countPods(state)}.`;
+}
+
+function failureMessage(
+  result: Extract<WatchResult, { kind: 'failing' | 'timeout' }>,
+  { timeoutSeconds }: ChangePlan,
+): string {
+  const first = result.diagnoses[0];
+  if (result.kind === 'failing') return `The rollout failed: ${first?.message ?? 'see below'}`;
+  const waiting = result.state.waitingFor.join('; ');
+  return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
+}
+
+function rollbackSteps(change: Change): string[] {
+  const { action, target, live, ranBefore } = change.plan;
+  // Without a new revision, the one that ran may be the one that fails now.
+  if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
+  if (action === 'rollback' || action === 'restart') return [];
+  if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
+  return [
+    ...(live
+      ? [`No earlier revision is known to have run. See them all: ${ownCommand(target, 'history')}`]
+      : []),
+    `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`,
+  ];
+}
+
+/** `status` names those that do not fit. */
+const mostCommands = 4;
+
+function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Addresses): string[] {
+  const { target, manifest, closedWays: closed, forgotten } = plan;
+  const isPastFirst = forgotten !== undefined || hasPipelines(done.xerv ?? []);
+  const first =
+    done.rollout && done.rollout.wanted > 0
+      ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: isPastFirst })
+      : [];
+  const always = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];
+  return [
+    ...describeAddresses(manifest.objects, target, { closed, addresses }),
+    ...first.slice(0, mostCommands - always.length),
+    ...always,
+  ];
+}
+
+function afterAnEdit({ target, editFiles = [] }: ChangePlan): string[] {
+  const args = editFiles.flatMap((file) => ['-f', file]);
+  return args.length > 0 ? [row('After an edit', ownCommand(target, 'install', ...args))] : [];
+}

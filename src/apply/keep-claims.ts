@@ -1,0 +1,115 @@
+import { paths } from '../cluster/api/paths.ts';
+import {
+  isKeptByHelm,
+  type ManifestObject,
+  resourcePolicyAnnotation,
+  workloadsOf,
+} from '../cluster/objects/manifest.ts';
+import { anyObject } from '../cluster/objects/objects.ts';
+import type { Api, ApiResult, ReadApi, Release } from '../cluster/types.ts';
+import { keepClaimsOf } from '../release/record/stored-manifest.ts';
+import type { ReleaseDependencies } from '../release/types.ts';
+
+type Sleep = (milliseconds: number) => Promise<void>;
+
+/**
+ * Makes `helm upgrade` keep PVCs that the new manifest no longer has. For this, helm reads the
+ * annotation of the live object (pkg/kube/client.go, Update, in helm 3 and 4).
+ */
+export async function keepOnUpgrade(
+  api: Api,
+  namespace: string,
+  claims: readonly string[],
+  signal?: AbortSignal,
+): Promise<ApiResult<void>> {
+  const body = { metadata: { annotations: { [resourcePolicyAnnotation]: 'keep' } } };
+  const answers = await Promise.all(
+    claims.map((name) => api.patch(`${paths.claims(namespace)}/${name}`, body, anyObject, signal)),
+  );
+  return answers.find((answer) => !answer.ok) ?? success;
+}
+
+const success: ApiResult<void> = { ok: true, value: undefined };
+
+/**
+ * Makes `helm uninstall` keep PVCs that the chart did not protect (upstream 0.1.0). helm decides by
+ * the manifest that it stored with the newest revision, so the annotation must be there; the live
+ * PVC gets it as well, for people who look at it. An upgrade could store it, but it needs the old
+ * chart and fails on a pending or half-removed release. Changing the record always works, and we
+ * read it back before anything is deleted.
+ * @returns a failure if the record cannot be read, changed or understood; then nothing may be
+ *   uninstalled
+ */
+export async function keepOnUninstall(
+  { api, releases }: Pick<ReleaseDependencies, 'api' | 'releases'>,
+  release: Release,
+  claims: readonly string[],
+  signal?: AbortSignal,
+): Promise<ApiResult<void>> {
+  const annotated = await keepOnUpgrade(api, release.namespace, claims, signal);
+  if (!annotated.ok) return annotated;
+  const changed = await releases.change(release, { manifest: keepClaimsOf(claims) });
+  if (!changed.ok) return changed;
+  const again = await releases.revision(release, signal);
+  if (!again.ok) return again;
+  const stored = again.value?.manifest.objects ?? [];
+  return claims.every((name) => isProtected(stored, name)) ? success : notUnderstood;
+}
+
+const notUnderstood: ApiResult<never> = {
+  ok: false,
+  failure: { kind: 'other', message: 'helm’s record still lets helm delete them' },
+};
+
+function isProtected(objects: readonly ManifestObject[], claim: string): boolean {
+  return objects
+    .filter(({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claim)
+    .every(({ metadata }) => isKeptByHelm(metadata.annotations));
+}
+
+/** How long the StatefulSet controller may take to release its PVCs, in milliseconds. */
+const letGoMilliseconds = 15_000;
+
+/**
+ * Keeps PVCs that the StatefulSet's retention policy would delete
+ * (persistentVolumeClaimRetentionPolicy.whenDeleted: Delete): sets the policy to Retain, and waits
+ * until the controller has removed the owner references.
+ */
+export async function keepWithStatefulSet(
+  api: Api,
+  namespace: string,
+  manifest: readonly ManifestObject[],
+  sleep: Sleep,
+): Promise<ApiResult<void>> {
+  const body = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } } };
+  for (const { kind, name } of workloadsOf(manifest)) {
+    if (kind !== 'StatefulSet') continue;
+    const patched = await api.patch(`${paths.statefulSets(namespace)}/${name}`, body, anyObject);
+    if (!patched.ok && patched.failure.kind !== 'not-found') return patched;
+    const freed = await untilUnowned(api, namespace, name, sleep);
+    if (!freed.ok) return freed;
+  }
+  return success;
+}
+
+/** Waits until no PVC has the StatefulSet as its owner: it would be deleted with it. */
+export async function untilUnowned(
+  api: ReadApi,
+  namespace: string,
+  set: string,
+  sleep: Sleep,
+): Promise<ApiResult<void>> {
+  for (let waited = 0; waited < letGoMilliseconds; waited += 300) {
+    const claims = await api.listMetadata(paths.claims(namespace));
+    if (!claims.ok) return claims;
+    const isOwned = claims.value.some(({ ownerReferences }) =>
+      ownerReferences?.some(({ kind, name }) => kind === 'StatefulSet' && name === set),
+    );
+    if (!isOwned) return success;
+    await sleep(300);
+  }
+  return {
+    ok: false,
+    failure: { kind: 'timeout', message: 'the StatefulSet’s controller still holds the PVCs' },
+  };
+}

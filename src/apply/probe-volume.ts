@@ -1,0 +1,64 @@
+import { ownCommand } from '../cli/own-command.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
+import type { Diagnosis } from '../release/events.ts';
+import { isPodReady } from '../release/rollout/snapshot.ts';
+import type { ReleaseDependencies } from '../release/types.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
+
+/** Whether XERV can write its data; `unknown` if that could not be tried. */
+export type DataTrial =
+  | { readonly kind: 'writable' }
+  | { readonly kind: 'unwritable'; readonly diagnosis: Diagnosis }
+  | { readonly kind: 'unknown'; readonly why: string };
+
+/**
+ * Tries whether XERV can write to its volume. Without this right it becomes ready all the same, and
+ * fails when somebody deploys a pipeline. One pod is enough, since the volumes are alike.
+ */
+export async function tryData(
+  { runInPod }: Pick<ReleaseDependencies, 'runInPod'>,
+  target: CommandTarget,
+  pods: readonly Pod[],
+  signal?: AbortSignal,
+): Promise<DataTrial> {
+  // The last member has the newest volume.
+  const newest = pods
+    .filter(isPodReady)
+    .map(findData)
+    .filter((data) => data !== undefined)
+    .sort((one, other) => one.pod.localeCompare(other.pod, 'en', { numeric: true }))
+    .at(-1);
+  if (!newest) return { kind: 'writable' };
+  const { pod, container, path, claim } = newest;
+  const command = ['test', '-w', path];
+  const tried = await runInPod({ namespace: target.namespace, pod, container, command }, signal);
+  if (!tried.ran) return { kind: 'unknown', why: tried.why };
+  if (tried.exitCode === 0) return { kind: 'writable' };
+  if (tried.exitCode !== 1)
+    return {
+      kind: 'unknown',
+      why: `“${command.join(' ')}” ended with exit code ${tried.exitCode}`,
+    };
+  return {
+    kind: 'unwritable',
+    diagnosis: {
+      cause: 'unwritable-data',
+      object: `Pod ${pod}`,
+      message: `${pod} runs, but cannot write to its volume, so every new pipeline fails`,
+      evidence: [`${command.join(' ')}: no permission, on the volume of PVC ${claim}`],
+      next: `Make XERV the owner of its volume: ${ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true')}`,
+    },
+  };
+}
+
+/** Where a pod writes its data, if that is on a PVC. */
+function findData({ metadata, spec }: Pod) {
+  for (const { name, env, volumeMounts } of spec.containers) {
+    const path = env.find((variable) => variable.name === 'XERV_DATA_DIR')?.value;
+    const mount = volumeMounts.find(({ mountPath }) => mountPath === path);
+    const volume = spec.volumes.find((one) => one.name === mount?.name);
+    const claim = volume?.persistentVolumeClaim?.claimName;
+    if (path && claim) return { pod: metadata.name, container: name, path, claim };
+  }
+  return undefined;
+}

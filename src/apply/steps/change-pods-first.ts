@@ -1,0 +1,64 @@
+import { backendOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Workload } from '../../cluster/objects/objects.ts';
+import { changesPods, type PlannedObject } from '../../release/preview.ts';
+import { getNode, setNode } from '../../values/tree.ts';
+import { dropEarlyNote, noteChange } from './note-change.ts';
+import { applyWithHelm } from './run-helm.ts';
+import type { Change, StepEnd } from './step.ts';
+
+interface GrowthInput {
+  readonly plan: Change['plan'];
+  /** Reads a live workload by `Kind/name`. */
+  readonly live: (object: string) => Workload | undefined;
+  readonly objects: readonly PlannedObject[];
+}
+
+/**
+ * Whether the running pods have to change before an upgrade adds others. Their required
+ * anti-affinity keeps new pods away, whatever the new rules say. And a raft member that joins first
+ * would start with the old rules, and restart afterwards.
+ * @returns the number of running pods; undefined if helm can change and add pods at once
+ */
+export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number | undefined {
+  const wanted = plan.manifest.objects;
+  const [main] = workloadsOf(wanted);
+  if (plan.action !== 'upgrade' || !plan.chart.bundled || !main) return undefined;
+  const name = `${main.kind}/${main.name}`;
+  const planned = objects.find(({ object }) => object === name);
+  const running = live(name);
+  const [before, after] = [running, main.object].map((one) => one?.spec.replicas ?? 0);
+  if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
+  // Pods that somebody scaled away only come back. A revision without them would change more than the review says.
+  const [recorded] = workloadsOf(plan.live?.manifest.objects ?? []);
+  if (recorded?.object.spec.replicas === after) return undefined;
+  return backendOf(wanted) === 'raft' || keepsOthersAway(running) ? before : undefined;
+}
+
+function keepsOthersAway(running: Workload | undefined): boolean {
+  const rules = getNode(running?.spec.template?.spec, [
+    'affinity',
+    'podAntiAffinity',
+    'requiredDuringSchedulingIgnoredDuringExecution',
+  ]);
+  return Array.isArray(rules) && rules.length > 0;
+}
+
+/** Runs helm with everything that changes but the number of pods. */
+export async function changePodsFirst(
+  change: Change,
+  replicas: number,
+): Promise<StepEnd | undefined> {
+  const { plan, done } = change;
+  if (plan.action !== 'upgrade' || !plan.live) return undefined;
+  const revision = plan.live.revision + 1;
+  done.startedHelm = true;
+  const wanted = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;
+  // helm keeps the note, unless a step has removed the StatefulSet.
+  await noteChange(change, { replicas: wanted }, revision);
+  const values = setNode(plan.values, ['replicaCount'], replicas);
+  const failed = await applyWithHelm({ ...change, plan: { ...plan, values } });
+  await noteChange(change, { replicas: wanted }, revision);
+  if (failed) await dropEarlyNote(change);
+  else done.halfway = revision;
+  return failed;
+}

@@ -1,0 +1,146 @@
+import { collectionOf, paths } from '../../cluster/api/paths.ts';
+import {
+  Manifest,
+  type ManifestObject,
+  type ManifestWorkload,
+  workloadsOf,
+} from '../../cluster/objects/manifest.ts';
+import { anyObject, workload } from '../../cluster/objects/objects.ts';
+import { editObjects } from '../../release/record/stored-manifest.ts';
+import { freeReplicas, ownFields } from '../field-manager.ts';
+import { stepFailure } from './prepare.ts';
+import type { Change, StepEnd } from './step.ts';
+
+/** A workload whose number of replicas gets a new owner: helm or an autoscaler. */
+export type HandOver = ManifestWorkload & { readonly to: 'autoscaler' | 'helm' };
+
+/** A manifest without `replicas` leaves the number to an autoscaler. */
+export function findHandOvers(
+  former: readonly ManifestObject[],
+  wanted: readonly ManifestObject[],
+): HandOver[] {
+  const before = workloadsOf(former);
+  return workloadsOf(wanted).flatMap((one): HandOver[] => {
+    const old = before.find(({ kind, name }) => kind === one.kind && name === one.name);
+    if (!old) return [];
+    const [had, has] = [old, one].map(({ object }) => typeof object.spec.replicas === 'number');
+    return had === has ? [] : [{ ...one, to: has ? 'helm' : 'autoscaler' }];
+  });
+}
+
+/**
+ * Hands `replicas` from helm to an autoscaler or back, without changing the number. If a field is
+ * in helm's last manifest and not in the new one, helm removes it, and Kubernetes then sets
+ * replicas to 1. So we first remove the field from helm's record, and its field manager.
+ */
+export async function handOverReplicas(change: Change): Promise<StepEnd | undefined> {
+  const { deps, plan } = change;
+  const { live, target } = plan;
+  if (!live) return undefined;
+  const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
+  if (!read.ok) return stepFailure(change, read.failure, 'read helm’s record');
+  const handOvers = findHandOvers(live.manifest.objects, plan.manifest.objects);
+  for (const { kind, name, to } of handOvers) {
+    const path = `${collectionOf(kind, target.namespace)}/${name}`;
+    const freed = await freeReplicas(deps.api, path);
+    if (!freed.ok && freed.failure.kind !== 'not-found')
+      return stepFailure(change, freed.failure, `hand over the number of pods of ${name}`);
+    if (to === 'helm') continue;
+    const leave = editObjects({
+      kind,
+      names: [name],
+      edit: (object) => void object.deleteIn(['spec', 'replicas']),
+    });
+    // helm compares a rollback with the newest revision, and an upgrade with the deployed one if
+    // there is one (pkg/action/rollback.go and upgrade.go).
+    const deployed = plan.action === 'rollback' ? undefined : read.value?.deployedRevision;
+    const revision = deployed ?? live.revision;
+    const changed = await deps.releases.change({ ...live, revision }, { manifest: leave });
+    if (!changed.ok) return stepFailure(change, changed.failure, 'change helm’s record');
+  }
+  return undefined;
+}
+
+/**
+ * The manifest of a revision with its number of pods, which {@link handOverReplicas} may have taken
+ * out of helm's record.
+ */
+export function withReplicas(manifest: Manifest, count: number): Manifest {
+  const { objects } = manifest;
+  const [main] = workloadsOf(objects);
+  const isScaled = objects.some(({ kind }) => autoscalers.includes(kind));
+  if (!main || isScaled || typeof main.object.spec.replicas === 'number') return manifest;
+  const { kind, name } = main;
+  const edit = editObjects({
+    kind,
+    names: [name],
+    edit: (object) => object.setIn(['spec', 'replicas'], count),
+  });
+  return new Manifest(edit(manifest.text));
+}
+
+const autoscalers = ['HorizontalPodAutoscaler', 'ScaledObject'];
+
+/** Enters the number of pods into helm's record of the revision that a rollback restores. */
+export async function enterReplicas(change: Change): Promise<StepEnd | undefined> {
+  const { deps, plan } = change;
+  if (plan.action !== 'rollback') return undefined;
+  const { live, revision, manifest } = plan;
+  const changed = await deps.releases.change(
+    { ...live, revision },
+    { manifest: () => manifest.text },
+  );
+  return changed.ok ? undefined : stepFailure(change, changed.failure, 'change helm’s record');
+}
+
+/** KEDA refuses workloads with a HorizontalPodAutoscaler, unless it has this annotation. */
+const allowKedaAnnotation = { 'validations.keda.sh/hpa-ownership': 'false' };
+
+/** HorizontalPodAutoscalers of the release that a ScaledObject replaces. */
+export function autoscalersForKeda(
+  former: readonly ManifestObject[],
+  wanted: readonly ManifestObject[],
+): string[] {
+  if (!wanted.some(({ kind }) => kind === 'ScaledObject')) return [];
+  return former
+    .filter(({ kind }) => kind === 'HorizontalPodAutoscaler')
+    .map(({ metadata }) => metadata.name);
+}
+
+/**
+ * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes that last.
+ */
+export async function allowKeda(change: Change): Promise<StepEnd | undefined> {
+  const { deps, plan } = change;
+  const former = plan.live?.manifest.objects ?? [];
+  for (const name of autoscalersForKeda(former, plan.manifest.objects)) {
+    const path = `${paths.autoscalers(plan.target.namespace)}/${name}`;
+    const body = { metadata: { annotations: allowKedaAnnotation } };
+    const patched = await deps.api.patch(ownFields(path), body, anyObject);
+    if (!patched.ok && patched.failure.kind !== 'not-found')
+      return stepFailure(
+        change,
+        patched.failure,
+        `prepare HorizontalPodAutoscaler ${name} for KEDA`,
+      );
+  }
+  return undefined;
+}
+
+/**
+ * Starts the first pod. KEDA may have scaled to zero, and a HorizontalPodAutoscaler never starts
+ * from there.
+ */
+export async function startFirstPods(change: Change): Promise<StepEnd | undefined> {
+  const { deps, plan } = change;
+  for (const { kind, name } of workloadsOf(plan.manifest.objects)) {
+    const path = `${collectionOf(kind, plan.target.namespace)}/${name}`;
+    const live = await deps.api.get(path, workload);
+    if (!live.ok) return stepFailure(change, live.failure, `read ${kind} ${name}`);
+    if (live.value.spec.replicas !== 0) continue;
+    const started = await deps.api.patch(ownFields(path), { spec: { replicas: 1 } }, anyObject);
+    if (!started.ok) return stepFailure(change, started.failure, `start a pod of ${name}`);
+    await freeReplicas(deps.api, path);
+  }
+  return undefined;
+}

@@ -1,0 +1,38 @@
+import { collectionOf } from '../../cluster/api/paths.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { anyObject, workload } from '../../cluster/objects/objects.ts';
+import {
+  changeNote,
+  noteKeys,
+  type UnfinishedChange,
+  unfinishedChange,
+} from '../../release/record/unfinished-change.ts';
+import { giveUpFields, ownFields } from '../field-manager.ts';
+import type { Change } from './step.ts';
+
+/** Notes an unfinished change. Without the note, the same command still finishes it. */
+export async function noteChange(
+  { deps: { api }, plan }: Pick<Change, 'deps' | 'plan'>,
+  wanted: UnfinishedChange,
+  revision = plan.live?.revision,
+): Promise<void> {
+  const [main] = workloadsOf(plan.manifest.objects);
+  if (!main) return;
+  const path = `${collectionOf(main.kind, plan.target.namespace)}/${main.name}`;
+  const body = { metadata: { annotations: changeNote(wanted, revision) } };
+  const noted = await api.patch(ownFields(path), body, anyObject);
+  if (noted.ok) await giveUpFields(api, path);
+}
+
+/** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
+export async function dropEarlyNote({ deps, plan, done }: Change): Promise<void> {
+  const [main] = workloadsOf(plan.manifest.objects);
+  if (!main || !plan.live || done.halfway) return;
+  const { namespace, name, revision } = plan.live;
+  const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
+  const live = await deps.api.get(path, workload);
+  if (!live.ok || unfinishedChange(live.value, revision + 1).replicas === undefined) return;
+  const made = await deps.releases.revision({ namespace, name, revision: revision + 1 });
+  const body = { metadata: { annotations: { [noteKeys.replicas]: null } } };
+  if (made.ok && !made.value) await deps.api.patch(ownFields(path), body, anyObject);
+}

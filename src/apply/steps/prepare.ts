@@ -1,0 +1,124 @@
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { anyObject, workload } from '../../cluster/objects/objects.ts';
+import type { ApiFailure, Release } from '../../cluster/types.ts';
+import type { PlannedObject } from '../../release/preview.ts';
+import { addObjects } from '../../release/record/stored-manifest.ts';
+import { giveUpFields, ownFields } from '../field-manager.ts';
+import { keepOnUpgrade } from '../keep-claims.ts';
+import { createSecrets } from '../secrets.ts';
+import { takeOver } from '../take-over.ts';
+import type { Change, StepEnd } from './step.ts';
+
+type Ended = Promise<StepEnd | undefined>;
+
+/** Ends the change with the API server's error. */
+export function stepFailure(
+  { deps: { access } }: Change,
+  failure: ApiFailure,
+  doing: string,
+): StepEnd {
+  return { problem: describeApiFailure(failure, { doing, access }) };
+}
+
+/**
+ * Creates the namespace ourselves: `helm --create-namespace` fails without permission to create
+ * namespaces, even if the namespace exists.
+ */
+export async function createNamespace(change: Change): Ended {
+  const { deps, plan, done } = change;
+  const name = plan.target.namespace;
+  const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+  const made = await deps.api.post('/api/v1/namespaces', body, anyObject);
+  // Someone else may have created it meanwhile.
+  if (!made.ok && made.failure.reason !== 'AlreadyExists')
+    return stepFailure(change, made.failure, `create namespace ${name}`);
+  done.namespaceCreated = made.ok;
+  return undefined;
+}
+
+/** Makes objects that no helm release manages part of this one. */
+export async function takeOverObjects(change: Change): Ended {
+  const { deps, plan } = change;
+  const taken = await takeOver(deps.api, plan.target, plan.manifest.objects);
+  if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
+  return undefined;
+}
+
+export async function removeCopiedRecord(change: Change): Ended {
+  const { release: name, namespace } = change.plan.target;
+  const removed = await change.deps.releases.forget({ name, namespace });
+  return removed.ok
+    ? undefined
+    : stepFailure(change, removed.failure, `remove helm’s record of release ${name}`);
+}
+
+/** Annotates PVCs that helm would otherwise delete. */
+export async function keepClaims(change: Change): Ended {
+  const { deps, plan } = change;
+  const claims = plan.claimsToKeep.join(', ');
+  const kept = await keepOnUpgrade(deps.api, plan.target.namespace, plan.claimsToKeep);
+  if (!kept.ok) return stepFailure(change, kept.failure, `mark ${claims} to be kept`);
+  return undefined;
+}
+
+/**
+ * Changes a live Deployment's strategy to Recreate before helm does. The server has filled in
+ * `rollingUpdate` settings that no field manager owns. A server-side apply (helm 4) keeps them, and
+ * the server refuses them together with Recreate. This change alone replaces no pod.
+ */
+export async function allowRecreate(change: Change): Ended {
+  const { deps, plan } = change;
+  for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
+    if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
+    const path = `${paths.deployments(plan.target.namespace)}/${name}`;
+    const found = await optional(deps.api.get(path, workload));
+    if (!found.ok || !found.value?.spec.strategy?.rollingUpdate) continue;
+    const body = { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } };
+    const patched = await deps.api.patch(ownFields(path), body, anyObject);
+    if (!patched.ok)
+      return stepFailure(change, patched.failure, 'change how the Deployment replaces its pods');
+    await giveUpFields(deps.api, path);
+  }
+  return undefined;
+}
+
+export async function makeSecrets(change: Change): Ended {
+  const { deps, plan, done } = change;
+  const secrets = await createSecrets(deps.api, plan.target, plan.secrets);
+  if (!secrets.ok)
+    return stepFailure(change, secrets.failure, 'create the Secret with the connection');
+  done.secrets = secrets.value;
+  return undefined;
+}
+
+/** Objects of an earlier revision that still exist but are not in the live revision: kept PVCs. */
+export function keptObjects(
+  live: Release | undefined,
+  objects: readonly PlannedObject[],
+): readonly string[] {
+  const recorded = new Set((live?.manifest.objects ?? []).map(keyOf));
+  return objects
+    .filter(({ object, action }) => !recorded.has(object) && action !== 'created')
+    .map(({ object }) => object);
+}
+
+/**
+ * Adds them to helm's record of the live revision. `helm rollback` fails if an object of the
+ * earlier revision exists but is missing in the record (pkg/kube/client.go, Update, in helm 3 and
+ * 4).
+ */
+export async function recordKeptObjects(
+  change: Change,
+  kept: readonly string[],
+): Promise<StepEnd | undefined> {
+  const { deps, plan } = change;
+  if (!plan.live) return undefined;
+  const objects = plan.manifest.objects.filter((object) => kept.includes(keyOf(object)));
+  const entered = await deps.releases.change(plan.live, { manifest: addObjects(objects) });
+  if (!entered.ok)
+    return stepFailure(change, entered.failure, 'change helm’s record of the release');
+  return undefined;
+}

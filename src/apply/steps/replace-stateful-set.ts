@@ -1,0 +1,118 @@
+import * as z from 'zod/mini';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
+import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
+import { fieldManager, giveUpFields, ownFields } from '../field-manager.ts';
+import { untilUnowned } from '../keep-claims.ts';
+import { stepFailure } from './prepare.ts';
+import type { Change, StepEnd } from './step.ts';
+
+/** Without a schema: its defaults would change the pod template, and so restart the pods. */
+const anyTree = z.record(z.string(), z.unknown());
+
+/** How long Kubernetes' garbage collector may take to orphan the pods, in milliseconds. */
+const orphanMilliseconds = 60_000;
+/** Retries for when the controller updates the status and so changes the resourceVersion. */
+const deleteAttempts = 5;
+
+/**
+ * Deletes StatefulSets whose immutable fields change, but keeps their pods and PVCs. helm creates
+ * the StatefulSets again right after.
+ */
+export async function replaceStatefulSets(change: Change): Promise<StepEnd | undefined> {
+  const { deps, plan, done } = change;
+  const { namespace } = plan.target;
+  for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
+    if (kind !== 'StatefulSet') continue;
+    const path = `${paths.statefulSets(namespace)}/${name}`;
+    const found = await optional(deps.api.get(path, anyTree));
+    if (!found.ok) return stepFailure(change, found.failure, `read StatefulSet ${name}`);
+    if (!found.value) continue;
+    const live = z.parse(workload, found.value);
+    if (!workloadDifferences(kind, live, object).some(isReplaceable)) continue;
+    const kept = await keepItsClaims(change, path, live);
+    if (!kept.ok) return stepFailure(change, kept.failure, `keep the PVCs of StatefulSet ${name}`);
+    // Save the original, to create it again if helm fails.
+    done.removedSets = [...done.removedSets, found.value];
+    const removed = await removeWithoutPods(change, path, live.metadata.uid);
+    if (!removed.ok) return stepFailure(change, removed.failure, `replace StatefulSet ${name}`);
+  }
+  return undefined;
+}
+
+/** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
+async function keepItsClaims(
+  { deps: { api, sleep }, plan }: Change,
+  path: string,
+  { metadata, spec }: Workload,
+): Promise<ApiResult<void>> {
+  const { whenDeleted, whenScaled } = spec.persistentVolumeClaimRetentionPolicy ?? {};
+  if (whenDeleted === 'Delete' || whenScaled === 'Delete') {
+    const policy = { whenDeleted: 'Retain', whenScaled: 'Retain' };
+    const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
+    const patched = await api.patch(ownFields(path), body, anyObject);
+    if (!patched.ok) return patched;
+    await giveUpFields(api, path);
+  }
+  return untilUnowned(api, plan.target.namespace, metadata.name, sleep);
+}
+
+/** @param uid deletes only this StatefulSet, not a new one of the same name */
+async function removeWithoutPods(
+  { deps: { api, sleep } }: Change,
+  path: string,
+  uid = '',
+): Promise<ApiResult<void>> {
+  for (let attempt = 1; ; attempt += 1) {
+    const live = await api.get(path, anyObject);
+    if (!live.ok) return live.failure.kind === 'not-found' ? success : live;
+    const { resourceVersion = '' } = live.value.metadata;
+    const deleted = await api.delete(path, { uid, resourceVersion, propagationPolicy: 'Orphan' });
+    if (deleted.ok) break;
+    if (deleted.failure.kind !== 'conflict' || attempt === deleteAttempts) return deleted;
+  }
+  for (let waited = 0; waited < orphanMilliseconds; waited += 100) {
+    const live = await optional(api.get(path, anyObject));
+    if (live.ok && live.value?.metadata.uid !== uid) return success;
+    await sleep(100);
+  }
+  return { ok: false, failure: notGone };
+}
+
+const success: ApiResult<void> = { ok: true, value: undefined };
+
+const notGone: ApiFailure = {
+  kind: 'timeout',
+  message: 'Kubernetes’ garbage collector has not let go of its pods',
+};
+
+/**
+ * Restores the removed StatefulSets after a failed change.
+ * @returns what happened to each, one sentence each
+ */
+export async function restoreStatefulSets({ deps, plan, done }: Change): Promise<string[]> {
+  const { api } = deps;
+  const collection = paths.statefulSets(plan.target.namespace);
+  const results = await Promise.all(
+    done.removedSets.map(async (set) => {
+      const { metadata } = z.parse(workload, set);
+      const { name, labels, annotations, managedFields } = metadata;
+      const found = await optional(api.get(`${collection}/${name}`, anyObject));
+      if (found.ok && found.value) return [];
+      // Keep managedFields, so that helm 4 can change the object later.
+      const kept = { name, labels, annotations, managedFields };
+      const body = { ...set, metadata: kept, status: undefined };
+      const made = await api.post(`${collection}?fieldManager=${fieldManager}`, body, anyObject);
+      if (!made.ok)
+        return [
+          `StatefulSet ${name} is missing (${made.failure.message}). Its pods still run, but nothing replaces them: run the same command again.`,
+        ];
+      await giveUpFields(api, `${collection}/${name}`);
+      return [`StatefulSet ${name} was created again as it was; its pods kept running.`];
+    }),
+  );
+  return results.flat();
+}

@@ -1,0 +1,61 @@
+import type { ApplyPlan } from '../../release/types.ts';
+import { helmJson } from '../../values/yaml.ts';
+import { dropEarlyNote } from './note-change.ts';
+import type { Change, StepEnd } from './step.ts';
+
+type HelmInput = Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
+
+/** Runs helm, which applies the objects but does not wait for pods. */
+export async function runHelm(change: Change): Promise<StepEnd | undefined> {
+  change.done.startedHelm = true;
+  await dropEarlyNote(change);
+  return applyWithHelm(change);
+}
+
+/** Runs helm for a step before {@link runHelm}. */
+export async function applyWithHelm({
+  deps: { helm, releases },
+  plan,
+  signal,
+  done,
+}: Change): Promise<StepEnd | undefined> {
+  if (plan.action === 'restart') return undefined;
+  const { release, namespace } = plan.target;
+  const common = { release, namespace, forceConflicts: plan.forceConflicts, signal };
+  const upgrade = ({ chart, values, description }: HelmInput) =>
+    helm.upgradeInstall({
+      ...common,
+      chart: {
+        reference: chart.reference,
+        ...(chart.version === undefined ? {} : { version: chart.version }),
+      },
+      values: helmJson(values),
+      ...(description === undefined ? {} : { description }),
+    });
+  const name = { namespace, name: release };
+  const readHistory = () =>
+    releases.history(name).then((read) => (read.ok ? read.value : undefined));
+  const before = await readHistory();
+  // Only its pods may show that this revision ran, and helm is about to replace them.
+  if (plan.ranBefore !== undefined && !before?.ranRevisions.includes(plan.ranBefore))
+    await releases.mark({ ...name, revision: plan.ranBefore }, 'ran');
+  const markAgain = await releases.rememberMarks(name);
+  const result = await (plan.action !== 'rollback'
+    ? upgrade(plan)
+    : plan.changed
+      ? upgrade(plan.changed)
+      : helm.rollback({ ...common, revision: plan.revision }));
+  await markAgain();
+  if (!result.ok) return { helm: result.failure };
+  const after = await readHistory();
+  const last = (before?.newest ?? plan.live)?.revision ?? 0;
+  // `helm rollback` prints no number. Failed revisions on the way are our own attempts.
+  const next = after?.revisions.findLast(
+    ({ revision, status }) => revision > last && status !== 'failed',
+  );
+  const revision = Number(
+    /^REVISION: (\d+)$/m.exec(result.value)?.[1] ?? next?.revision ?? last + 1,
+  );
+  done.made = after?.newest.revision === revision ? after.newest : { revision };
+  return undefined;
+}

@@ -1,0 +1,134 @@
+import { ownCommand } from '../../cli/own-command.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import { changeNote } from '../../release/record/unfinished-change.ts';
+import { releaseShape } from '../../release/rollout/read-snapshot.ts';
+import type { RolloutState } from '../../release/rollout/rollout-state.ts';
+import { watchRollout } from '../../release/rollout/watch.ts';
+import { freeReplicas, giveUpFields, ownFields } from '../field-manager.ts';
+import { stepFailure } from './prepare.ts';
+import type { Change, StepEnd } from './step.ts';
+
+/** A cluster of two members cannot lose any, so no step stops at two. */
+const fewestMembers = 3;
+
+/**
+ * The sizes that a raft cluster passes through, including the last one. Members join and leave one
+ * at a time, except when the whole cluster starts or stops.
+ */
+export function memberCounts(before: number, after: number): number[] {
+  if (before === after) return [];
+  if (before === 0 || after === 0) return [after];
+  const next = after > before ? before + 1 : before - 1;
+  if (next >= fewestMembers) return [next, ...memberCounts(next, after)];
+  const jump = after > before ? Math.min(after, fewestMembers) : after;
+  return [jump, ...memberCounts(jump, after)];
+}
+
+/** A change of the number of raft members, which helm would make all at once. */
+export interface MemberChange {
+  readonly name: string;
+  readonly before: number;
+  readonly after: number;
+}
+
+/** @param live reads a live StatefulSet by name */
+export function findMemberChange(
+  wanted: readonly ManifestObject[],
+  live: (name: string) => Workload | undefined,
+): MemberChange | undefined {
+  const set = workloadsOf(wanted).find(({ kind }) => kind === 'StatefulSet');
+  if (!set || backendOf(wanted) !== 'raft') return undefined;
+  const [before, after] = [live(set.name)?.spec.replicas, set.object.spec.replicas];
+  if (typeof before !== 'number' || typeof after !== 'number') return undefined;
+  return memberCounts(before, after).length > 1 ? { name: set.name, before, after } : undefined;
+}
+
+/** Adds or removes raft members one at a time, and waits each time until all are ready. */
+export async function* scaleMembers(
+  change: Change,
+): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { deps, plan, signal, done } = change;
+  const { target, live } = plan;
+  const wanted = plan.manifest.objects;
+  const set = workloadsOf(wanted).find(({ kind }) => kind === 'StatefulSet');
+  if (!set) return undefined;
+  const path = `${paths.statefulSets(target.namespace)}/${set.name}`;
+  const read = await optional(deps.api.get(path, workload));
+  if (!read.ok) return stepFailure(change, read.failure, `read StatefulSet ${set.name}`);
+  const after = set.object.spec.replicas ?? 1;
+  const note = changeNote({ replicas: after }, done.halfway ?? live?.revision);
+  const before = read.value?.spec.replicas ?? after;
+  const policy = set.object.spec.persistentVolumeClaimRetentionPolicy;
+  if (policy && after < before) {
+    // The policy decides what happens to the PVCs of the removed members.
+    const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
+    const changed = await deps.api.patch(ownFields(path), body, anyObject);
+    if (!changed.ok) return stepFailure(change, changed.failure, `change StatefulSet ${set.name}`);
+    await giveUpFields(deps.api, path);
+  }
+  for (const replicas of memberCounts(before, after)) {
+    const staying = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
+    // The first pass only waits: all that stay must be ready before another one joins or leaves.
+    for (const count of [undefined, replicas]) {
+      if (signal.aborted) return undefined;
+      if (count !== undefined) {
+        const body = { metadata: { annotations: note }, spec: { replicas: count } };
+        const scaled = await deps.api.patch(ownFields(path), body, anyObject);
+        if (!scaled.ok)
+          return stepFailure(change, scaled.failure, `scale StatefulSet ${set.name} to ${count}`);
+        await freeReplicas(deps.api, path);
+      }
+      const stuck = yield* awaitMembers(change, after < before ? staying : [], count === undefined);
+      if (stuck) return stuck;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * @param staying the members that stay when others leave. A ready majority of them is enough;
+ *   otherwise a rollback could not remove the members that a failed upgrade added.
+ * @param isBefore whether none has been told to leave yet, so that those that leave need not be ready
+ */
+async function* awaitMembers(
+  { deps, plan, signal }: Change,
+  staying: readonly string[],
+  isBefore: boolean,
+): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { target, timeoutSeconds } = plan;
+  const result = yield* watchRollout(
+    deps,
+    {
+      target,
+      shape: releaseShape(plan.live?.manifest.objects ?? []),
+      timeoutSeconds,
+      ...(isBefore && staying.length > 0 && { isEnough: haveSettled(staying) }),
+    },
+    signal,
+  );
+  if (result.kind === 'ready' || result.kind === 'stopped') return undefined;
+  const ready =
+    result.kind === 'blind' ? [] : result.state.pods.filter(({ state }) => state === 'ready');
+  if (ready.filter(({ name }) => staying.includes(name)).length * 2 > staying.length)
+    return undefined;
+  const [first] = result.kind === 'blind' ? [] : result.diagnoses;
+  const again = `Then run the same command again: it continues with the existing members. See the state: ${ownCommand(target, 'status')}`;
+  return {
+    problem: {
+      message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'blind' ? result.message : (first?.message ?? result.state.waitingFor.join('; '))}`,
+      ...(first ? { why: first.evidence.join('\n') } : {}),
+      next: [first?.next, again].filter(Boolean).join('\n'),
+    },
+  };
+}
+
+/** Whether all members that stay are ready, and none is still stopping. */
+export function haveSettled(staying: readonly string[]) {
+  return ({ pods }: Pick<RolloutState, 'pods'>): boolean =>
+    pods.every(({ state }) => state !== 'terminating') &&
+    staying.every((name) => pods.some((pod) => pod.name === name && pod.state === 'ready'));
+}

@@ -1,0 +1,77 @@
+import type { Problem } from '../../base/errors.ts';
+import type { HelmFailure } from '../../cluster/types.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import type { Outcome } from '../../release/outcome.ts';
+import type { SavedPipeline } from '../../release/pipelines/stash.ts';
+import type { XervAnswer } from '../../release/pods/ask-xerv.ts';
+import type { PlanStep } from '../../release/preview.ts';
+import type { RolloutState } from '../../release/rollout/rollout-state.ts';
+import type {
+  ApplyPlan,
+  ReleaseDependencies,
+  RestartPlan,
+  RollbackPlan,
+} from '../../release/types.ts';
+
+/** What the steps of a change have done so far, to report or undo it after a failure. */
+export interface Done {
+  wroteValues: boolean;
+  namespaceCreated: boolean;
+  /** Names of the Secrets that this change has created. */
+  secrets: readonly string[];
+  /** The original StatefulSets that were deleted without their pods. */
+  removedSets: readonly Readonly<Record<string, unknown>>[];
+  /** Whether helm may have changed the release. */
+  startedHelm: boolean;
+  /** The revision that changed the running pods before others join: see `podsToChangeFirst`. */
+  halfway?: number;
+  /** The revision that helm has made. Its time tells it from a namesake after a reinstall. */
+  made?: { readonly revision: number; readonly updated?: string };
+  /** Saved pipelines that are not deployed again yet, and whether the cluster has them, too. */
+  pipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
+  /** Set once the pods are ready. */
+  rollout?: RolloutState;
+  /** What XERV in each ready pod says. */
+  xerv?: readonly XervAnswer[];
+}
+
+/** A plan with its steps in order. */
+export type SteppedPlan = (ApplyPlan | RollbackPlan | RestartPlan) & {
+  readonly steps: readonly Step[];
+};
+
+/** A running change. */
+export interface Change {
+  readonly deps: ReleaseDependencies;
+  readonly plan: ApplyPlan | RollbackPlan | RestartPlan;
+  readonly signal: AbortSignal;
+  readonly done: Done;
+}
+
+/** Why a change ends before its last step. */
+export type StepEnd = Outcome | { readonly problem: Problem } | { readonly helm: HelmFailure };
+
+/**
+ * One step of a change. It reads the cluster and does only what is missing, so an interrupted
+ * change needs no journal: the next attempt runs the same steps.
+ */
+export interface Step extends PlanStep {
+  /** Set for steps besides helm. They need a release that no other tool manages. */
+  readonly isGuided?: true;
+  /** Asked before the first step of all. @returns why the review of this one no longer holds */
+  readonly precondition?: (deps: ReleaseDependencies) => Promise<Problem | undefined>;
+  /** @returns undefined to continue with the next step */
+  readonly run: (
+    change: Change,
+  ) => AsyncGenerator<ReleaseEvent, StepEnd | undefined> | Promise<StepEnd | undefined>;
+}
+
+/** The steps as data, for the review and for JSON. */
+export const shownSteps = (steps: readonly Step[]): PlanStep[] =>
+  steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
+    step,
+    why,
+    ...(meanwhile && { meanwhile }),
+    writes,
+    stops,
+  }));

@@ -1,0 +1,74 @@
+import { optional } from '../cluster/api/api-result.ts';
+import { findResources, kindKey, resourcePath } from '../cluster/api/resources.ts';
+import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
+import { mayTakeOver } from '../cluster/objects/owner.ts';
+import type { Api, ApiResult } from '../cluster/types.ts';
+import type { ReleaseName } from '../release/target.ts';
+
+const namespaceAnnotation = 'meta.helm.sh/release-namespace';
+
+/**
+ * Makes objects that no helm release manages part of this one. Sets helm's labels and
+ * annotations, and makes helm the owner of the fields that kubectl set; otherwise helm 4 would
+ * report a conflict for each field.
+ */
+export async function takeOver(
+  api: Api,
+  { namespace, release }: ReleaseName,
+  objects: readonly ManifestObject[],
+): Promise<ApiResult<void>> {
+  const resources = await findResources(api, objects);
+  for (const object of objects) {
+    const resource = resources.get(kindKey(object));
+    if (!resource) continue;
+    const { name, namespace: own = namespace } = object.metadata;
+    const path = resourcePath(object.apiVersion, resource, own, name);
+    const found = await optional(api.get(path, managedObject));
+    if (!found.ok) return found;
+    if (!found.value || !mayTakeOver(found.value.metadata, { namespace, release })) continue;
+    const body = {
+      metadata: {
+        resourceVersion: found.value.metadata.resourceVersion,
+        labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+        annotations: {
+          'meta.helm.sh/release-name': release,
+          [namespaceAnnotation]: namespace,
+        },
+        managedFields: giveToHelm(found.value.metadata.managedFields),
+      },
+    };
+    const patched = await api.patch(`${path}?fieldManager=helm`, body, anyObject);
+    if (!patched.ok) return patched;
+  }
+  return { ok: true, value: undefined };
+}
+
+/**
+ * Merges the fields of kubectl, helm and a tool that copied the object into one entry that helm owns;
+ * controllers keep theirs.
+ */
+function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
+  const isPeoples = ({ manager = '', subresource, fieldsV1 }: ManagedField) =>
+    !subresource &&
+    (/^(?:kubectl|helm|before-first-apply)/.test(manager) ||
+      // Only a copy of the whole object brings helm's annotations.
+      JSON.stringify(fieldsV1 ?? {}).includes('f:meta.helm.sh/release-name'));
+  const theirs = entries.filter(isPeoples);
+  const [first] = theirs;
+  if (!first) return [...entries];
+  const fields = theirs.reduce<Fields>((all, { fieldsV1 = {} }) => union(all, fieldsV1), {});
+  return [
+    { ...first, manager: 'helm', operation: 'Apply', fieldsV1: fields },
+    ...entries.filter((entry) => !isPeoples(entry)),
+  ];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function union(one: Fields, other: Fields): Fields {
+  const result: Record<string, unknown> = { ...one };
+  for (const [key, value] of Object.entries(other))
+    result[key] = union((one[key] ?? {}) as Fields, value as Fields);
+  return result;
+}

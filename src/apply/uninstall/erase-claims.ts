@@ -1,0 +1,88 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { workload } from '../../cluster/objects/objects.ts';
+import { claimNames, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
+import type { Target } from '../../release/target.ts';
+import type { ReleaseDependencies } from '../../release/types.ts';
+import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { type Deletion, deleteClaims } from './delete-claims.ts';
+import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+
+/** Time for the StatefulSet controller to notice that the StatefulSet is gone. */
+const settleMilliseconds = 1000;
+
+/**
+ * Deletes the PVCs of a release whose pods are gone. Then it looks for new ones, because a busy
+ * StatefulSet controller may still create PVCs for a StatefulSet that was just deleted. It deletes
+ * each name only once: a PVC that comes back may hold someone's data, so it stays and is reported.
+ */
+export async function eraseClaims(
+  deps: Pick<ReleaseDependencies, 'api' | 'now' | 'sleep'>,
+  plan: UninstallPlan,
+  timeoutSeconds: number | undefined,
+  signal: AbortSignal,
+): Promise<Deletion[]> {
+  const deletions = new Map<string, Deletion>();
+  const add = (more: readonly Deletion[]) => {
+    for (const deletion of more) deletions.set(deletion.entry.name, deletion);
+  };
+  let claims: readonly ReleaseClaim[] = ownClaims(plan);
+  do {
+    add(await deleteClaims(deps, plan.target, claims, timeoutSeconds, signal));
+    await deps.sleep(settleMilliseconds, signal);
+    const { late, kept } = await findNewClaims(deps, plan, deletions);
+    add(kept);
+    claims = late;
+  } while (claims.length > 0 && !signal.aborted);
+  return [...deletions.values()];
+}
+
+/** PVCs that appeared during the deletion: late ones of the removed StatefulSet, and those to keep. */
+async function findNewClaims(
+  { api }: Pick<ReleaseDependencies, 'api'>,
+  { target, release, manifest }: UninstallPlan,
+  deletions: ReadonlyMap<string, Deletion>,
+): Promise<{ readonly late: readonly ReleaseClaim[]; readonly kept: readonly Deletion[] }> {
+  const claims = await readReleaseClaims(api, target, release ? manifest : undefined);
+  // Read after the PVCs: a StatefulSet that is missing now does not need them.
+  const sets = await api.list(paths.statefulSets(target.namespace), workload);
+  const expected = workloadsOf(manifest).flatMap(({ name, object: { spec } }) =>
+    (spec.volumeClaimTemplates ?? []).flatMap(({ metadata }) =>
+      claimNames(metadata.name, name, spec.replicas ?? 1),
+    ),
+  );
+  const late: ReleaseClaim[] = [];
+  const kept: Deletion[] = [];
+  for (const entry of claims.ok ? claims.value : []) {
+    const { name, uid, owner } = entry;
+    const earlier = deletions.get(name);
+    if (earlier ? earlier.entry.uid === uid : owner !== 'stateful-set') continue;
+    const user = (sets.ok ? sets.value : []).find(({ metadata, spec }) =>
+      (spec.volumeClaimTemplates ?? []).some(
+        (template) => ordinalOf(name, template.metadata.name, metadata.name) !== undefined,
+      ),
+    );
+    if (!earlier && sets.ok && !user && expected.includes(name)) late.push(entry);
+    else
+      kept.push({ entry, fate: 'there', problem: keptProblem(name, user?.metadata.name, target) });
+  }
+  return { late, kept };
+}
+
+function keptProblem(name: string, statefulSet: string | undefined, target: Target): Problem {
+  const message = `PVC ${name} was created while the data was being deleted, and was left alone.`;
+  if (statefulSet !== undefined)
+    return {
+      message,
+      why: `StatefulSet ${statefulSet} uses it. The StatefulSet was not removed, or was recreated.`,
+      next: `See who did: ${kubectlCommand(target, 'get', 'statefulset', statefulSet, '-o', 'yaml')}`,
+    };
+  return {
+    message,
+    why: 'It is not the one you saw, and may hold someone’s data.',
+    next: `To look: ${kubectlCommand(target, 'describe', 'pvc', name)}\nTo delete it, too: ${ownCommand(target, 'uninstall', '--delete-data')}`,
+  };
+}

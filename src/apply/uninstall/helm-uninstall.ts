@@ -1,0 +1,74 @@
+import { ownCommand } from '../../cli/own-command.ts';
+import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
+import { describeState, recoveryCommands } from '../../release/record/describe-state.ts';
+import {
+  nameObject,
+  type ObjectState,
+  readObjectStates,
+} from '../../release/status/object-states.ts';
+import type { ReleaseDependencies } from '../../release/types.ts';
+import type { UninstallPlan } from './plan-uninstall.ts';
+
+/** How long Kubernetes may take to delete the objects, in milliseconds. */
+const letGoMilliseconds = 10_000;
+
+/**
+ * Waits until the objects are gone, because helm only requests their deletion.
+ * @returns the objects that still exist, or whose state is unknown
+ */
+export async function* waitForRemoval(
+  { api, sleep }: Pick<ReleaseDependencies, 'api' | 'sleep'>,
+  { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
+  let left = manifest.filter((object) => !isKeptOnUninstall(object));
+  for (let waited = 0; ; waited += 500) {
+    const states = await readObjectStates(api, target, left);
+    const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
+    for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
+    const others = states.filter((state) => !gone.includes(state));
+    left = others.map(({ object }) => object);
+    if (left.length === 0 || waited >= letGoMilliseconds || signal.aborted) return others;
+    await sleep(500, signal);
+  }
+}
+
+/** @returns the outcome if helm failed or was cancelled */
+export async function* uninstallWithHelm(
+  deps: ReleaseDependencies,
+  { target, removes }: UninstallPlan,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, Outcome | undefined> {
+  yield step(`${removes.length} objects removed by helm`, 'started');
+  const { release, namespace } = target;
+  const result = await deps.helm.uninstall({ release, namespace, signal });
+  if (result.ok) {
+    yield step(`${removes.length} objects removed by helm`, 'done');
+    return undefined;
+  }
+  const { failure } = result;
+  // Someone else removed the release. Continue with its leftovers.
+  if (failure.kind === 'not-found') return undefined;
+  const read = await deps.releases.history({ namespace, name: release });
+  const state = read.ok
+    ? describeState(read.value, target)
+    : `Could not read the release's state: ${read.failure.message}`;
+  const next = [
+    `See the state: ${ownCommand(target, 'status')}`,
+    ...(read.ok ? recoveryCommands(read.value, target) : []),
+  ];
+  if (failure.kind === 'cancelled')
+    return yield* concludeCancelled({
+      message: 'Cancelled while helm was removing the release; no PVC was deleted.',
+      state,
+      next,
+    });
+  return yield* concludeFailed(deps.writes.any(), {
+    message: `helm could not remove the release: ${failure.message}`,
+    state: `${state} No PVC was deleted.`,
+    problems: [{ message: failure.message, why: failure.detail, next: failure.next }],
+    next,
+  });
+}

@@ -1,0 +1,62 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { checkPermissions } from '../../cluster/api/permissions.ts';
+import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import type { ReleaseDependencies, ReleaseReader } from '../../release/types.ts';
+import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
+import type { UninstallChoices } from './messages.ts';
+import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+
+/**
+ * Checks the permission to delete PVCs before anything is removed.
+ * @returns the problem if the permission is missing; undefined if granted or unknown
+ */
+export async function missingDeletePermission(
+  { api }: Pick<ReleaseReader, 'api'>,
+  { target: { namespace }, ...plan }: UninstallPlan,
+): Promise<Problem | undefined> {
+  if (ownClaims(plan).length === 0) return undefined;
+  const resource = 'persistentvolumeclaims';
+  const [granted] = await checkPermissions(api, [
+    { verb: 'delete', group: '', resource, namespace },
+  ]);
+  if (!granted?.ok || granted.value) return undefined;
+  return {
+    message: `You have no permission to delete PVCs in namespace ${namespace}.`,
+    next: 'Uninstall with --keep-data, or ask a cluster admin to grant it.',
+  };
+}
+
+/**
+ * Makes sure that neither helm nor Kubernetes deletes PVCs with the release.
+ * @returns the problem if that fails; then nothing may be removed
+ */
+export async function protect(
+  deps: ReleaseDependencies,
+  { release, manifest, target, claims }: UninstallPlan,
+  { deleteData }: UninstallChoices,
+): Promise<Problem | undefined> {
+  if (!release) return undefined;
+  const { api, access, sleep } = deps;
+  const unprotected = claims.filter(({ deletedByHelm }) => deletedByHelm).map(({ name }) => name);
+  if (unprotected.length > 0) {
+    const kept = await keepOnUninstall(deps, release, unprotected);
+    if (!kept.ok && !deleteData)
+      return {
+        ...describeApiFailure(kept.failure, {
+          doing: `make sure that helm keeps ${unprotected.join(', ')}`,
+          access,
+        }),
+        next: `The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then: ${ownCommand(target, 'uninstall', '--delete-data')}`,
+      };
+  }
+  const held = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
+  if (held.length === 0) return undefined;
+  // Needed even with `--delete-data`: we delete PVCs last, and never in an interrupted uninstall.
+  const freed = await keepWithStatefulSet(api, target.namespace, manifest, sleep);
+  if (freed.ok || deleteData) return undefined;
+  return describeApiFailure(freed.failure, {
+    doing: `detach ${held.map(({ name }) => name).join(', ')} from a StatefulSet that would delete them`,
+    access,
+  });
+}

@@ -1,0 +1,186 @@
+import type { Problem } from '../../base/errors.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import {
+  concludeCancelled,
+  concludeDone,
+  concludeFailed,
+  notice,
+  type Outcome,
+} from '../../release/outcome.ts';
+import { fileOf, findNewPipeline } from '../../release/pipelines/forgotten.ts';
+import type { SavedPipeline } from '../../release/pipelines/stash.ts';
+import { describeState } from '../../release/record/describe-state.ts';
+import { leftProblems, nameObject, readObjectStates } from '../../release/status/object-states.ts';
+import type { ReleaseDependencies } from '../../release/types.ts';
+import { concludeConflict, findConflict } from '../find-conflict.ts';
+import { savePipelines } from '../pipelines/save.ts';
+import { deleteSecrets, listOurSecrets } from '../secrets.ts';
+import type { Deletion } from './delete-claims.ts';
+import { eraseClaims } from './erase-claims.ts';
+import { uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
+import {
+  describeDeletions,
+  describeLeft,
+  finalState,
+  finishCommand,
+  nextSteps,
+  reportDeletions,
+  reportKept,
+  stateUnderPods,
+  type UninstallChoices,
+} from './messages.ts';
+import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+import { missingDeletePermission, protect } from './protect.ts';
+import { saveValues } from './save-values.ts';
+import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
+
+/**
+ * Runs a confirmed uninstall, unless someone has changed the release since. The order keeps data
+ * safe: protect the PVCs, let helm remove the release, wait for the pods to stop, and only then
+ * delete PVCs, each by name and uid. Every step can be repeated, so a later uninstall finishes an
+ * interrupted one.
+ * @returns how it ended, after the outcome event
+ */
+export async function* uninstallRelease(
+  deps: ReleaseDependencies,
+  plan: UninstallPlan,
+  options: UninstallChoices,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { target } = plan;
+  const reviewed = { target, live: plan.release };
+  const conflict = await findConflict(deps, reviewed, { goneIsFine: true });
+  if (conflict)
+    return yield* concludeConflict(
+      deps,
+      'The uninstall was not started',
+      conflict,
+      'Nothing was removed.',
+    );
+  const { saved, problem } = await prepare(deps, plan, options);
+  const refused = problem ?? (await protect(deps, plan, options));
+  if (refused)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: 'Nothing was removed.',
+      state: deps.writes.describe(`Release ${target.release} is unchanged.`),
+      problems: [refused],
+    });
+  for (const { pipeline, pod } of saved)
+    yield {
+      type: 'kept',
+      object: `pipeline ${pipeline} of ${pod}`,
+      why: `saved to ${fileOf({ pod, pipeline })}`,
+    };
+  const valuesFile = yield* saveValues(deps, options);
+  if (plan.release && !signal.aborted) {
+    const removed = yield* uninstallWithHelm(deps, plan, signal);
+    if (removed) return removed;
+  }
+  const held = plan.release ? yield* waitForRemoval(deps, plan, signal) : [];
+  if (signal.aborted) return yield* cancelled(deps, plan, options);
+  const stopped = yield* waitForPodsToStop(deps, plan, options.timeoutSeconds, signal);
+  if (signal.aborted) return yield* cancelled(deps, plan, options);
+  if (stopped.kind !== 'gone')
+    return yield* concludeFailed(deps.writes.any(), {
+      message: 'The release is removed, but not all of its pods have stopped.',
+      state: stateUnderPods(plan, options),
+      problems: [describeStuckPods(stopped, target)],
+      next: [finishCommand(plan, options)],
+    });
+  const deletions = options.deleteData
+    ? await eraseClaims(deps, plan, options.timeoutSeconds, signal)
+    : [];
+  yield* reportDeletions(deletions);
+  if (signal.aborted) return yield* cancelled(deps, plan, options, deletions);
+  yield* removeSecrets(deps, plan);
+  yield* reportKept(plan, options);
+  const left = deletions.filter(({ fate }) => fate !== 'gone');
+  if (left.length > 0)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: left.some(({ fate }) => fate === 'there')
+        ? 'The release is removed, but not all of its data.'
+        : 'The release is removed, but it is unknown whether all of its data is.',
+      state: describeLeft(left),
+      problems: left.flatMap(({ problem }) => problem ?? []),
+      next: [finishCommand(plan, options)],
+    });
+  const stuck = await readObjectStates(
+    deps.api,
+    target,
+    held.map(({ object }) => object),
+  );
+  const problems = leftProblems(stuck, target);
+  if (problems.length > 0)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: 'The release is removed, but not all of its objects.',
+      state: finalState(plan, options),
+      problems,
+    });
+  const unread = stuck.filter(({ state }) => state === 'unknown');
+  if (unread.length > 0)
+    yield notice(
+      `Could not check whether these objects are gone: ${unread.map((one) => nameObject(one, target)).join(', ')}`,
+      'warning',
+    );
+  return yield* concludeDone({
+    message: plan.release
+      ? `XERV is removed: release ${target.release} in namespace ${target.namespace}`
+      : `Release ${target.release} was already gone from namespace ${target.namespace}; ${options.deleteData ? 'its leftovers are removed too' : 'its data is kept'}`,
+    state: finalState(plan, options),
+    next: [
+      ...nextSteps(plan, { ...options, valuesFile }),
+      ...saved
+        .slice(0, 1)
+        .map((one) => `To install it with a saved pipeline, add --pipeline ${fileOf(one)}`),
+    ],
+  });
+}
+
+/** Checks what could stop the uninstall halfway, and saves the pipelines unless the data goes, too. */
+async function prepare(
+  deps: ReleaseDependencies,
+  plan: UninstallPlan,
+  { deleteData }: UninstallChoices,
+): Promise<{ readonly saved: readonly SavedPipeline[]; readonly problem?: Problem | undefined }> {
+  const { target, pods, forgotten, stashed } = plan;
+  const problem =
+    (deleteData ? await missingDeletePermission(deps, plan) : undefined) ??
+    (await findNewPipeline(deps, target.namespace, pods, forgotten));
+  if (problem || deleteData) return { saved: [], problem };
+  return savePipelines(deps, target.namespace, forgotten?.pipelines ?? [], stashed);
+}
+
+async function* cancelled(
+  { releases }: ReleaseDependencies,
+  plan: UninstallPlan,
+  options: UninstallChoices,
+  deletions: readonly Deletion[] = [],
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { namespace, release: name } = plan.target;
+  const read = await releases.history({ namespace, name });
+  return yield* concludeCancelled({
+    message: 'Cancelled.',
+    state: [
+      read.ok
+        ? describeState(read.value, plan.target)
+        : `Could not read the release's state: ${read.failure.message}`,
+      ...(ownClaims(plan).length > 0 ? [describeDeletions(deletions)] : []),
+    ].join(' '),
+    problems: deletions.flatMap(({ problem }) => problem ?? []),
+    next: [finishCommand(plan, options)],
+  });
+}
+
+/** Deletes the Secrets that this program created for the release. */
+async function* removeSecrets(
+  { api }: ReleaseDependencies,
+  { target, secrets }: UninstallPlan,
+): AsyncGenerator<ReleaseEvent, void> {
+  const ours = await listOurSecrets(api, target);
+  const names = [...new Set([...secrets, ...(ours.ok ? ours.value : [])])];
+  const left = await deleteSecrets(api, target.namespace, names);
+  for (const name of names.filter((one) => !left.includes(one)))
+    yield { type: 'removed', object: `Secret ${name}` };
+  if (left.length > 0)
+    yield notice(`Secrets that could not be removed: ${left.join(', ')}`, 'warning');
+}

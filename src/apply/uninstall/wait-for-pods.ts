@@ -1,0 +1,108 @@
+import type { Problem } from '../../base/errors.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { allWorkloadsOf, identityLabels } from '../../cluster/objects/manifest.ts';
+import { type Pod, pod } from '../../cluster/objects/objects.ts';
+import type { ApiResult, ReadApi } from '../../cluster/types.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import { describePod } from '../../release/rollout/pod-state.ts';
+import { isTransient } from '../../release/rollout/read-snapshot.ts';
+import type { ReleaseReader } from '../../release/types.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import type { UninstallPlan } from './plan-uninstall.ts';
+
+export type PodsStopped =
+  | { readonly kind: 'gone' }
+  | { readonly kind: 'stuck'; readonly pods: readonly Pod[] }
+  | { readonly kind: 'unknown'; readonly message: string };
+
+/** Added to the grace period, for unmounting volumes and for the kubelet's report. */
+const extraSeconds = 60;
+const defaultGraceSeconds = 30;
+const pauseMilliseconds = 300;
+
+/**
+ * Waits until all pods of the release are gone, and reports each change.
+ * @param timeoutSeconds by default the longest grace period plus a minute
+ */
+export async function* waitForPodsToStop(
+  { api, now, sleep }: ReleaseReader,
+  { target, release, manifest }: UninstallPlan,
+  timeoutSeconds: number | undefined,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, PodsStopped> {
+  const labels = identityLabels(target.release, release ? manifest : undefined);
+  const servers = allWorkloadsOf(manifest.filter(bundledServerOf));
+  const selectors = [
+    labels,
+    ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
+  ];
+  const startedAt = now();
+  let shown = '';
+  let pods: readonly Pod[] = [];
+  for (;;) {
+    const read = await listPods(api, target.namespace, selectors, signal);
+    if (signal.aborted) return { kind: 'stuck', pods };
+    if (!read.ok && !isTransient(read.failure))
+      return { kind: 'unknown', message: read.failure.message };
+    const elapsed = (now() - startedAt) / 1000;
+    if (read.ok) {
+      pods = read.value;
+      const states = pods.map((item) => describePod(item, true, now()));
+      const key = states.map(({ name, state }) => `${name} ${state}`).join();
+      if (key !== shown)
+        yield {
+          type: 'rollout',
+          ready: states.filter(({ state }) => state === 'ready').length,
+          wanted: 0,
+          pods: states,
+          claims: [],
+          elapsedSeconds: Math.round(elapsed),
+        };
+      shown = key;
+      if (pods.length === 0) return { kind: 'gone' };
+    }
+    const grace = Math.max(
+      ...pods.map(({ spec }) => spec.terminationGracePeriodSeconds ?? defaultGraceSeconds),
+      0,
+    );
+    if (elapsed >= (timeoutSeconds ?? grace + extraSeconds))
+      return read.ok ? { kind: 'stuck', pods } : { kind: 'unknown', message: read.failure.message };
+    await sleep(pauseMilliseconds, signal);
+  }
+}
+
+async function listPods(
+  api: ReadApi,
+  namespace: string,
+  selectors: readonly Readonly<Record<string, string>>[],
+  signal: AbortSignal,
+): Promise<ApiResult<Pod[]>> {
+  const reads = await Promise.all(
+    selectors.map((labels) =>
+      api.list(`${paths.pods(namespace)}${labelQuery(labels)}`, pod, signal),
+    ),
+  );
+  const value = reads.flatMap((read) => (read.ok ? read.value : []));
+  return reads.find(({ ok }) => !ok) ?? { ok: true, value };
+}
+
+/** Explains which pods do not stop, and what to do. */
+export function describeStuckPods(
+  stopped: Exclude<PodsStopped, { kind: 'gone' }>,
+  target: CommandTarget,
+): Problem {
+  if (stopped.kind === 'unknown')
+    return { message: 'Could not read whether the pods have stopped.', why: stopped.message };
+  const names = stopped.pods.map(({ metadata }) => metadata.name);
+  const first = names[0] ?? '';
+  const where = stopped.pods.map(
+    ({ metadata, spec }) =>
+      `${metadata.name}${spec.nodeName ? ` on node ${spec.nodeName}` : ''}${metadata.finalizers.length > 0 ? `, held by finalizer ${metadata.finalizers.join(', ')}` : ''}`,
+  );
+  return {
+    message: `${names.join(', ')} ${names.length === 1 ? 'does' : 'do'} not stop.`,
+    why: where.join('; '),
+    next: `See why: ${kubectlCommand(target, 'describe', 'pod', first)}\nOnly if the node is gone for good: ${kubectlCommand(target, 'delete', 'pod', first, '--force', '--grace-period=0')}`,
+  };
+}

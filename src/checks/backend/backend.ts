@@ -1,0 +1,210 @@
+import { bundledServerVersion } from '../../base/bundled-chart.ts';
+import { serverOf, servers } from '../../base/servers.ts';
+import { hasFeature } from '../../base/xerv-features.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { findCredentials } from '../../values/credentials.ts';
+import { printPath } from '../../values/path.ts';
+import { replicaRange, scalerOf } from '../../values/scale.ts';
+import { getNode } from '../../values/tree.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, warn } from '../verdicts.ts';
+import { unspokenScheme } from './unspoken-scheme.ts';
+
+const oneReplica: Remedy = {
+  text: 'Run one replica.',
+  changes: [{ path: ['replicaCount'], value: 1 }],
+};
+
+const backendOf = (input: Pick<Deployment, 'values'>) => input.values.dispatch.backend;
+
+/** The dispatch backend, and the settings that must match it. */
+export const backendChecks: readonly Check[] = [
+  {
+    id: 'XV-203',
+    category: 'backend',
+    title: 'Replicas with the memory backend do not need each other',
+    why: 'With the memory backend each replica has its own queue and pipelines: a client that reaches another pod finds neither its pipeline nor its workflow run.',
+    reads: 'dispatch.backend, replicaCount, the maximum of an autoscaler',
+    applies: (input) => backendOf(input) === 'memory',
+    run: ({ values }) => {
+      const { most } = replicaRange(values);
+      if (most <= 1) return pass('There is one replica.');
+      const scaler = scalerOf(values);
+      const off = { keda: ['keda', 'enabled'], hpa: ['autoscaling', 'enabled'] };
+      return fail('The memory backend supports only one replica.', {
+        evidence: [
+          scaler
+            ? `dispatch.backend: memory; ${off[scaler].join('.')}: true, at most ${most} replicas`
+            : `dispatch.backend: memory; replicaCount: ${most}`,
+        ],
+        remedies: [
+          scaler
+            ? {
+                text: 'Run one replica, without the autoscaler.',
+                changes: [
+                  { path: off[scaler], value: false },
+                  { path: ['replicaCount'], value: 1 },
+                ],
+              }
+            : oneReplica,
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-204',
+    category: 'backend',
+    title: 'Work is kept while no replica runs',
+    why: 'The memory backend keeps its queue in the process. Scaled to zero, all of it is lost, and nothing would wake XERV again.',
+    reads: 'dispatch.backend, keda.enabled, keda.minReplicaCount',
+    applies: (input) => backendOf(input) === 'memory' && input.values.keda.enabled,
+    run: ({ values }) =>
+      values.keda.minReplicaCount > 0
+        ? pass('At least one replica stays.')
+        : fail('With the memory backend XERV cannot be scaled to zero.', {
+            evidence: ['dispatch.backend: memory; keda.minReplicaCount: 0'],
+            remedies: [
+              {
+                text: 'Keep one replica.',
+                changes: [{ path: ['keda', 'minReplicaCount'], value: 1 }],
+              },
+            ],
+          }),
+  },
+  {
+    id: 'XV-206',
+    category: 'backend',
+    title: 'The backend does not change',
+    why: 'A new backend does not take over the work of the old one: queued work, and with raft its volumes, are left behind, and every pod is replaced.',
+    reads: 'dispatch.backend, live and requested',
+    needsTypedName: 'always',
+    applies: ({ live }) => live !== undefined,
+    run: ({ live, values }) => {
+      const before = getNode(live, ['dispatch', 'backend']) ?? 'memory';
+      const after = values.dispatch.backend;
+      if (before === after) return pass(`The backend stays ${after}.`);
+      return warn(`The backend changes from ${before} to ${after}; queued work does not move.`, {
+        evidence: [`dispatch.backend: ${before} in the live release, ${after} requested`],
+        remedies: [
+          {
+            text: 'Let queued work finish first, and back up the data. The existing PVCs are kept.',
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-207',
+    category: 'backend',
+    title: 'The values hold no password',
+    why: 'Values end up in helm’s release record and in the pod specs, where everyone who may read those can see them.',
+    reads: 'every value you set: URLs with a password, environment variables named like a secret',
+    applies: () => true,
+    run: ({ given }) => {
+      const found = findCredentials(given);
+      if (found.length === 0) return pass('None was found.');
+      return warn(`The values hold ${found.length === 1 ? 'a password' : 'passwords'}.`, {
+        evidence: found.map(({ path, kind }) =>
+          kind === 'url' ? `${printPath(path)}: a URL with a password` : printPath(path),
+        ),
+        remedies: [
+          {
+            text: 'Put it into a Secret and refer to it with valueFrom.secretKeyRef or extraEnvFrom.',
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-208',
+    category: 'backend',
+    title: 'The server’s certificate can be verified',
+    why: 'With an encrypted connection, such as tls://, XERV verifies the certificate against the CAs in its image. A private CA must be mounted, or the connection fails.',
+    reads: 'dispatch.redis.url, dispatch.nats.url, extraEnv (SSL_CERT_FILE, SSL_CERT_DIR)',
+    applies: ({ values }) => isEncrypted(values),
+    run: ({ values }) => {
+      const names = values.extraEnv.map(({ name }) => name);
+      const given = names.find((name) => name === 'SSL_CERT_FILE' || name === 'SSL_CERT_DIR');
+      if (given) return pass(`${given} is set.`);
+      return warn('The connection is encrypted, but no private CA is mounted.', {
+        evidence: [
+          `the URL starts with ${urlOf(values).split('://')[0]}://`,
+          'extraEnv: no SSL_CERT_FILE',
+        ],
+        remedies: [
+          {
+            text: 'If a private CA signed the certificate: mount the CA (extraVolumes, extraVolumeMounts) and set SSL_CERT_FILE in extraEnv.',
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-210',
+    category: 'backend',
+    title: 'Replicas share their work',
+    why: 'No public version of XERV up to January 2026 shares work between replicas, whatever image is built from it. Until one does, the pods work side by side: a client finds its pipelines and workflow runs only on the pod that it gave them to. With one replica that is always the same pod.',
+    reads: 'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA',
+    applies: (input) => backendOf(input) !== 'memory',
+    run: ({ values }) =>
+      hasFeature('sharedQueue', values.image)
+        ? pass(`They share it over ${values.dispatch.backend}.`)
+        : describeSeparatePods(values),
+  },
+];
+
+/** What the user gets until XERV shares work between replicas. */
+function describeSeparatePods(values: Deployment['values']): Verdict {
+  const { dispatch, keda } = values;
+  const server = serverOf(dispatch.backend);
+  const place = server ? servers[server].product : dispatch.backend;
+  const { least, most } = replicaRange(values);
+  const evidence = [`dispatch.backend: ${dispatch.backend}`];
+  if (scalerOf(values) === 'keda' && readsOnlyXerv(keda))
+    return warn(
+      `XERV ${bundledServerVersion} reports no work to KEDA, so ${least === 1 ? 'one replica stays' : `${least} replicas stay`}.`,
+      {
+        evidence,
+        remedies: [
+          {
+            text: 'Scale on CPU usage instead.',
+            flags: '--keda-triggers cpu',
+            changes: [
+              { path: ['keda', 'triggers', 'cpu', 'enabled'], value: true },
+              ...['pendingTraces', 'activeTraces', 'redisStreams', 'natsJetstream'].map((key) => ({
+                path: ['keda', 'triggers', key, 'enabled'],
+                value: false,
+              })),
+            ],
+          },
+        ],
+      },
+    );
+  return warn(
+    most === 1
+      ? `The queue is in the pod. Keeping it in ${place} needs a later XERV than ${bundledServerVersion}.`
+      : `Each pod has its own queue and pipelines. Sharing them over ${place} needs a later XERV than ${bundledServerVersion}.`,
+    { evidence },
+  );
+}
+
+function readsOnlyXerv({ triggers, extraTriggers }: Deployment['values']['keda']): boolean {
+  const { cpu, memory, cron } = triggers;
+  return !cpu.enabled && !memory.enabled && cron.length === 0 && extraTriggers.length === 0;
+}
+
+function urlOf({ dispatch }: Deployment['values']): string {
+  const server = serverOf(dispatch.backend);
+  return server ? dispatch[server].url : '';
+}
+
+function isEncrypted(values: Deployment['values']): boolean {
+  const server = serverOf(values.dispatch.backend);
+  const [scheme = ''] = urlOf(values).split('://');
+  return (
+    server !== undefined &&
+    servers[server].encrypted.includes(scheme) &&
+    // XV-201 reports it.
+    unspokenScheme(urlOf(values), values.image) === undefined
+  );
+}

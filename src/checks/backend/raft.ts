@@ -1,0 +1,129 @@
+import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { claims } from '../../facts/reads/claims.ts';
+import { workload } from '../../facts/reads/workload.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, unread, warn } from '../verdicts.ts';
+
+const isRaft = ({ values }: Pick<Deployment, 'values'>) => values.dispatch.backend === 'raft';
+
+/** The number of raft members. */
+export const raftChecks: readonly Check[] = [
+  {
+    id: 'XV-205',
+    category: 'backend',
+    title: 'The number of raft replicas tolerates a failure',
+    why: 'Raft works while more than half of its members are up: three survive the loss of one, five of two. An even number adds cost but no safety; two survive no loss.',
+    reads: 'dispatch.backend, replicaCount',
+    applies: isRaft,
+    run: ({ values: { replicaCount } }) => judgeMembers(replicaCount),
+  },
+  {
+    id: 'XV-209',
+    category: 'backend',
+    title: 'Raft members join and leave one at a time',
+    why: 'Raft members agree on who belongs to the cluster. Changing several at once can lose the majority, and the volume of a removed member holds stale state if it comes back.',
+    reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
+    applies: (input) => isRaft(input) && input.live !== undefined,
+    run: async ({ values: { replicaCount: after }, target }, cluster) => {
+      const live = await cluster.read(workload, 'the live StatefulSet');
+      if (live?.kind !== 'StatefulSet') return pass('There is no StatefulSet yet.');
+      const change: MemberChange = { name: live.name, before: live.replicas, after };
+      const verdict = judgeChange(change, target);
+      // Scaled to 0: the PVCs belong to the members that will come back.
+      if (after <= change.before || change.before === 0) return verdict;
+      const left = await judgeLeftoverClaims(change, target, cluster).catch(unread);
+      return [verdict, left].flat();
+    },
+  },
+];
+
+function judgeMembers(count: number) {
+  const evidence = [`replicaCount: ${count}`];
+  const use = (value: number, text: string): Remedy => ({
+    text,
+    changes: [{ path: ['replicaCount'], value }],
+  });
+  if (count === 1)
+    return warn('One raft replica: XERV is down whenever it is.', {
+      evidence,
+      remedies: [use(3, 'Run three.')],
+    });
+  if (count === 2)
+    return fail('Two raft replicas stop as soon as one of them is down.', {
+      evidence,
+      remedies: [use(3, 'Run three.')],
+    });
+  if (count > 0 && count % 2 === 0)
+    return warn(`${count} raft replicas tolerate no more failures than ${count - 1} do.`, {
+      evidence,
+      remedies: [use(count + 1, `Run ${count + 1}.`), use(count - 1, `Or ${count - 1}.`)],
+    });
+  return pass(
+    `${count} raft replicas survive the loss of ${Math.max(0, Math.ceil(count / 2) - 1)}.`,
+  );
+}
+
+interface MemberChange {
+  /** Name of the StatefulSet. */
+  readonly name: string;
+  readonly before: number;
+  readonly after: number;
+}
+
+function judgeChange({ name, before, after }: MemberChange, target: Deployment['target']): Verdict {
+  if (before === after) return pass('The number does not change.');
+  // From 0, all members return at once, with their volumes.
+  if (before === 0) return pass(`None runs; ${after} come back.`);
+  const evidence = [`StatefulSet: ${before} replicas, ${after} requested`];
+  if (after === 0)
+    return warn(`All ${before} members stop, and XERV with them; their PVCs are kept.`, {
+      evidence,
+      remedies: [
+        { text: 'Keep these PVCs: the members need them to come back.' },
+        { text: 'Or keep them running.', changes: [{ path: ['replicaCount'], value: before }] },
+      ],
+    });
+  if (after < before)
+    return warn(`Raft shrinks from ${before} to ${after} members.`, {
+      evidence,
+      remedies: [
+        {
+          text: 'When they have stopped, and before scaling up again, delete the PVCs of the removed members:',
+          command: deleteCommand(memberClaims(name, after, before), target),
+        },
+      ],
+    });
+  return pass(`Raft grows from ${before} to ${after} members.`, { evidence });
+}
+
+/** A new member that finds the outdated state of an earlier one disagrees with the others. */
+async function judgeLeftoverClaims(
+  { name, before, after }: MemberChange,
+  target: Deployment['target'],
+  cluster: Cluster,
+): Promise<Verdict | readonly Verdict[]> {
+  const existing = (await cluster.read(claims)).map((claim) => claim.name);
+  const left = memberClaims(name, before, after).filter((claim) => existing.includes(claim));
+  if (left.length === 0) return [];
+  return warn('New members would start with the data of earlier ones.', {
+    evidence: left.map((claim) => `PVC ${claim}: exists already, not used by a current member`),
+    remedies: [
+      {
+        text: 'Delete these PVCs first, unless you need their data:',
+        command: deleteCommand(left, target),
+      },
+    ],
+  });
+}
+
+/** `data` is the name of the chart's claim template. */
+function memberClaims(name: string, from: number, to: number): string[] {
+  return claimNames('data', name, to).slice(from);
+}
+
+function deleteCommand(claims: readonly string[], { namespace }: Deployment['target']) {
+  return cmd`kubectl -n ${namespace} delete pvc ${claims}`;
+}

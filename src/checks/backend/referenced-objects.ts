@@ -1,0 +1,204 @@
+import * as z from 'zod/mini';
+import { environmentVariable } from '../../base/environment-variable.ts';
+import type { Problem } from '../../base/errors.ts';
+import { serverOf, servers } from '../../base/servers.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { mapOf } from '../../cluster/objects/parts.ts';
+import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { pipelineSecretPath } from '../../values/pipeline.ts';
+import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
+import { getNode } from '../../values/tree.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, report } from '../verdicts.ts';
+import { adviseUrlSecret } from './url-secret.ts';
+
+/** Keeps only the keys, not the data. */
+const dataHolder = z.object({ data: mapOf(z.unknown()), binaryData: mapOf(z.unknown()) });
+
+const collections = { Secret: paths.secrets, ConfigMap: paths.configMaps } as const;
+
+/**
+ * Reports Secrets and ConfigMaps that the pods need but that are missing, lack a key or cannot be
+ * read. Leaves out those that the manifest contains or that we are about to create.
+ */
+export async function referenceProblems(
+  {
+    target,
+    objects,
+    effective,
+    namespaceState,
+    plannedSecrets = [],
+  }: Pick<Deployment, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  const { namespace } = target;
+  const server = serverOf(getNode(effective, ['dispatch', 'backend']));
+  const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
+  const own = new Set([
+    ...plannedSecrets.map(({ name }) => `Secret ${name}`),
+    ...objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+  ]);
+  const needed = neededObjects(workloadsOf(objects)).filter(
+    ({ kind, name }) => !own.has(`${kind} ${name}`),
+  );
+  const problems = await Promise.all(
+    needed.map(async (one): Promise<Verdict[]> => {
+      const isPipeline =
+        one.kind === 'Secret' && one.name === getNode(effective, pipelineSecretPath);
+      const gone = (problem: Problem) =>
+        report('fail', isPipeline ? { ...problem, next: givePipelineAgain } : problem);
+      if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
+      const path = `${collections[one.kind](namespace)}/${one.name}`;
+      const found = await api.get(path, dataHolder);
+      if (!found.ok)
+        return [
+          found.failure.kind === 'not-found'
+            ? gone(missing(one, namespace))
+            : report('unknown', unseen(one, namespace, found.failure)),
+        ];
+      const there = Object.keys({ ...found.value.data, ...found.value.binaryData });
+      const lacking = [...one.keys].filter((key) => !there.includes(key));
+      const isOfServer = one.kind === 'Secret' && one.name === serverSecret;
+      return Promise.all(
+        lacking.map(async (key) =>
+          report('fail', {
+            ...missingKey(one, namespace, key, there),
+            ...(server && isOfServer
+              ? await adviseUrlSecret(api, target, server, { name: one.name, key })
+              : {}),
+          }),
+        ),
+      );
+    }),
+  );
+  return problems.flat();
+}
+
+const givePipelineAgain =
+  'It is the Secret of the pipeline. Run the command again with --pipeline FILE to create a new Secret, or with --no-pipeline.';
+
+/** Without the namespace, the object cannot exist. */
+function withoutNamespace({ kind, name }: NeededObject, target: CommandTarget): Problem {
+  const { namespace } = target;
+  const create = kubectlCommand({ ...target, namespace: '' }, 'create', 'namespace', namespace);
+  return {
+    message: `${kind} ${name} does not exist, but the values name it: namespace ${namespace} does not exist yet.`,
+    why: 'The install would create the namespace, but its pods could not start without it.',
+    next:
+      giveUrlAgain(name) ??
+      `Leave the reference out, or create the namespace and then the ${kind} in it: ${create}`,
+  };
+}
+
+function unseen({ kind, name }: NeededObject, namespace: string, { message }: ApiFailure): Problem {
+  return {
+    message: `Could not see whether ${kind} ${name} exists in namespace ${namespace}.`,
+    why: message,
+    next: `Have someone with read access check: the pods cannot start without it.`,
+  };
+}
+
+function missing({ kind, name }: NeededObject, namespace: string): Problem {
+  return {
+    message: `${kind} ${name} does not exist in namespace ${namespace}, but the values name it.`,
+    why: 'The pods cannot start without it.',
+    next: giveUrlAgain(name) ?? 'Create it first, or name one that exists.',
+  };
+}
+
+/** What to do about a missing Secret that this program creates for a URL with a password. */
+function giveUrlAgain(name: string): string | undefined {
+  const backend = backendOfSecret(name);
+  if (!backend) return undefined;
+  const variable = environmentVariable({ name: `${backend}-url` });
+  return `It held the ${servers[backend].product} URL with its password. Set ${variable} to that URL, and the Secret is created again.`;
+}
+
+function missingKey(
+  { kind, name }: NeededObject,
+  namespace: string,
+  key: string,
+  keys: readonly string[],
+): Problem {
+  return {
+    message: `${kind} ${name} in namespace ${namespace} has no key ${key}.`,
+    why: keys.length > 0 ? `It has ${keys.join(', ')}.` : 'It is empty.',
+    next: 'Name an existing key, or add this one.',
+  };
+}
+
+/** A Secret or ConfigMap that pods need, and the keys that they use. */
+interface NeededObject {
+  readonly kind: 'Secret' | 'ConfigMap';
+  readonly name: string;
+  readonly keys: ReadonlySet<string>;
+}
+
+/** The common shape of all references to Secrets and ConfigMaps. */
+interface Reference {
+  readonly name?: string | null | undefined;
+  readonly optional?: boolean | null | undefined;
+  readonly items?: readonly { readonly key: string }[] | undefined;
+}
+
+/**
+ * Finds the Secrets and ConfigMaps without which containers do not start, from variables and
+ * volumes. Leaves out optional ones and pull secrets, which a pod may lack.
+ */
+export function neededObjects(workloads: readonly ManifestWorkload[]): readonly NeededObject[] {
+  const found = new Map<string, NeededObject & { readonly keys: Set<string> }>();
+  const need = (
+    kind: NeededObject['kind'],
+    reference: Reference | undefined,
+    keys: string[] = [],
+  ) => {
+    if (!reference?.name || reference.optional) return;
+    const { name, items = [] } = reference;
+    const entry = found.get(`${kind} ${name}`) ?? { kind, name, keys: new Set<string>() };
+    for (const key of [...keys, ...items.map((item) => item.key)]) entry.keys.add(key);
+    found.set(`${kind} ${name}`, entry);
+  };
+  for (const { object } of workloads) {
+    const spec = object.spec.template?.spec;
+    for (const container of [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]) {
+      for (const { valueFrom } of container.env) {
+        const { secretKeyRef, configMapKeyRef } = valueFrom ?? {};
+        if (secretKeyRef) need('Secret', secretKeyRef, [secretKeyRef.key]);
+        if (configMapKeyRef) need('ConfigMap', configMapKeyRef, [configMapKeyRef.key]);
+      }
+      for (const { secretRef, configMapRef } of container.envFrom) {
+        need('Secret', secretRef);
+        need('ConfigMap', configMapRef);
+      }
+    }
+    for (const { secret, configMap, projected } of spec?.volumes ?? []) {
+      need('Secret', secret && { ...secret, name: secret.secretName });
+      need('ConfigMap', configMap);
+      for (const source of projected?.sources ?? []) {
+        need('Secret', source.secret);
+        need('ConfigMap', source.configMap);
+      }
+    }
+  }
+  return [...found.values()];
+}
+
+export const referenceCheck: Check = {
+  id: 'XV-202',
+  category: 'backend',
+  title: 'The Secrets and ConfigMaps that the pods need exist',
+  why: 'A container whose Secret, ConfigMap or key is missing does not start.',
+  reads: 'names and keys of the Secrets and ConfigMaps that the rendered pods refer to',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the Secrets and ConfigMaps', (api) =>
+      referenceProblems(input, api),
+    );
+    return orPass(found, 'The Secrets and ConfigMaps that the pods need exist.');
+  },
+};

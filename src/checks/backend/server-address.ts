@@ -1,0 +1,205 @@
+import { type ServerName, serverOf, servers, urlKey } from '../../base/servers.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { anyObject, secret } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { unwrapOptional } from '../../facts/reads.ts';
+import { servicesOf } from '../../values/addresses.ts';
+import { addressPaths, isBundled } from '../../values/bundled-server.ts';
+import { connectionPaths } from '../../values/secrets.ts';
+import { isPasswordMisread, urlProblem } from '../../values/server-url.ts';
+import { getNode, type Path } from '../../values/tree.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, orPass, report, unanswered, unknown, warn } from '../verdicts.ts';
+import { unspokenScheme } from './unspoken-scheme.ts';
+import { adviseUrlSecret } from './url-secret.ts';
+
+type Input = Pick<Deployment, 'target' | 'effective' | 'objects' | 'plannedSecrets'>;
+
+/** The URL of Redis or NATS that the pods will get. */
+interface ServerUrl {
+  readonly text: string;
+  /** Where it stands, for messages. */
+  readonly name: string;
+  readonly isSecret: boolean;
+  /** The user's Secret that holds it. */
+  readonly source?: { readonly name: string; readonly key: string };
+}
+
+const withoutLineBreak = 'Write it again, without a line break: printf adds none, echo does.';
+
+const spokenInstead: Readonly<Record<ServerName, string>> = {
+  redis:
+    'Use redis://. If your Redis takes only TLS, put a proxy before it that adds it, such as stunnel.',
+  nats: 'Use nats://, or tls:// for an encrypted connection.',
+};
+
+/**
+ * Checks the address of Redis or NATS in the values or in their Secret, as XERV will read it. Never quotes
+ * a URL from a Secret.
+ */
+export async function serverAddressProblems(input: Input, api: ReadApi): Promise<Verdict[]> {
+  const { target, effective, objects } = input;
+  const server = serverOf(getNode(effective, ['dispatch', 'backend']));
+  if (server && isBundled(effective, server))
+    return addressPaths(effective, server).map((path) =>
+      warn(`${path.join('.')} is not used: the release runs its own ${servers[server].product}.`, {
+        remedies: [
+          { text: `Use your ${servers[server].product} instead.`, flags: `--no-${server}-bundled` },
+        ],
+      }),
+    );
+  const url = server && (await findUrl(api, server, input));
+  if (!url) return [];
+  const { text, name, isSecret, source } = url;
+  const problem = urlProblem(server, text);
+  if (problem) {
+    const message = `${name} ${problem}.`;
+    // Some clients trim white space.
+    if (urlProblem(server, text.trim()) === undefined)
+      return [report('warn', { message, next: withoutLineBreak })];
+    const next = `For example: ${servers[server].example}`;
+    const advice = source && (await adviseUrlSecret(api, target, server, source));
+    return [report('fail', { message, next, ...advice })];
+  }
+  const misread = report('warn', {
+    message: `${name} has a password that XERV cannot use.`,
+    why: 'Its NATS client sends the password as it stands in the URL, where characters such as / and = are encoded.',
+    next: 'Give NATS a password of letters and digits. To make one: openssl rand -hex 24',
+  });
+  const unspoken = unspokenScheme(text, {
+    tag: String(getNode(effective, ['image', 'tag']) ?? ''),
+  });
+  const own = namesOf('Service', objects);
+  const { missing, unseen } = await findServices(api, text, { namespace: target.namespace, own });
+  return [
+    ...(isPasswordMisread(server, text) ? [misread] : []),
+    ...(unspoken === undefined
+      ? []
+      : [
+          report('warn', {
+            message: `${name} begins with a scheme that XERV does not speak.`,
+            why: unspoken,
+            next: spokenInstead[server],
+          }),
+        ]),
+    ...(isSecret ? missing.slice(0, 1) : missing).map((service) =>
+      fail(
+        isSecret
+          ? `${name} names a Service that does not exist.`
+          : `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`,
+        unreachable(server),
+      ),
+    ),
+    // The server's answer would quote a part of the URL.
+    ...unseen.map((verdict) => (isSecret ? unknown(verdict.message) : verdict)),
+  ];
+}
+
+/** @returns undefined if there is none, if the chart makes its Secret, or if XV-202 reports what is missing */
+async function findUrl(
+  api: ReadApi,
+  server: ServerName,
+  { target, effective, objects, plannedSecrets = [] }: Input,
+): Promise<ServerUrl | undefined> {
+  const { url, existingSecret } = connectionPaths(server);
+  const read = (path: Path) => String(getNode(effective, path) ?? '');
+  const secretName = read(existingSecret);
+  const inValues = url.join('.');
+  if (secretName === '') {
+    const text = read(url);
+    return text === '' ? undefined : { text, name: inValues, isSecret: false };
+  }
+  if (namesOf('Secret', objects).includes(secretName)) return undefined;
+  const planned = plannedSecrets.find(({ name }) => name === secretName);
+  if (planned) {
+    const text = planned.pending.material.reveal();
+    return { text, name: inValues, isSecret: true };
+  }
+  const found = await api.get(`${paths.secrets(target.namespace)}/${secretName}`, secret);
+  const key = read(['dispatch', server, 'existingSecretKey']) || urlKey;
+  const data = unwrapOptional(found)?.data[key];
+  if (data === undefined) return undefined;
+  const text = Buffer.from(data, 'base64').toString();
+  const name = `Secret ${secretName}: the value under ${key}`;
+  const source = { name: secretName, key };
+  return { text, name, isSecret: true, source };
+}
+
+const namesOf = (wanted: string, objects: readonly ManifestObject[]) =>
+  objects.filter(({ kind }) => kind === wanted).map(({ metadata }) => metadata.name);
+
+function unreachable(server: ServerName): Pick<Verdict, 'evidence' | 'remedies'> {
+  const { product } = servers[server];
+  return {
+    evidence: [`No pod could reach ${product}.`],
+    remedies: [
+      {
+        text: `Give the address of your ${product}, or a Secret that holds it.`,
+        flags: `--${server}-url URL, or --${server}-secret NAME`,
+      },
+      {
+        text: `Or let the release run a ${product}, for trying out.`,
+        flags: `--${server}-bundled`,
+      },
+    ],
+  };
+}
+
+/**
+ * Finds Services in an address that do not exist, such as the examples in the presets. A two-part name
+ * may also be a host outside the cluster, unless its second part is a namespace.
+ */
+async function findServices(
+  api: ReadApi,
+  address: string,
+  { namespace, own }: { readonly namespace: string; readonly own: readonly string[] },
+) {
+  const named = address.split(',').flatMap((one) =>
+    servicesOf(one, namespace)
+      .filter(({ name }) => !own.includes(name))
+      .map((service) => ({
+        service,
+        mayBeOutside: one.includes(`${service.name}.`) && !/\.svc\b/.test(one),
+      })),
+  );
+  const answers = await Promise.all(
+    named.map(async ({ service, mayBeOutside }) => {
+      const path = `${paths.services(service.namespace)}/${service.name}`;
+      const found = await optional(api.get(path, anyObject));
+      if (found.ok && found.value) return { answer: found, missing: [] };
+      if (mayBeOutside) {
+        const space = await optional(api.get(paths.namespace(service.namespace), anyObject));
+        if (!space.ok || !space.value) return { answer: space, missing: [] };
+      }
+      return { answer: found, missing: found.ok ? [service] : [] };
+    }),
+  );
+  return {
+    missing: answers.flatMap(({ missing }) => missing),
+    unseen: unanswered(
+      'the backend’s Service',
+      answers.map(({ answer }) => answer),
+    ),
+  };
+}
+
+export const serverAddressCheck: Check = {
+  id: 'XV-201',
+  category: 'backend',
+  title: 'The backend’s address can work',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If you have no server, --redis-bundled or --nats-bundled runs one for trying out.',
+  reads:
+    'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the backend’s address', (api) =>
+      serverAddressProblems(input, api),
+    );
+    return orPass(found, 'The backend’s address can work.');
+  },
+};

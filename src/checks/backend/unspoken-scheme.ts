@@ -1,0 +1,22 @@
+import { hasFeature, xervFeatures } from '../../base/xerv-features.ts';
+
+/** What XERV needs for the schemes that not every version speaks. */
+const features = {
+  rediss: 'encryptedRedis',
+  ws: 'natsWebSockets',
+  wss: 'natsWebSockets',
+} as const;
+
+/**
+ * Why XERV cannot connect to a server's URL, because of its scheme.
+ * @param url the first one counts, if there are several
+ * @returns undefined if it can
+ */
+export function unspokenScheme(
+  url: string,
+  image: { readonly tag: string | number },
+): string | undefined {
+  const [scheme = ''] = url.trim().split('://');
+  const feature = Object.hasOwn(features, scheme) && features[scheme as keyof typeof features];
+  return feature && !hasFeature(feature, image) ? xervFeatures[feature].missing : undefined;
+}

@@ -1,0 +1,238 @@
+import { explainRefusal } from '../../cluster/failures/refusal.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { dryRun } from '../../facts/reads/change.ts';
+import { quotas } from '../../facts/reads/quotas.ts';
+import { workload } from '../../facts/reads/workload.ts';
+import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { serviceNumbersCheck } from '../network/service-numbers.ts';
+import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
+import { immutableFieldCheck } from '../release/immutable-fields.ts';
+import { foreignObjectCheck } from '../release/ownership.ts';
+import { runCheck } from '../run.ts';
+import { objectShortages, type Quota } from '../shared/quotas.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
+import { namespaceCheck } from './namespace.ts';
+import { permissionCheck } from './permissions.ts';
+import {
+  countOf,
+  type DryRunResult,
+  describeNamespaceRefusals,
+  describeRefusal,
+  describeReleaseName,
+  isForReleaseName,
+  isNamespaceReason,
+  isPodResult,
+  podSecurity,
+} from './refusals.ts';
+
+/** XV-103 and XV-104 report these refusals. */
+const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
+
+/** Checks that report the same problem with better remedies, by the reason of the refusal. */
+const checksForReason: Readonly<Record<string, readonly Check[]>> = {
+  forbidden: [permissionCheck, namespaceCheck],
+  immutable: [immutableFieldCheck],
+  invalid: [immutableFieldCheck],
+  conflict: [foreignObjectCheck],
+  exists: [foreignObjectCheck],
+  taken: [serviceNumbersCheck],
+  'namespace-missing': [namespaceCheck],
+  'namespace-terminating': [namespaceCheck],
+};
+/** Their problems name each object that they concern; the others concern all. */
+const aboutObjects: ReadonlySet<Check> = new Set([immutableFieldCheck, foreignObjectCheck]);
+
+/** The API server's own answers to the rendered objects. */
+export const apiServerChecks: readonly Check[] = [
+  {
+    id: 'XV-102',
+    category: 'cluster',
+    title: 'The API server accepts every object',
+    why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm runs into them object by object, with half of the release already created.',
+    reads: 'the API server’s answer to each rendered object, sent as a dry run',
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => judge(await cluster.read(dryRun), input, cluster),
+  },
+  {
+    id: 'XV-104',
+    category: 'cluster',
+    title: 'Every object fits the namespace’s quota',
+    why: 'Whatever exceeds the quota is refused: helm stops halfway, or the pods never appear.',
+    reads:
+      'the API server’s answer to each rendered object and to a pod of each template; object count quotas, against everything to be created',
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => {
+      const [results, room, changes] = await awaitAll([
+        cluster.read(dryRun, 'the quota'),
+        cluster.ifKnown(quotas),
+        rolloutsOf(input, cluster),
+      ]);
+      return judgeQuota(results, room ?? [], changes, input);
+    },
+  },
+];
+
+async function judge(
+  results: readonly DryRunResult[],
+  input: Deployment,
+  cluster: Cluster,
+): Promise<readonly Verdict[]> {
+  const { target } = input;
+  const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {
+    if (reportedElsewhere.has(reason)) return true;
+    const name = object.replace('/', ' ');
+    const found = (checksForReason[reason] ?? []).map(async (check) =>
+      (await runCheck(check, input, cluster)).some(
+        ({ status, message }) =>
+          status === 'fail' && (!aboutObjects.has(check) || message.includes(name)),
+      ),
+    );
+    return (await Promise.all(found)).includes(true);
+  };
+  const refusals = await Promise.all(
+    results
+      .filter(({ outcome }) => outcome === 'refused')
+      .map(async (one) => ({ one, isReported: await isReportedElsewhere(one) })),
+  );
+  const refused = refusals.flatMap(({ one, isReported }) => (isReported ? [] : [one]));
+  const reported = refusals.flatMap(({ one, isReported }) =>
+    isReported && !isPodResult(one) ? [one] : [],
+  );
+  // It does not matter whether this user may create pods: their controller creates them.
+  const unclear = results.filter(
+    (one) =>
+      one.outcome === 'unknown' &&
+      (!isPodResult(one) || ['policy', 'admission'].includes(one.reason)),
+  );
+  const warned = results.flatMap(({ object, warnings }) =>
+    warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
+  );
+  const live = input.live && (await cluster.hint(workload));
+  const misnamed = refused.filter((one) => isForReleaseName(one, input));
+  const verdicts = [
+    ...describeReleaseName(misnamed, input),
+    ...refused
+      .filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one))
+      .map((one) => describeRefusal(one, input, live)),
+    ...describeNamespaceRefusals(refused, target.namespace),
+    ...unclear.map(({ object, reason, message }) =>
+      unknown(`${object}: ${unknownReasons[reason] ?? 'the API server gave no verdict'}.`, {
+        evidence: [message],
+      }),
+    ),
+    ...(warned.length > 0
+      ? [warn('The API server warns about some objects.', { evidence: [...new Set(warned)] })]
+      : []),
+  ];
+  if (verdicts.length > 0) return verdicts;
+  if (reported.length > 0)
+    return [
+      skip(`The API server refuses ${countOf(reported)}; see the checks for what is in the way.`, {
+        evidence: reported.map(({ message }) => message),
+      }),
+    ];
+  return [summarise(results)];
+}
+
+function summarise(results: readonly DryRunResult[]): Verdict {
+  const count = (outcome: DryRunResult['outcome']) =>
+    results.filter((one) => one.outcome === outcome).length;
+  const elsewhere = results.some((one) => one.elsewhere);
+  if (count('skipped') > 0)
+    return skip(
+      `The namespace does not exist yet: ${count('skipped')} of ${results.length} objects could not be checked elsewhere.`,
+    );
+  return pass(
+    elsewhere
+      ? 'The API server accepts every object’s fields; the quota, rights and policies of a namespace that does not exist yet cannot be checked.'
+      : 'The API server accepts every object.',
+  );
+}
+
+const otherAccount =
+  'it is refused with another ServiceAccount than it will have, which does not exist yet';
+const unknownReasons: Readonly<Record<string, string>> = {
+  policy: otherAccount,
+  admission: otherAccount,
+  'no-dry-run': 'a webhook that does not support dry runs decides about it',
+  timeout: 'the API server did not answer in time',
+};
+
+/** New Secrets that are not in the chart: helm's next release record, and ours for URLs with a password. */
+const futureSecrets = ({ plannedSecrets = [] }: Deployment): ManifestObject[] =>
+  [
+    'sh.helm.release.v1',
+    ...plannedSecrets.flatMap(({ name, exists }) => (exists ? [] : [name])),
+  ].map((name) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name, labels: {}, annotations: {} },
+  }));
+
+function judgeQuota(
+  results: readonly DryRunResult[],
+  quotas: readonly Quota[],
+  changes: Rollouts,
+  input: Deployment,
+): Verdict {
+  const {
+    objects,
+    target: { namespace },
+  } = input;
+  const isIrrelevant = irrelevantRefusal(objects, changes);
+  const refused = results.filter(
+    (one) => one.reason === 'quota' && one.outcome === 'refused' && !isIrrelevant(one),
+  );
+  if (refused.length > 0)
+    return fail(
+      `The quota of namespace ${namespace} is too small, or requires resources to be set.`,
+      {
+        evidence: refused.map(({ object, message }) => `${object}: ${message}`),
+        remedies: [{ text: explainRefusal({ reason: 'quota', names: [] }).next }],
+      },
+    );
+  if (results.some(({ elsewhere }) => elsewhere))
+    return skip(`Namespace ${namespace} does not exist yet, so it has no quota.`);
+  // The dry run judged each object alone; together they may exceed the quota. Existing objects
+  // already count as used.
+  const created = new Set(results.filter(({ isNew }) => isNew).map(({ object }) => object));
+  const added = objects.filter(
+    ({ kind, metadata }) =>
+      created.has(`${kind}/${metadata.name}`) && (metadata.namespace ?? namespace) === namespace,
+  );
+  const secrets = futureSecrets(input);
+  const short = objectShortages(quotas, [...added, ...secrets]);
+  const isOnlySecrets =
+    short.length > 0 && short.every((text) => /: (?:count\/)?secrets: /.test(text));
+  if (isOnlySecrets && input.live) {
+    const { next: text, ...more } = explainRefusal(
+      { reason: 'record-quota', names: [input.target.release] },
+      input.target,
+    );
+    return fail(`The quota of namespace ${namespace} has no room for helm’s next record.`, {
+      evidence: short,
+      remedies: [{ text, ...more }],
+    });
+  }
+  if (short.length > 0)
+    return fail(`The quota of namespace ${namespace} has no room for everything to be created.`, {
+      evidence: short,
+      remedies: [
+        { text: 'Drop what you do not need, or ask the namespace’s owner to raise the quota.' },
+      ],
+    });
+  const untried = results.filter(
+    (one) => !isPodResult(one) && (one.outcome === 'unknown' || one.reason === 'forbidden'),
+  );
+  if (quotas.length > 0 && untried.length > 0)
+    return unknown(`The API server did not try ${countOf(untried)} against the quota.`, {
+      evidence: untried.map(({ object, message }) => `${object}: ${message}`),
+    });
+  return pass('No object exceeds the quota.');
+}

@@ -1,0 +1,87 @@
+import type { Problem } from '../../base/errors.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { checkPermissions } from '../../cluster/api/permissions.ts';
+import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
+import { namespace as namespaceObject } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { unwrapOptional } from '../../facts/reads.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, report, unanswered } from '../verdicts.ts';
+
+/** Reports a namespace that is being deleted, or that is missing and the user may not create. */
+async function findProblems(
+  { target, namespaceState, contextNamespace }: Deployment,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  const { namespace } = target;
+  if (namespaceState === 'terminating') {
+    const [held, holders] = await Promise.all([
+      namespaceBlockers(api, namespace),
+      findNamespaceHolders(api, target),
+    ]);
+    return [
+      {
+        message: `Namespace ${namespace} is being deleted.`,
+        why: ['Nothing can be created in it any more.', ...held].join('\n'),
+        next:
+          held.length === 0
+            ? 'Wait until it is gone, or choose another one.'
+            : 'Remove what holds it, or choose another one.',
+      },
+      ...holders,
+    ].map((problem) => report('fail', problem));
+  }
+  if (namespaceState === 'present') return [];
+  // Asks again for the reason why the state is unknown.
+  if (
+    namespaceState !== 'absent' &&
+    unwrapOptional(await api.get(paths.namespace(namespace), namespaceObject))
+  )
+    return [];
+  const permission = { verb: 'create', group: '', resource: 'namespaces' };
+  const answers = await checkPermissions(api, [permission]);
+  if (!answers.some((answer) => answer.ok && !answer.value))
+    return unanswered('your permission to create the namespace', answers);
+  return [
+    report('fail', {
+      message: `Namespace ${namespace} does not exist, and you may not create it.`,
+      next: 'Ask a cluster admin to create it, or choose an existing one.',
+      ...useContextNamespace({ contextNamespace }),
+    }),
+  ];
+}
+
+/** What blocks the deletion of a namespace, in its controller's words. */
+async function namespaceBlockers(api: ReadApi, name: string): Promise<string[]> {
+  const found = await api.get(paths.namespace(name), namespaceObject);
+  if (!found.ok) return [];
+  return found.value.status.conditions
+    .filter(({ type, status }) => status === 'True' && /Finalizers|Failure/.test(type))
+    .map(({ message }) => message ?? '')
+    .filter((message) => message !== '');
+}
+
+/** Suggests the context's namespace to a user who has no access to this one. */
+export function useContextNamespace({
+  contextNamespace: own,
+}: Pick<Deployment, 'contextNamespace'>): Pick<Problem, 'next'> {
+  return own
+    ? { next: `The namespace of your context is ${own.namespace}. To use it: ${own.command}` }
+    : {};
+}
+
+export const namespaceCheck: Check = {
+  id: 'XV-101',
+  category: 'cluster',
+  title: 'The namespace exists or can be created',
+  why: 'A namespace that is being deleted accepts nothing new, and a missing one can be installed into only by users who may create it.',
+  reads: 'the namespace and its phase; whether you may create namespaces',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the namespace', (api) => findProblems(input, api));
+    return orPass(found, 'The namespace exists or can be created.');
+  },
+};

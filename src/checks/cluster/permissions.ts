@@ -1,0 +1,142 @@
+import type { Problem } from '../../base/errors.ts';
+import {
+  checkPermissions,
+  describePermission,
+  type Permission,
+} from '../../cluster/api/permissions.ts';
+import { discoverResources, groupOf, kindKey } from '../../cluster/api/resources.ts';
+import { isKeptOnUninstall, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, report, skip, unanswered } from '../verdicts.ts';
+
+/** Objects with which helm does the same, and the permissions that it needs for it. */
+interface Work {
+  readonly objects: readonly ManifestObject[];
+  readonly verbs: readonly string[];
+}
+
+/** helm 4 creates objects by applying them on the server, which is a patch as well. */
+const creating = (serverSide: boolean) => ['get', 'create', ...(serverSide ? ['patch'] : [])];
+const changing = ['get', 'patch'];
+const deleting = ['get', 'delete'];
+
+/** Permissions that helm and we need besides: for helm's record, our Secrets, pods and PVCs. */
+function ownPermissions(namespace: string): Permission[] {
+  return [
+    ...['get', 'list', 'create', 'update', 'delete'].map((verb) => ({
+      verb,
+      group: '',
+      resource: 'secrets',
+      namespace,
+    })),
+    { verb: 'list', group: '', resource: 'pods', namespace },
+    { verb: 'list', group: '', resource: 'persistentvolumeclaims', namespace },
+  ];
+}
+
+interface PermissionInput {
+  readonly namespace: string;
+  readonly action: 'install' | 'upgrade' | 'uninstall';
+  readonly work: readonly Work[];
+}
+
+/**
+ * Lists the missing permissions in one problem. Asks first whether the user may do everything in
+ * the namespace.
+ */
+async function permissionProblems(
+  api: ReadApi,
+  { namespace, action, work }: PermissionInput,
+  signal?: AbortSignal,
+): Promise<{ readonly problems: Problem[]; readonly unseen: Verdict[] }> {
+  const all = { verb: '*', group: '*', resource: '*', namespace };
+  const [everything] = await checkPermissions(api, [all], signal);
+  if (everything?.ok && everything.value) return { problems: [], unseen: [] };
+  const { found: resources, failed } = await discoverResources(
+    api,
+    work.flatMap(({ objects }) => objects),
+    signal,
+  );
+  const permissionsFor = ({ objects, verbs }: Work) =>
+    objects.flatMap((object): Permission[] => {
+      const resource = resources.get(kindKey(object));
+      if (!resource) return [];
+      return verbs.map((verb) => ({
+        verb,
+        group: groupOf(object.apiVersion),
+        resource: resource.plural,
+        ...(resource.namespaced ? { namespace } : {}),
+      }));
+    });
+  const needed = uniquePermissions([...work.flatMap(permissionsFor), ...ownPermissions(namespace)]);
+  const granted = await checkPermissions(api, needed, signal);
+  const missing = needed.filter((_, index) => {
+    const answer = granted[index];
+    return answer?.ok && !answer.value;
+  });
+  const unseen = unanswered('your permissions', [...failed, ...granted]);
+  if (missing.length === 0) return { problems: [], unseen };
+  const problem = {
+    message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
+    why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
+    next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context. If you have a namespace of your own, name it with -n.',
+  };
+  return { problems: [problem], unseen };
+}
+
+/** Like {@link permissionProblems}, for the deletion of a release. */
+export const uninstallPermissionProblems = (
+  api: ReadApi,
+  namespace: string,
+  objects: readonly ManifestObject[],
+  signal?: AbortSignal,
+): Promise<Problem[]> =>
+  permissionProblems(
+    api,
+    { namespace, action: 'uninstall', work: [{ objects, verbs: deleting }] },
+    signal,
+  ).then(({ problems }) => problems);
+
+function uniquePermissions(permissions: readonly Permission[]): Permission[] {
+  return [...new Map(permissions.map((item) => [describePermission(item), item])).values()];
+}
+
+async function judgePermissions(
+  { target: { namespace }, objects, record, serverSide = false }: Deployment,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  if (objects.length === 0) return [skip('There are no rendered objects to check.')];
+  const live = record?.status === 'uninstalled' ? undefined : record;
+  const former = live?.manifest.objects ?? [];
+  const [before, wanted] = [former, objects].map((some) => new Set(some.map(keyOf)));
+  const work = [
+    { objects: objects.filter((one) => !before?.has(keyOf(one))), verbs: creating(serverSide) },
+    { objects: objects.filter((one) => before?.has(keyOf(one))), verbs: changing },
+    // helm 3 reports success even if it may not delete them.
+    {
+      objects: former.filter((one) => !wanted?.has(keyOf(one)) && !isKeptOnUninstall(one)),
+      verbs: deleting,
+    },
+  ];
+  const action = live ? 'upgrade' : 'install';
+  const { problems, unseen } = await permissionProblems(api, { namespace, action, work });
+  return [...problems.map((problem) => report('fail', problem)), ...unseen];
+}
+
+export const permissionCheck: Check = {
+  id: 'XV-105',
+  category: 'cluster',
+  title: 'You have the permissions that the change needs',
+  why: 'helm would stop at the first object you may not create, with half of the release created.',
+  reads:
+    'whether you may do what this helm does with each object: get, create, patch or delete; and read Secrets, pods and PVCs',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('your permissions', (api) => judgePermissions(input, api));
+    return orPass(found, 'You have the permissions that the change needs.');
+  },
+};

@@ -1,0 +1,148 @@
+import { typedCommand } from '../../cli/own-command.ts';
+import {
+  asClause,
+  explainRefusal,
+  type RefusalReason,
+  readRefusal,
+} from '../../cluster/failures/refusal.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import type { dryRun } from '../../facts/reads/change.ts';
+import type { workload } from '../../facts/reads/workload.ts';
+import type { ValueOf } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { correctName } from '../../values/target-names.ts';
+import type { Remedy, Verdict } from '../types.ts';
+import { fail } from '../verdicts.ts';
+
+/** The API server's answer to one object of the dry run. */
+export type DryRunResult = ValueOf<typeof dryRun>[number];
+
+/** Undefined if there is none, or if it could not be read. */
+type LiveWorkload = ValueOf<typeof workload> | undefined;
+
+/** Wording of the API server: a warning for a workload, a refusal for a pod. */
+export const podSecurity = /would violate PodSecurity/;
+
+export const isPodResult = ({ object }: DryRunResult) => object.startsWith('Pod/');
+
+export const countOf = ({ length }: readonly DryRunResult[]) =>
+  `${length} object${length === 1 ? '' : 's'}`;
+
+/** Reasons that concern the whole namespace. They are reported once, not for each object. */
+const namespaceReasons = {
+  forbidden: (objects: string, namespace: string) =>
+    `You may not create or change ${objects} in namespace ${namespace}`,
+  'namespace-missing': (objects: string, namespace: string) =>
+    `Namespace ${namespace} does not exist, so the API server refuses ${objects}`,
+  'namespace-terminating': (objects: string, namespace: string) =>
+    `Namespace ${namespace} is being deleted and takes none of ${objects}`,
+};
+export const isNamespaceReason = (reason: string) => Object.hasOwn(namespaceReasons, reason);
+
+/** One verdict for each reason that concerns the whole namespace. */
+export function describeNamespaceRefusals(
+  refused: readonly DryRunResult[],
+  namespace: string,
+): readonly Verdict[] {
+  return Object.entries(namespaceReasons).flatMap(([reason, say]) => {
+    const same = refused.filter((one) => one.reason === reason);
+    if (same.length === 0) return [];
+    return fail(`${say(countOf(same), namespace)}.`, {
+      evidence: same.map(({ object, message }) => `${object}: ${message}`),
+      remedies: [{ text: explainRefusal({ reason: reason as RefusalReason, names: [] }).next }],
+    });
+  });
+}
+
+/** The value that names a class which a pod refers to. */
+const classPaths: Readonly<Record<string, string>> = {
+  PriorityClass: 'priorityClassName',
+  RuntimeClass: 'runtimeClassName',
+};
+
+/** Explains why the API server refuses one object. */
+export function describeRefusal(
+  result: DryRunResult,
+  input: Deployment,
+  live: LiveWorkload,
+): Verdict {
+  const { object, reason, message } = result;
+  const refusal = readRefusal(message) ?? { reason: reason as RefusalReason, names: [] };
+  const { message: why, next: text, ...more } = explainRefusal(refusal, input.target);
+  const path = refusal.reason === 'class-missing' && classPaths[refusal.names[0] ?? ''];
+  return fail(`${object}: ${asClause(why)}.`, {
+    evidence: [message],
+    remedies: [
+      ...(reason === 'conflict' && /\.spec\.replicas\b/.test(message)
+        ? replicaRemedies(object, input, live)
+        : []),
+      { text, ...more },
+      ...(path
+        ? [{ text: 'Or leave it out.', changes: [{ path: [path], value: undefined }] }]
+        : []),
+    ],
+  });
+}
+
+/** Someone else scaled the workload. If both set the same number, there is no conflict. */
+function replicaRemedies(
+  object: string,
+  { values, target }: Deployment,
+  live: LiveWorkload,
+): Remedy[] {
+  if (!live || object !== `${live.kind}/${live.name}`) return [];
+  const { kind, name, replicas } = live;
+  const keep: Remedy = {
+    text: `Keep the current number of replicas: ${replicas}.`,
+    changes: [{ path: ['replicaCount'], value: replicas }],
+  };
+  // XV-203 refuses more than one replica with the memory backend.
+  const canKeep = values.dispatch.backend !== 'memory' || replicas <= 1;
+  return [
+    ...(canKeep ? [keep] : []),
+    {
+      text: `${canKeep ? 'Or set' : 'Set'} it to the number in the values:`,
+      command: cmd`kubectl -n ${target.namespace} scale ${kind.toLowerCase()}/${name} --replicas=${values.replicaCount}`,
+    },
+  ];
+}
+
+/** Whether the API server refuses a Service because the release's name begins with a digit. */
+export const isForReleaseName = (
+  { object, message }: DryRunResult,
+  { target }: Deployment,
+): boolean =>
+  /^\d/.test(target.release) &&
+  object.startsWith(`Service/${target.release.slice(0, 40)}`) &&
+  message.includes('DNS-1035');
+
+/** One verdict for all Services that are named after the release. */
+export function describeReleaseName(
+  refused: readonly DryRunResult[],
+  { target, live }: Deployment,
+): readonly Verdict[] {
+  if (refused.length === 0) return [];
+  const release = correctName('release', target.release);
+  const rename: Remedy = {
+    text: 'Or keep the release name, and give its objects another one.',
+    changes: [{ path: ['fullnameOverride'], value: release }],
+  };
+  return [
+    fail(
+      `Release ${target.release} begins with a digit, but the names of its Services must begin with a letter.`,
+      {
+        evidence: refused.map(({ object }) => `${object}: the API server refuses the name`),
+        // For a running release, another name would mean new, empty volumes.
+        remedies: live
+          ? [{ text: 'Keep the fullnameOverride that the release was installed with.' }]
+          : [
+              {
+                text: 'Choose another release name.',
+                command: typedCommand({ ...target, release }),
+              },
+              rename,
+            ],
+      },
+    ),
+  ];
+}

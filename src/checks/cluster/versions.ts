@@ -1,0 +1,68 @@
+import { bundledChartVersion, isNewerChart } from '../../base/bundled-chart.ts';
+import { release } from '../../facts/reads/release.ts';
+import { server } from '../../facts/reads/server.ts';
+import type { Check } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+
+/** The oldest Kubernetes that the chart supports: 1.25. */
+const oldestMinor = 25;
+
+/** An old copy of this program must not downgrade a release unasked. */
+export const chartVersionCheck: Check = {
+  id: 'XV-904',
+  category: 'release',
+  title: 'This program’s chart is not older than the release’s',
+  why: 'An older chart takes the release back to an older XERV, which may not read the data of the newer one. npx keeps the version that it downloaded first, so your copy of this program may be old.',
+  reads: "the chart version in helm's release record",
+  needsTypedName: 'always',
+  applies: ({ action }) => action !== 'install',
+  run: async (_, cluster) => {
+    const { installed, chartVersion } = await cluster.read(release, "helm's release record");
+    if (!installed) return pass('Nothing is installed.');
+    if (chartVersion === '') return unknown("helm's release record names no chart version.");
+    if (!isNewerChart(chartVersion, bundledChartVersion))
+      return pass(`The release has chart ${chartVersion}.`);
+    return warn(
+      `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. Use npx create-xerv-deploy@latest.`,
+    );
+  },
+};
+
+/** Versions of Kubernetes, helm and the chart. */
+export const versionChecks: readonly Check[] = [
+  {
+    id: 'XV-106',
+    category: 'cluster',
+    title: 'Kubernetes is new enough',
+    why: 'Kubernetes before 1.25 lacks kinds and fields that the chart uses.',
+    reads: 'the version of the API server',
+    applies: () => true,
+    run: async (_, cluster) => {
+      const { gitVersion, minor } = await cluster.read(server);
+      if (minor >= oldestMinor) return pass(`It is ${gitVersion}.`);
+      return fail(`Kubernetes ${gitVersion} is older than 1.${oldestMinor}.`, {
+        evidence: [`server: ${gitVersion}`],
+        remedies: [{ text: `Upgrade the cluster to 1.${oldestMinor} or newer.` }],
+      });
+    },
+  },
+  {
+    id: 'XV-108',
+    category: 'cluster',
+    title: 'helm itself is maintained',
+    why: 'helm 3 gets only security fixes, and those until 10 February 2027; no support for new Kubernetes versions. helm 4 takes over releases made with helm 3.',
+    reads: 'the helm version in use',
+    anyChart: true,
+    applies: () => true,
+    // Source: helm.sh/blog/helm-v3-end-of-life. The program refuses helm before 3.12 earlier.
+    run: ({ helm }) => {
+      if (helm === '') return unknown('helm did not report its version.');
+      if (!helm.startsWith('3.')) return pass(`It is ${helm}.`);
+      return warn(`helm ${helm} reaches its end of life in February 2027.`, {
+        evidence: [`helm version: ${helm}`],
+        remedies: [{ text: 'Install helm 4: https://helm.sh/docs/intro/install/' }],
+      });
+    },
+  },
+  chartVersionCheck,
+];

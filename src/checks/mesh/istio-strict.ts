@@ -1,0 +1,218 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { gateways } from '../../facts/reads/gateways.ts';
+import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { istio } from '../../facts/reads/istio.ts';
+import { namespaces } from '../../facts/reads/namespaces.ts';
+import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
+import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { type Exposure, findExposures } from '../network/exposures.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+import { istioPath, withRevision } from './istio-traffic.ts';
+import { isAmbient, isIstioInjected } from './selected-mesh.ts';
+
+/** The mTLS mode that the values set for a port; undefined if they leave it to the mesh. */
+function ownMode({ serviceMesh }: Deployment['values'], port: number): string | undefined {
+  const { enabled, mtls, portLevelMtls } = serviceMesh.istio.peerAuthentication;
+  const mode = [portLevelMtls[String(port)]?.mode, mtls].find(
+    (one) => one !== undefined && one !== 'UNSET',
+  );
+  return enabled ? mode : undefined;
+}
+
+/** Whether the port may refuse plaintext, by the values or by the live mesh settings. */
+const mayBeStrict = ({ values }: Pick<Deployment, 'values'>, port: number) =>
+  (ownMode(values, port) ?? 'STRICT') === 'STRICT';
+
+/**
+ * The setting that makes a port refuse plaintext connections.
+ * @returns undefined if it accepts them, null if unknown
+ */
+async function strictSetting(
+  values: Deployment['values'],
+  port: number,
+  cluster: Cluster,
+): Promise<string | undefined | null> {
+  const own = ownMode(values, port);
+  if (own !== undefined)
+    return own === 'STRICT' ? 'serviceMesh.istio.peerAuthentication.mtls: STRICT' : undefined;
+  const peers = (await cluster.ifKnown(istio))?.peers;
+  if (!peers) return null;
+  return peers.mode === 'STRICT'
+    ? `PeerAuthentication ${peers.source}: mtls mode STRICT`
+    : undefined;
+}
+
+const isMeshed = ({ values }: Pick<Deployment, 'values'>) =>
+  isIstioInjected(values) || isAmbient(values);
+
+const modeUnseen = unknown('Could not see whether the mesh accepts plaintext connections.', {
+  evidence: ['serviceMesh.istio.peerAuthentication leaves this to the mesh'],
+});
+
+const acceptPlaintext = ({ serviceMesh }: Deployment['values'], port: number): Remedy => ({
+  text: `Accept plaintext connections on port ${port} too; access to XERV must then be controlled elsewhere.`,
+  changes: [
+    ...(serviceMesh.istio.peerAuthentication.enabled
+      ? []
+      : [
+          { path: istioPath('peerAuthentication', 'enabled'), value: true },
+          { path: istioPath('peerAuthentication', 'mtls'), value: 'UNSET' },
+        ]),
+    {
+      path: istioPath('peerAuthentication', 'portLevelMtls', String(port)),
+      value: { mode: 'PERMISSIVE' },
+    },
+  ],
+});
+
+/** Clients that Istio refuses under STRICT. */
+export const istioStrictChecks: readonly Check[] = [
+  {
+    id: 'XV-504',
+    category: 'mesh',
+    title: 'Prometheus can scrape the metrics under STRICT',
+    why: 'Under STRICT a Prometheus outside the mesh cannot scrape XERV’s own port. The sidecar serves the metrics on port 15020 instead, unless the mesh turns that off.',
+    reads:
+      'enablePrometheusMerge of the mesh; serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; metrics; with ambient the namespaces of Prometheus',
+    applies: (input) =>
+      isMeshed(input) &&
+      input.values.metrics.enabled &&
+      mayBeStrict(input, metricsPort(input.values)),
+    run: ({ values }, cluster) => {
+      const port = metricsPort(values);
+      if (isAmbient(values)) return judgeAmbientScrape(values, port, cluster);
+      return withRevision(values, cluster, async ({ revision, prometheusMerge, controller }) => {
+        const mode = await strictSetting(values, port, cluster);
+        if (mode === undefined)
+          return pass('Plaintext connections are accepted, including those of Prometheus.');
+        if (!controller)
+          return unknown(
+            `Could not see whether the sidecar serves XERV's metrics: revision ${revision} of Istio runs outside this cluster.`,
+          );
+        const evidence = [
+          `mesh of revision ${revision}: enablePrometheusMerge: ${prometheusMerge}`,
+        ];
+        if (prometheusMerge)
+          return pass('The sidecar serves the metrics on port 15020.', { evidence });
+        if (mode === null) return modeUnseen;
+        return warn('A Prometheus outside the mesh cannot scrape the metrics.', {
+          evidence,
+          remedies: [
+            {
+              text: 'Let the sidecar serve them: meshConfig.enablePrometheusMerge of Istio.',
+              command: cmd`istioctl install --set meshConfig.enablePrometheusMerge=true -y`,
+            },
+            acceptPlaintext(values, port),
+          ],
+        });
+      });
+    },
+  },
+  {
+    id: 'XV-505',
+    category: 'mesh',
+    title: 'STRICT does not refuse clients from outside',
+    why: 'Under STRICT the pods accept connections from the mesh only. Load balancers, node ports and ingress controllers without a sidecar are refused, and every request from outside fails.',
+    reads:
+      'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the Service type; Ingress and HTTPRoute, their classes and controllers',
+    applies: (input) => isMeshed(input) && mayBeStrict(input, input.values.server.apiPort),
+    run: async ({ values, objects }, cluster) => {
+      const port = values.server.apiPort;
+      const exposures = findExposures(objects);
+      if (exposures.length === 0) return pass('Nothing outside the mesh leads to XERV.');
+      const [mode, ...inMesh] = await awaitAll([
+        strictSetting(values, port, cluster),
+        ...exposures.map((exposure) => isIstioController(exposure, cluster)),
+      ]);
+      if (mode === undefined) return pass('Plaintext connections are accepted.');
+      if (mode === null) return modeUnseen;
+      const closed = exposures.filter(({ kind }) => kind === 'Service');
+      const remedies = [
+        acceptPlaintext(values, port),
+        {
+          text: 'Or publish the API through a gateway of Istio: serviceMesh.istio.virtualService.gateways and hosts.',
+        },
+      ];
+      if (closed.length > 0)
+        return fail('Istio refuses every client outside the mesh.', {
+          evidence: [mode, ...closed.map(({ text }) => text)],
+          remedies,
+        });
+      const plain = exposures.filter((_, index) => !inMesh[index]);
+      if (plain.length > 0) {
+        const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';
+        const controller = closes === 'Ingress' ? 'ingress controller' : 'gateway';
+        return warn(`Istio refuses requests from the ${controller} unless it is in the mesh.`, {
+          evidence: [mode, ...plain.map(({ text }) => text)],
+          remedies,
+          closes,
+        });
+      }
+      return pass('Nothing outside the mesh leads to XERV.');
+    },
+  },
+];
+
+/** No sidecar serves the metrics in ambient mode, so Prometheus itself must be in the mesh. */
+async function judgeAmbientScrape(
+  values: Deployment['values'],
+  port: number,
+  cluster: Cluster,
+): Promise<Verdict> {
+  const mode = await strictSetting(values, port, cluster);
+  if (mode === undefined)
+    return pass('Plaintext connections are accepted, including those of Prometheus.');
+  const [{ prometheuses }, labelsOf] = await awaitAll([
+    cluster.read(prometheusOperator, 'the Prometheus objects'),
+    cluster.read(namespaces),
+  ]);
+  const spaces = [...new Set(prometheuses.map(({ namespace }) => namespace))];
+  const label = 'istio.io/dataplane-mode';
+  const outside = spaces.filter((name) => labelsOf[name]?.[label] !== 'ambient');
+  if (spaces.length > 0 && outside.length === 0)
+    return pass('Prometheus is in the mesh.', {
+      evidence: spaces.map((name) => `namespace ${name}: ${label}: ambient`),
+    });
+  if (mode === null) return modeUnseen;
+  return warn('A Prometheus outside the mesh cannot scrape the metrics.', {
+    evidence: [mode, ...outside.map((name) => `namespace ${name}: no label ${label}=ambient`)],
+    remedies: [
+      acceptPlaintext(values, port),
+      ...outside.map((name) => ({
+        text: 'Or add Prometheus to the mesh.',
+        command: cmd`kubectl label namespace ${name} ${label}=ambient`,
+      })),
+    ],
+  });
+}
+
+function metricsPort({ metrics, server }: Deployment['values']): number {
+  return metrics.onApiPort ? server.apiPort : metrics.port;
+}
+
+async function isIstioController({ kind, object }: Exposure, cluster: Cluster): Promise<boolean> {
+  if (kind === 'VirtualService') return true;
+  if (kind === 'Service') return false;
+  const spec = object.spec as {
+    ingressClassName?: string;
+    parentRefs?: { name: string; namespace?: string }[];
+  };
+  if (kind === 'Ingress') {
+    const classes = await cluster.hint(ingressClasses);
+    const own = classes?.find(({ name, isDefault }) =>
+      spec.ingressClassName ? name === spec.ingressClassName : isDefault,
+    );
+    return own?.controller.startsWith('istio.io/') ?? false;
+  }
+  const seen = await cluster.hint(gateways);
+  return (spec.parentRefs ?? []).every((parent) => {
+    const namespace = parent.namespace ?? object.metadata.namespace;
+    const gateway = seen?.gateways.find(
+      (one) => one.name === parent.name && (namespace === undefined || one.namespace === namespace),
+    );
+    const controller = seen?.classes.find(({ name }) => name === gateway?.class)?.controller;
+    return controller?.startsWith('istio.io/') ?? false;
+  });
+}

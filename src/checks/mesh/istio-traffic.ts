@@ -1,0 +1,111 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { istio } from '../../facts/reads/istio.ts';
+import { namespace } from '../../facts/reads/namespace.ts';
+import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { backendUrlSecret, externalEndpoints } from '../network/endpoints.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
+import { isInstalled, notInstalled } from './istio.ts';
+import { injectionOf } from './istio-injector.ts';
+import { isIstioInjected, providerOf } from './selected-mesh.ts';
+
+export const istioPath = (...path: string[]) => ['serviceMesh', 'istio', ...path];
+
+/** Outbound traffic and routing in Istio. */
+export const istioTrafficChecks: readonly Check[] = [
+  {
+    id: 'XV-507',
+    category: 'mesh',
+    title: 'The mesh lets XERV reach its servers',
+    why: 'A mesh with REGISTRY_ONLY blocks traffic to unregistered hosts. A backend or collector outside the cluster then needs a ServiceEntry, or XERV cannot reach it.',
+    reads:
+      'outboundTrafficPolicy of the mesh; serviceMesh.istio.serviceEntry; addresses in the values',
+    applies: ({ values }) =>
+      isIstioInjected(values) &&
+      (externalEndpoints(values).length > 0 || backendUrlSecret(values) !== undefined),
+    run: ({ values }, cluster) =>
+      withRevision(values, cluster, ({ revision, outboundPolicy }) =>
+        judgeOutboundTraffic(values, revision, outboundPolicy),
+      ),
+  },
+  {
+    id: 'XV-508',
+    category: 'mesh',
+    title: 'Gateways route to XERV by a host name',
+    why: 'A gateway routes by host name. Without serviceMesh.istio.virtualService.hosts it knows XERV only by its in-cluster name, which no outside client uses.',
+    reads: 'serviceMesh.istio.virtualService.gateways and hosts',
+    applies: ({ values }) => {
+      const { enabled, gateways } = values.serviceMesh.istio.virtualService;
+      return providerOf(values) === 'istio' && enabled && gateways.some((one) => one !== 'mesh');
+    },
+    run: ({ values }) => {
+      const { hosts, gateways } = values.serviceMesh.istio.virtualService;
+      if (hosts.length > 0) return pass(`They know it as ${hosts.join(', ')}.`);
+      return fail('The gateways have no host name for XERV.', {
+        evidence: [
+          `serviceMesh.istio.virtualService.gateways: ${gateways.join(', ')}`,
+          'serviceMesh.istio.virtualService.hosts: empty',
+        ],
+        remedies: [
+          {
+            text: 'Name one of your hosts that the gateway serves.',
+            flags: "--set 'serviceMesh.istio.virtualService.hosts[0]=HOST'",
+          },
+          {
+            text: 'Or do not publish the API.',
+            changes: [{ path: istioPath('virtualService', 'gateways'), value: [] }],
+          },
+        ],
+      });
+    },
+  },
+];
+
+/** Passes the revision that injects the sidecar to `judge`. XV-502 reports a missing one. */
+export async function withRevision(
+  values: Deployment['values'],
+  cluster: Cluster,
+  judge: (revision: ValueOf<typeof istio>['revisions'][number]) => Verdict | Promise<Verdict>,
+): Promise<Verdict> {
+  const [found, { labels }] = await awaitAll([cluster.read(istio), cluster.read(namespace)]);
+  if (!isInstalled(found)) return notInstalled;
+  const { revision } = injectionOf(values, labels, found);
+  return revision ? judge(revision) : skip('No control plane adds the sidecar (XV-502).');
+}
+
+function judgeOutboundTraffic(
+  values: Deployment['values'],
+  revision: string,
+  outboundPolicy: string,
+): Verdict {
+  const outside = externalEndpoints(values);
+  const secret = backendUrlSecret(values);
+  const { enabled, hosts } = values.serviceMesh.istio.serviceEntry;
+  const policy = `mesh of revision ${revision}: outboundTrafficPolicy.mode: ${outboundPolicy}`;
+  const blocked = enabled ? [] : outside;
+  const evidence = [policy, ...blocked.map(({ setting, host }) => `${setting}: ${host}`)];
+  const isOpen = blocked.length === 0 && (secret === undefined || (enabled && hosts.length > 0));
+  if (isOpen) return pass('Every server outside the cluster has a ServiceEntry.');
+  if (outboundPolicy === '')
+    return unknown(`Could not see whether revision ${revision} of Istio lets XERV’s traffic out.`);
+  if (outboundPolicy !== 'REGISTRY_ONLY')
+    return pass('The mesh lets traffic out.', { evidence: [policy] });
+  const makeEntries: Remedy = {
+    text: 'Create a ServiceEntry for each.',
+    changes: [{ path: istioPath('serviceEntry', 'enabled'), value: true }],
+  };
+  if (blocked.length > 0)
+    return warn('The mesh blocks servers that the values name.', {
+      evidence,
+      remedies: [makeEntries],
+    });
+  return warn(`The mesh may block the server in Secret ${secret}.`, {
+    evidence: [...evidence, 'serviceMesh.istio.serviceEntry.hosts: empty'],
+    remedies: [
+      {
+        text: 'If that server is outside the cluster, name it in serviceMesh.istio.serviceEntry.hosts (host and port).',
+        ...(enabled ? {} : { changes: makeEntries.changes ?? [] }),
+      },
+    ],
+  });
+}

@@ -1,0 +1,206 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { apis } from '../../facts/reads/apis.ts';
+import { istio } from '../../facts/reads/istio.ts';
+import { namespace } from '../../facts/reads/namespace.ts';
+import { webhooks } from '../../facts/reads/webhooks.ts';
+import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { controllerText, inspectCommand } from '../shared/add-ons.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
+import { injectionOf, revisionsText } from './istio-injector.ts';
+import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';
+
+type Istio = ValueOf<typeof istio>;
+
+export const installIstio = (profile: 'default' | 'ambient'): Remedy => ({
+  text: 'Install Istio.',
+  command: cmd`istioctl install --set profile=${profile} -y`,
+});
+
+const withoutSidecar: Remedy = {
+  text: 'Or run the pods without a sidecar.',
+  changes: [{ path: ['serviceMesh', 'istio', 'injection', 'enabled'], value: false }],
+};
+
+const ownGroups = ['networking.istio.io/', 'security.istio.io/'];
+
+export const isInstalled = ({ served, revisions }: Istio) => served && revisions.length > 0;
+export const notInstalled = skip('Istio is not installed (XV-501).');
+
+/** Istio's control plane and sidecar injection. */
+export const istioChecks: readonly Check[] = [
+  {
+    id: 'XV-501',
+    category: 'mesh',
+    title: 'Istio is installed and running',
+    why: 'Without its CRDs helm stops at the first Istio object; without its control plane no pod gets a sidecar, and if the webhook must answer, no pod is created at all.',
+    reads: 'the Istio CRDs; Deployments with app=istiod in every namespace',
+    applies: ({ values }) => providerOf(values) === 'istio',
+    run: async (input, cluster) => {
+      const [found, kinds] = await awaitAll([cluster.read(istio), cluster.ifKnown(apis)]);
+      return judgeIstio(input, found, kinds);
+    },
+  },
+  {
+    id: 'XV-502',
+    category: 'mesh',
+    title: 'An Istio control plane injects the sidecar',
+    why: 'Labels choose which control plane injects the sidecar, those of the namespace first. A label that disables injection, or names a missing revision, silently means no sidecar; callers in the mesh, which speak TLS to the pods, then get 503.',
+    reads:
+      'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio',
+    applies: ({ values }) => isIstioInjected(values),
+    run: async (input, cluster) => {
+      const [found, { labels }, seen] = await awaitAll([
+        cluster.read(istio),
+        cluster.read(namespace),
+        cluster.hint(webhooks),
+      ]);
+      return isInstalled(found)
+        ? judgeInjection(input, found, labels, seen !== undefined)
+        : notInstalled;
+    },
+  },
+];
+
+function judgeIstio(
+  { values, objects }: Deployment,
+  { served, revisions }: Istio,
+  kinds: ValueOf<typeof apis> | undefined,
+): Verdict | readonly Verdict[] {
+  const install = [installIstio(isAmbient(values) ? 'ambient' : 'default'), withoutMesh];
+  if (!served)
+    return fail('Istio is not installed.', {
+      evidence: ['CRDs of networking.istio.io: none'],
+      remedies: install,
+    });
+  if (revisions.length === 0)
+    return fail('Istio is not running (only its CRDs are installed).', {
+      evidence: ['no Deployment with the label app=istiod in any namespace'],
+      remedies: install,
+    });
+  const needed = objects
+    .filter(({ apiVersion }) => ownGroups.some((group) => apiVersion.startsWith(group)))
+    .map(({ apiVersion, kind }) => `${apiVersion}/${kind}`);
+  const missing = kinds ? [...new Set(needed)].filter((kind) => !kinds.includes(kind)) : [];
+  if (missing.length > 0)
+    return fail('The Istio of this cluster is too old: XERV needs 1.22 or newer.', {
+      evidence: missing.map((kind) => `${kind}: not installed`),
+      remedies: [{ text: 'Upgrade Istio.', command: cmd`istioctl upgrade -y` }, withoutMesh],
+    });
+  return revisions.map(({ revision, controller }) => {
+    if (!controller)
+      return unknown(`Revision ${revision} of Istio runs outside this cluster.`, {
+        evidence: ['its webhook calls a URL'],
+      });
+    const evidence = [controllerText(controller)];
+    if (controller.ready === 0 && isNoneReady(revisions))
+      return fail('The control plane of Istio is not ready.', {
+        evidence,
+        remedies: [{ text: 'See why.', command: inspectCommand(controller) }, withoutMesh],
+      });
+    if (controller.ready < Math.max(1, controller.wanted))
+      return warn(`Revision ${revision} of Istio is not fully ready.`, {
+        evidence,
+        remedies: [{ text: 'See why.', command: inspectCommand(controller) }],
+      });
+    return pass(`Revision ${revision} of Istio is ready.`, { evidence });
+  });
+}
+
+/** Whether no revision is ready. If some are, XV-502 reports on the one that injects. */
+const isNoneReady = (revisions: Istio['revisions']) =>
+  revisions.every(({ controller }) => controller?.ready === 0);
+
+function judgeInjection(
+  { values, target: { namespace }, objects }: Deployment,
+  istio: Istio,
+  labels: Readonly<Record<string, string>>,
+  /** Whether the tags of revisions could be read: webhooks have them. */
+  canSeeTags: boolean,
+): Verdict {
+  const { source, wanted, revision, byNamespace } = injectionOf(values, labels, istio);
+  const own = values.serviceMesh.istio.injection.revision;
+  const evidence = [source, `revisions of Istio: ${revisionsText(istio)}`];
+  const [usable] = istio.revisions;
+  const relabel: Remedy = {
+    text: `Let revision ${usable?.revision} inject the sidecar in this namespace.`,
+    command: cmd`kubectl label namespace ${namespace} istio-injection- istio.io/rev=${usable?.revision} --overwrite`,
+  };
+  if (wanted === undefined || (!revision && byNamespace)) {
+    const why =
+      wanted === undefined
+        ? `Namespace ${namespace} disables injection, so the pods get no sidecar`
+        : `Namespace ${namespace} names revision ${wanted} of Istio, which does not exist, so the pods get no sidecar`;
+    if (wanted !== undefined && !canSeeTags) return tagsUnseen(wanted);
+    const refused = mutualTlsSource(objects, values);
+    return (refused ? fail : warn)(refused ? `${why}; callers in the mesh get 503.` : `${why}.`, {
+      evidence: [...evidence, ...(refused ? [refused] : [])],
+      remedies: [relabel, withoutSidecar],
+    });
+  }
+  if (!revision) {
+    if (!canSeeTags) return tagsUnseen(wanted);
+    return fail(`Istio has no revision ${wanted}, so the pods get no sidecar.`, {
+      evidence,
+      remedies: [
+        {
+          text: `Use revision ${usable?.revision}.`,
+          changes: [
+            {
+              path: ['serviceMesh', 'istio', 'injection', 'revision'],
+              value: usable?.revision === 'default' ? '' : usable?.revision,
+            },
+          ],
+        },
+        withoutSidecar,
+      ],
+    });
+  }
+  const { controller } = revision;
+  if (controller && controller.ready === 0)
+    return fail(`Revision ${revision.revision}, which would add the sidecar, is not ready.`, {
+      evidence: [source, controllerText(controller)],
+      remedies: [{ text: 'See why.', command: inspectCommand(controller) }, withoutSidecar],
+    });
+  if (byNamespace && own && (istio.tags[own] ?? own) !== revision.revision)
+    return warn(`Revision ${revision.revision} adds the sidecar, not ${own}.`, {
+      evidence: [...evidence, `serviceMesh.istio.injection.revision: ${own}`],
+      remedies: [
+        {
+          text: 'Leave it to the namespace.',
+          changes: [{ path: ['serviceMesh', 'istio', 'injection', 'revision'], value: '' }],
+        },
+        {
+          text: `Or use ${own} for the whole namespace.`,
+          command: cmd`kubectl label namespace ${namespace} istio-injection- istio.io/rev=${own} --overwrite`,
+        },
+      ],
+    });
+  return pass(`Revision ${revision.revision} of Istio adds the sidecar.`, { evidence });
+}
+
+const tagsUnseen = (wanted: string) =>
+  unknown(`Istio has no revision ${wanted}; could not see whether it is a tag.`, {
+    remedies: [{ text: 'Ask someone who may list webhooks.', command: cmd`istioctl tag list` }],
+  });
+
+/**
+ * What makes callers in the mesh use TLS: the rendered DestinationRule, or the value if helm has
+ * not rendered.
+ */
+function mutualTlsSource(
+  objects: Deployment['objects'],
+  { serviceMesh: { istio } }: Deployment['values'],
+): string | undefined {
+  const { enabled, tlsMode } = istio.destinationRule;
+  if (objects.length === 0)
+    return enabled && tlsMode === 'ISTIO_MUTUAL'
+      ? `serviceMesh.istio.destinationRule.tlsMode: ${tlsMode}`
+      : undefined;
+  const rule = objects.find(
+    (object) =>
+      object.kind === 'DestinationRule' && JSON.stringify(object.spec).includes('"ISTIO_MUTUAL"'),
+  );
+  return rule && `DestinationRule ${rule.metadata.name}: tls mode ISTIO_MUTUAL`;
+}

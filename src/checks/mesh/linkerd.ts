@@ -1,0 +1,180 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { inboundPolicyAnnotation, linkerd } from '../../facts/reads/linkerd.ts';
+import type { ValueOf } from '../../facts/reads.ts';
+import { chain, cmd, inTurn } from '../../shell/command.ts';
+import { getNode } from '../../values/tree.ts';
+import { findExposures } from '../network/exposures.ts';
+import { controllerText, inspectCommand } from '../shared/add-ons.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, skip, warn } from '../verdicts.ts';
+import { installGatewayApi, isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
+
+type Linkerd = ValueOf<typeof linkerd>;
+
+const installLinkerd: Remedy = {
+  text: 'Install Linkerd.',
+  command: inTurn(
+    installGatewayApi.command,
+    chain(cmd`linkerd install --crds`, '|', cmd`kubectl apply -f -`),
+    chain(cmd`linkerd install`, '|', cmd`kubectl apply -f -`),
+    cmd`linkerd check`,
+  ),
+};
+
+/** Components that every meshed pod needs: for its proxy, its routes and its certificate. */
+const requiredControllers = ['linkerd-destination', 'linkerd-identity', 'linkerd-proxy-injector'];
+
+const isInstalled = ({ served, controllers }: Linkerd) => served && controllers.length > 0;
+const notInstalled = skip('Linkerd is not installed (XV-520).');
+
+/** Policies that refuse callers outside the mesh. Source: linkerd.io, "Authorization Policy". */
+const meshOnly = ['all-authenticated', 'cluster-authenticated'];
+const policyChange = (value: string) => [
+  { path: ['podAnnotations', inboundPolicyAnnotation], value },
+];
+
+const openToAll: Remedy = {
+  text: 'Accept connections from outside the mesh too.',
+  changes: policyChange('all-unauthenticated'),
+};
+
+/** Linkerd's control plane and its inbound policy. */
+export const linkerdChecks: readonly Check[] = [
+  {
+    id: 'XV-520',
+    category: 'mesh',
+    title: 'Linkerd is installed and running',
+    why: 'Without its CRDs helm stops at the ServiceProfile; without its control plane pods get no proxy, or the proxy no certificate, and the pod never becomes ready.',
+    reads: 'the Linkerd CRDs; its Deployments in every namespace',
+    applies: ({ values }) => providerOf(values) === 'linkerd',
+    run: async (_, cluster) => judgeLinkerd(await cluster.read(linkerd)),
+  },
+  {
+    id: 'XV-521',
+    category: 'mesh',
+    title: 'The chart and Linkerd agree on the cluster domain',
+    why: 'Linkerd looks up a ServiceProfile by its Service’s full name. If the domain differs from Linkerd’s, its routes, retries and timeouts are ignored.',
+    reads: 'clusterDomain in the values and in ConfigMap linkerd-config',
+    applies: ({ values, objects }) =>
+      providerOf(values) === 'linkerd' && objects.some(({ kind }) => kind === 'ServiceProfile'),
+    run: async ({ values }, cluster) => {
+      const found = await cluster.read(linkerd);
+      if (!isInstalled(found)) return notInstalled;
+      const evidence = [
+        `clusterDomain: ${values.clusterDomain}`,
+        `ConfigMap linkerd-config: clusterDomain: ${found.clusterDomain}`,
+      ];
+      if (values.clusterDomain === found.clusterDomain)
+        return pass(`It is ${found.clusterDomain}.`, { evidence });
+      return fail('Linkerd would ignore the ServiceProfile: its domain differs.', {
+        evidence,
+        remedies: [
+          {
+            text: 'Use the cluster’s domain.',
+            changes: [{ path: ['clusterDomain'], value: found.clusterDomain }],
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-522',
+    category: 'mesh',
+    title: 'Linkerd lets callers in',
+    why: 'A mesh policy can refuse callers that nothing allows, or callers outside the mesh. XERV is then unreachable, or unreachable from outside.',
+    reads:
+      'the inbound policy in podAnnotations, of the namespace and in ConfigMap linkerd-config; access from outside the cluster',
+    applies: ({ values }) => isLinkerdInjected(values),
+    run: async (input, cluster) => {
+      const found = await cluster.read(linkerd);
+      return isInstalled(found) ? judgePolicy(input, found) : notInstalled;
+    },
+  },
+];
+
+function judgeLinkerd({ served, controllers }: Linkerd): Verdict | readonly Verdict[] {
+  if (!served)
+    return fail('Linkerd is not installed.', {
+      evidence: ['CRDs of linkerd.io and policy.linkerd.io: none'],
+      remedies: [installLinkerd, withoutMesh],
+    });
+  const missing = requiredControllers.filter(
+    (part) => !controllers.some(({ name }) => name === part),
+  );
+  if (missing.length > 0)
+    return fail('Linkerd’s CRDs are installed, but its control plane is incomplete.', {
+      evidence: missing.map((part) => `no Deployment ${part}`),
+      remedies: [installLinkerd, withoutMesh],
+    });
+  return controllers.map((controller) => {
+    const { name, ready, wanted } = controller;
+    const evidence = [controllerText(controller)];
+    const look: Remedy = {
+      text: 'See why.',
+      command: inTurn(inspectCommand(controller), cmd`linkerd check`),
+    };
+    if (ready === 0 && requiredControllers.includes(name))
+      return fail(`${name} is not ready.`, { evidence, remedies: [look, withoutMesh] });
+    if (ready < Math.max(1, wanted))
+      return warn(`${name} is not fully ready.`, { evidence, remedies: [look] });
+    return pass(`${name} is ready.`, { evidence });
+  });
+}
+
+/** The policy that counts, and where it is set: on the pods, else on the namespace, else in the mesh. */
+function findPolicy({ values, target }: Deployment, found: Linkerd) {
+  const ofPods = values.podAnnotations[inboundPolicyAnnotation];
+  if (ofPods !== undefined)
+    return {
+      policy: String(ofPods),
+      source: `podAnnotations: ${inboundPolicyAnnotation}: ${ofPods}`,
+    };
+  const { namespaceInboundPolicy: ofNamespace, defaultInboundPolicy: ofMesh } = found;
+  if (ofNamespace !== undefined)
+    return {
+      policy: ofNamespace,
+      source: `namespace ${target.namespace}: ${inboundPolicyAnnotation}: ${ofNamespace}`,
+    };
+  const words = ofMesh || 'not set';
+  return {
+    policy: ofMesh,
+    source: `ConfigMap linkerd-config: proxy.defaultInboundPolicy: ${words}`,
+  };
+}
+
+function judgePolicy(input: Deployment, found: Linkerd): Verdict {
+  const { policy, source } = findPolicy(input, found);
+  const evidence = [source];
+  if (policy === 'deny')
+    return warn('Linkerd refuses every caller that none of your policies allows.', {
+      evidence,
+      remedies: [
+        {
+          text: 'Let in callers from this cluster’s mesh.',
+          changes: policyChange('cluster-authenticated'),
+        },
+        { text: 'Or allow callers with a Linkerd Server and AuthorizationPolicy.' },
+      ],
+    });
+  const exposures = findExposures(input.objects);
+  if (meshOnly.includes(policy) && exposures.length > 0)
+    return warn('Linkerd refuses these requests, unless the caller in front is in the mesh.', {
+      evidence: [...evidence, ...exposures.map(({ text }) => text)],
+      remedies: [openToAll],
+    });
+  const direct = exposures.filter(({ object }) => keepsClientAddress(object));
+  if (policy === 'cluster-unauthenticated' && direct.length > 0)
+    return warn('Linkerd refuses callers with an address outside the cluster’s networks.', {
+      evidence: [
+        ...evidence,
+        ...direct.map(({ text }) => `${text}, with externalTrafficPolicy: Local`),
+      ],
+      remedies: [openToAll],
+    });
+  return pass('Callers are let in.', { evidence });
+}
+
+/** Otherwise the request comes from a node, which counts as the cluster. */
+const keepsClientAddress = (object: ManifestObject): boolean =>
+  getNode(object, ['spec', 'externalTrafficPolicy']) === 'Local';

@@ -1,0 +1,170 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { istio } from '../../facts/reads/istio.ts';
+import { linkerd } from '../../facts/reads/linkerd.ts';
+import { namespace } from '../../facts/reads/namespace.ts';
+import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { chain, cmd, inTurn } from '../../shell/command.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, skip, warn } from '../verdicts.ts';
+import { isAmbient, isInjected, isIstioInjected, providerOf } from './selected-mesh.ts';
+
+const enforceLabel = 'pod-security.kubernetes.io/enforce';
+
+/** Checks for both Istio and Linkerd. */
+export const meshChecks: readonly Check[] = [
+  {
+    id: 'XV-540',
+    category: 'mesh',
+    title: 'Only one mesh injects the pods',
+    why: 'Two proxies in one pod capture each other’s connections, and nothing gets through.',
+    reads:
+      'labels and annotations of the namespace that ask for a proxy; podLabels, podAnnotations; Istio and Linkerd',
+    applies: ({ values }) => isInjected(values) || isAmbient(values),
+    run: (input, cluster) =>
+      providerOf(input.values) === 'istio'
+        ? judgeLinkerdBesideIstio(input, cluster)
+        : judgeIstioBesideLinkerd(input, cluster),
+  },
+  {
+    id: 'XV-541',
+    category: 'mesh',
+    title: 'The namespace admits the mesh’s init container',
+    why: 'Without its CNI plugin a mesh adds an init container that needs NET_ADMIN. Pod Security levels baseline and restricted refuse such pods, and the workload gets none.',
+    reads: `namespace label ${enforceLabel}; DaemonSet istio-cni-node or linkerd-cni`,
+    applies: ({ values }) => isInjected(values),
+    run: async (input, cluster) => {
+      const [{ labels }, mesh] = await awaitAll([
+        cluster.read(namespace),
+        isIstioInjected(input.values) ? cluster.read(istio) : cluster.read(linkerd),
+      ]);
+      return judgePodSecurity(input, mesh, labels[enforceLabel] ?? 'privileged');
+    },
+  },
+  {
+    id: 'XV-542',
+    category: 'mesh',
+    title: 'Connections to NATS bypass the proxy',
+    why: 'In NATS the server speaks first. A proxy that waits for the client’s first bytes to detect the protocol stalls, or delays every connection by seconds.',
+    reads: 'serviceMesh.istio.injection.bypassNats, serviceMesh.linkerd.injection.bypassNats',
+    applies: ({ values }) => values.dispatch.backend === 'nats' && isInjected(values),
+    run: ({ values }) => {
+      const provider = selectedMesh(values);
+      if (values.serviceMesh[provider].injection.bypassNats) return pass('They do.');
+      return warn(
+        'Connections to NATS go through the proxy, which waits for the client to speak.',
+        {
+          evidence: [`serviceMesh.${provider}.injection.bypassNats: false`],
+          remedies: [
+            {
+              text: 'Bypass the proxy.',
+              changes: [
+                { path: ['serviceMesh', provider, 'injection', 'bypassNats'], value: true },
+              ],
+            },
+            {
+              text:
+                provider === 'istio'
+                  ? 'Or set appProtocol: tcp on the NATS Service’s port.'
+                  : 'Or annotate the NATS Service with config.linkerd.io/opaque-ports.',
+            },
+          ],
+        },
+      );
+    },
+  },
+];
+
+const selectedMesh = (values: Deployment['values']) => providerOf(values) ?? 'istio';
+
+async function judgeLinkerdBesideIstio({ values, target }: Deployment, cluster: Cluster) {
+  const { served, injectsNamespace } = await cluster.read(linkerd);
+  const key = 'linkerd.io/inject';
+  const own = values.podAnnotations[key];
+  const takes = own === undefined ? injectsNamespace : ['enabled', 'ingress'].includes(String(own));
+  if (!served || !takes) return pass('Linkerd injects no proxy.');
+  const where =
+    own === undefined
+      ? `annotation ${key} of namespace ${target.namespace}`
+      : `podAnnotations: ${key}: ${own}`;
+  return twoMeshes('Linkerd', where, {
+    text: 'Keep Linkerd out of these pods.',
+    changes: [{ path: ['podAnnotations', key], value: 'disabled' }],
+  });
+}
+
+async function judgeIstioBesideLinkerd({ values, target }: Deployment, cluster: Cluster) {
+  const [{ injectsNamespace, ambient, revisions }, { labels }] = await awaitAll([
+    cluster.read(istio),
+    cluster.read(namespace),
+  ]);
+  const { podLabels } = values;
+  const [toggle, rev] = ['sidecar.istio.io/inject', 'istio.io/rev'] as const;
+  // The namespace's revision labels take precedence over those of the pods.
+  const isOpen = labels['istio-injection'] === undefined && labels[rev] === undefined;
+  const asks = [toggle, rev].find((key) => podLabels[key] !== undefined);
+  const byPods = isOpen && revisions.length > 0 && asks !== undefined;
+  if ((injectsNamespace !== '' || byPods) && podLabels[toggle] !== 'false')
+    return twoMeshes(
+      'Istio',
+      injectsNamespace === ''
+        ? `podLabels: ${asks}: ${podLabels[asks ?? toggle]}`
+        : `revision ${injectsNamespace} by labels of ${target.namespace}`,
+      {
+        text: 'Keep Istio out of these pods.',
+        changes: [{ path: ['podLabels', toggle], value: 'false' }],
+      },
+    );
+  const mode = 'istio.io/dataplane-mode';
+  if (ambient && (podLabels[mode] ?? labels[mode]) === 'ambient')
+    return twoMeshes('Istio', `label ${mode}=ambient of namespace ${target.namespace}`, {
+      text: 'Keep Istio out of these pods.',
+      changes: [{ path: ['podLabels', mode], value: 'none' }],
+    });
+  return pass('Istio injects no proxy.');
+}
+
+function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy): Verdict {
+  return fail(`${other} would inject the same pods.`, {
+    evidence: [evidence],
+    remedies: [remedy],
+  });
+}
+
+function judgePodSecurity(
+  { values, target }: Deployment,
+  mesh: Pick<ValueOf<typeof istio>, 'served' | 'cni'>,
+  level: string,
+): Verdict {
+  if (!mesh.served) return skip('The mesh is not installed.');
+  const evidence = [`label ${enforceLabel} of namespace ${target.namespace}: ${level}`];
+  if (level === 'privileged') return pass('The namespace admits such pods.', { evidence });
+  if (mesh.cni) return pass('The mesh’s CNI plugin does it, outside the pods.');
+  const isIstio = isIstioInjected(values);
+  return fail(`Pod Security ${level} refuses the proxy’s init container.`, {
+    evidence: [...evidence, isIstio ? 'no DaemonSet istio-cni-node' : 'no DaemonSet linkerd-cni'],
+    remedies: [
+      {
+        text: 'Install the mesh’s CNI plugin.',
+        command: isIstio
+          ? cmd`istioctl install --set components.cni.enabled=true -y`
+          : inTurn(
+              chain(cmd`linkerd install-cni`, '|', cmd`kubectl apply -f -`),
+              chain(cmd`linkerd upgrade --linkerd-cni-enabled`, '|', cmd`kubectl apply -f -`),
+            ),
+      },
+      {
+        text: 'Or let the namespace admit such pods.',
+        command: cmd`kubectl label namespace ${target.namespace} ${enforceLabel}=privileged --overwrite`,
+      },
+      {
+        text: 'Or run the pods without a proxy.',
+        changes: [
+          {
+            path: ['serviceMesh', selectedMesh(values), 'injection', 'enabled'],
+            value: false,
+          },
+        ],
+      },
+    ],
+  });
+}

@@ -1,0 +1,33 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { getNode } from '../../values/tree.ts';
+
+/** A rendered object that makes the API reachable from outside the cluster. */
+export interface Exposure {
+  readonly kind: 'Ingress' | 'HTTPRoute' | 'Service' | 'VirtualService';
+  readonly name: string;
+  /** As text, such as `Service xerv of type LoadBalancer`. */
+  readonly text: string;
+  readonly object: ManifestObject;
+}
+
+/** Skips HTTPRoutes that split a canary's traffic: those stay inside the mesh. */
+export function findExposures(objects: Deployment['objects']): readonly Exposure[] {
+  return objects.flatMap((object): Exposure[] => {
+    const { kind } = object;
+    const { name } = object.metadata;
+    const read = (...path: (string | number)[]) => getNode(object, path);
+    if (kind === 'Ingress') return [{ kind, name, text: `Ingress ${name}`, object }];
+    if (kind === 'HTTPRoute' && read('spec', 'parentRefs', 0, 'kind') !== 'Service')
+      return [{ kind, name, text: `HTTPRoute ${name}`, object }];
+    if (kind === 'VirtualService') {
+      const gateways = [read('spec', 'gateways') ?? []].flat().filter((one) => one !== 'mesh');
+      const text = `VirtualService ${name} at ${gateways.join(', ')}`;
+      return gateways.length > 0 ? [{ kind, name, text, object }] : [];
+    }
+    const type = kind === 'Service' ? read('spec', 'type') : undefined;
+    return type === 'LoadBalancer' || type === 'NodePort'
+      ? [{ kind: 'Service', name, text: `Service ${name} of type ${type}`, object }]
+      : [];
+  });
+}

@@ -1,0 +1,186 @@
+import { labelPairs } from '../../cluster/api/paths.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { gateways } from '../../facts/reads/gateways.ts';
+import { namespace } from '../../facts/reads/namespace.ts';
+import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { installGatewayApi } from '../mesh/selected-mesh.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+import { gkeGatewayController, judgeGkeGateway } from './cloud-load-balancers.ts';
+import { listenerText, type Route, rejectionOf } from './listeners.ts';
+
+type Gateways = ValueOf<typeof gateways>;
+type Gateway = Gateways['gateways'][number];
+
+const nameOf = ({ namespace, name }: Gateway) => `${namespace}/${name}`;
+const isHandled = (gateway: Gateway, { classes }: Gateways) =>
+  classes.some(({ name, accepted }) => name === gateway.class && accepted);
+const isOfGke = (gateway: Gateway, { classes }: Gateways) =>
+  classes.some(
+    ({ name, controller }) => name === gateway.class && controller === gkeGatewayController,
+  );
+
+const off: Remedy = {
+  text: 'Or turn it off.',
+  changes: [{ path: ['httpRoute', 'enabled'], value: false }],
+};
+
+/** The HTTPRoute and its Gateway. */
+export const gatewayChecks: readonly Check[] = [
+  {
+    id: 'XV-704',
+    category: 'network',
+    title: 'The HTTPRoute has its Gateway',
+    why: 'Without the Gateway API helm stops at the HTTPRoute. Without a Gateway, or with one that no controller handles or that accepts no routes from this namespace, as most do by default, the route leads nowhere. A GKE Gateway also needs a HealthCheckPolicy.',
+    reads:
+      'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels; on GKE, its HealthCheckPolicies',
+    applies: ({ values }) => values.httpRoute.enabled,
+    run: async (input, cluster) => {
+      const { values, target } = input;
+      const [found, own] = await awaitAll([cluster.read(gateways), cluster.hint(namespace)]);
+      if (!found.served)
+        return fail('The cluster has no Gateway API.', {
+          evidence: ['CRDs of gateway.networking.k8s.io: none'],
+          remedies: [installGatewayApi, off],
+        });
+      const route: Route = {
+        namespace: target.namespace,
+        labels: own && { 'kubernetes.io/metadata.name': target.namespace, ...own.labels },
+        hostnames: values.httpRoute.hostnames,
+      };
+      const seen = found.gateways.map(nameOf);
+      const evidence = [`Gateways: ${seen.join(', ') || 'none'}`];
+      const parents = parentsOf(values, target.namespace);
+      const wanted = parents.map(({ gateway }) => gateway);
+      if (wanted.length === 0)
+        return warn('The HTTPRoute names no Gateway, so it publishes nothing.', {
+          evidence: ['httpRoute.parentRefs: empty', ...evidence],
+          closes: 'HTTPRoute',
+          remedies: attachRemedies(found, route),
+        });
+      /** A route works if one of its Gateways does. */
+      const closesAll = ({ length }: readonly unknown[]) =>
+        length === wanted.length && ({ closes: 'HTTPRoute' } as const);
+      const missing = wanted.filter((name) => !seen.includes(name));
+      if (missing.length > 0)
+        return warn(`The cluster has no Gateway ${missing.join(', ')}.`, {
+          evidence,
+          ...closesAll(missing),
+          remedies: [{ text: 'Name an existing one in httpRoute.parentRefs.' }],
+        });
+      const idle = found.gateways.filter(
+        (one) => wanted.includes(nameOf(one)) && !isHandled(one, found),
+      );
+      if (idle.length > 0)
+        return warn('No controller handles the Gateway.', {
+          evidence: idle.map(
+            (one) => `Gateway ${nameOf(one)}: class ${one.class} is not there or not accepted`,
+          ),
+          ...closesAll(idle),
+          remedies: [
+            {
+              text: 'See the class.',
+              command: cmd`kubectl describe gatewayclass ${idle[0]?.class}`,
+            },
+          ],
+        });
+      const refused = parents.flatMap(({ gateway, ...listener }) =>
+        found.gateways
+          .filter((one) => nameOf(one) === gateway)
+          .flatMap((one) => judgeParent(one, { ...route, ...listener }) ?? []),
+      );
+      if (refused.length > 0)
+        return refused.map((verdict) => ({ ...verdict, ...closesAll(refused) }));
+      const isOnGke = found.gateways.some(
+        (one) => wanted.includes(nameOf(one)) && isOfGke(one, found),
+      );
+      const unhealthy = isOnGke ? await judgeGkeGateway(input, cluster) : undefined;
+      return unhealthy ?? pass(`It is attached to ${wanted.join(', ')}.`, { evidence });
+    },
+  },
+];
+
+interface Parent {
+  /** `namespace/name`. */
+  readonly gateway: string;
+  readonly sectionName: string | undefined;
+  readonly port: number | undefined;
+}
+
+/** The Gateways that the route refers to. */
+function parentsOf({ httpRoute }: Deployment['values'], home: string): Parent[] {
+  return httpRoute.parentRefs
+    .filter(({ kind = 'Gateway' }) => kind === 'Gateway')
+    .map(({ name, namespace, sectionName, port }) => ({
+      gateway: `${namespace ?? home}/${name}`,
+      sectionName: typeof sectionName === 'string' ? sectionName : undefined,
+      port: typeof port === 'number' ? port : undefined,
+    }));
+}
+
+/** Suggests a Gateway that accepts the route and has a controller, if there is one. */
+function attachRemedies(found: Gateways, route: Route): Remedy[] {
+  const suitable = found.gateways.find(
+    (one) => isHandled(one, found) && rejectionOf(one, route) === undefined,
+  );
+  if (!suitable) return [off];
+  const { name, namespace } = suitable;
+  return [
+    {
+      text: `Attach it to Gateway ${namespace}/${name}.`,
+      changes: [{ path: ['httpRoute', 'parentRefs'], value: [{ name, namespace }] }],
+    },
+  ];
+}
+
+/** Explains why a Gateway does not accept the route; undefined if it does. */
+function judgeParent(found: Gateway, route: Route): Verdict | undefined {
+  const { namespace, hostnames, sectionName, port } = route;
+  const gateway = nameOf(found);
+  const rejection = rejectionOf(found, route);
+  const evidence = found.listeners.map((one) => `Gateway ${gateway}: ${listenerText(one)}`);
+  switch (rejection?.why) {
+    case undefined:
+      return undefined;
+    case 'no-listener':
+      return warn(
+        `Gateway ${gateway} has no listener ${[sectionName, port].filter((one) => one !== undefined).join(' with port ')}.`,
+        { evidence, remedies: [{ text: 'Name an existing one in httpRoute.parentRefs.' }] },
+      );
+    case 'kind':
+      return warn(`Gateway ${gateway} accepts no HTTPRoute.`, {
+        evidence,
+        remedies: [{ text: 'Name another one in httpRoute.parentRefs.' }],
+      });
+    case 'unseen':
+      return unknown(
+        `Could not read the labels of namespace ${namespace}, which decide whether its routes are accepted.`,
+        { evidence },
+      );
+    case 'hostname':
+      return warn(`No listener of Gateway ${gateway} matches ${hostnames.join(', ')}.`, {
+        evidence,
+        remedies: [{ text: 'Use a host name that a listener matches in httpRoute.hostnames.' }],
+      });
+    case 'namespace':
+      return warn(`Gateway ${gateway} accepts no routes from namespace ${namespace}.`, {
+        evidence,
+        remedies: [
+          ...rejection.listeners.flatMap(({ from, selector }) =>
+            from === 'Selector' && selector && Object.keys(selector.matchLabels).length > 0
+              ? [
+                  {
+                    text: 'Give the namespace the labels that the listener selects.',
+                    command: cmd`kubectl label namespace ${namespace} ${labelPairs(selector.matchLabels)}`,
+                  },
+                ]
+              : [],
+          ),
+          {
+            text: `Ask the Gateway’s owner to allow routes from namespace ${namespace}: allowedRoutes.namespaces of a listener.`,
+          },
+        ],
+      });
+  }
+}

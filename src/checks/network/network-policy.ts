@@ -1,0 +1,215 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { istio } from '../../facts/reads/istio.ts';
+import { keda } from '../../facts/reads/keda.ts';
+import { linkerd } from '../../facts/reads/linkerd.ts';
+import { namespaces } from '../../facts/reads/namespaces.ts';
+import { networkPlugins } from '../../facts/reads/network-plugins.ts';
+import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
+import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass, skip, unknown, unread, warn } from '../verdicts.ts';
+import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
+import { judgeSelectors } from './network-policy-selectors.ts';
+
+const isOn = ({ values }: Pick<Deployment, 'values'>) => values.networkPolicy.enabled;
+const path = (...keys: string[]) => ['networkPolicy', ...keys];
+
+/** The NetworkPolicy, compared with the cluster. */
+export const networkPolicyChecks: readonly Check[] = [
+  {
+    id: 'XV-710',
+    category: 'network',
+    title: 'The NetworkPolicy lets the proxy reach its control plane',
+    why: 'A proxy that cannot reach its control plane gets no certificate and no routes, and its pod never becomes ready.',
+    reads: 'networkPolicy.mesh.namespaces; the namespace of the mesh’s control plane',
+    applies: (input) =>
+      isOn(input) && (isIstioInjected(input.values) || isLinkerdInjected(input.values)),
+    run: async ({ values }, cluster) => {
+      const isIstio = isIstioInjected(values);
+      const controllers = isIstio
+        ? (await cluster.read(istio)).revisions.flatMap(({ controller }) => controller ?? [])
+        : (await cluster.read(linkerd)).controllers;
+      const real = namespacesOf(controllers);
+      if (real.length === 0) return skip('The mesh has no control plane in this cluster.');
+      const allowed = values.networkPolicy.mesh.namespaces;
+      const usual = isIstio ? ['istio-system'] : ['linkerd', 'linkerd-viz'];
+      const names = allowed.length > 0 ? allowed : usual;
+      const missing = real.filter((name) => !names.includes(name));
+      const evidence = [
+        `networkPolicy.mesh.namespaces: ${allowed.join(', ') || `not set (${usual.join(', ')})`}`,
+        `control plane in ${real.join(', ')}`,
+      ];
+      if (missing.length === 0) return pass('It does.', { evidence });
+      return fail(`The NetworkPolicy cuts the proxy off from ${missing.join(', ')}.`, {
+        evidence,
+        remedies: [
+          {
+            text: 'Allow the control plane.',
+            changes: [{ path: path('mesh', 'namespaces'), value: [...names, ...missing] }],
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-711',
+    category: 'network',
+    title: 'The NetworkPolicy limits where XERV may connect',
+    why: 'A NetworkPolicy matches addresses and namespaces, not DNS names: for names outside the cluster the chart opens the port to every address. For a URL in a Secret it does not even know the port.',
+    reads: 'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers',
+    applies: (input) =>
+      isOn(input) &&
+      (endpointsOf(input.values).length > 0 || backendUrlSecret(input.values) !== undefined),
+    run: ({ values }) => {
+      const { namespaces, cidrs, ports } = values.networkPolicy.backendServers;
+      const secret = backendUrlSecret(values);
+      const isNamed = namespaces.length > 0 || cidrs.length > 0;
+      if (secret !== undefined && !isNamed)
+        return warn(`The NetworkPolicy does not know the server in Secret ${secret}.`, {
+          evidence: [
+            `networkPolicy.backendServers: neither namespaces nor cidrs; ports: ${ports.join(', ') || 'the usual one'}`,
+          ],
+          remedies: [
+            {
+              text: 'Set networkPolicy.backendServers.namespaces or cidrs, and ports if the port is not the default one.',
+            },
+          ],
+        });
+      const names = externalEndpoints(values).filter(({ host }) => !isAddress(host));
+      if (names.length > 0 && !isNamed)
+        return warn(
+          'The NetworkPolicy opens ports to every address, for names outside the cluster.',
+          {
+            evidence: names.map(({ setting, host }) => `${setting}: ${host}`),
+            remedies: [
+              {
+                text: 'If the addresses are known, use them instead of the names, or use your network plugin’s own host name policies.',
+              },
+            ],
+          },
+        );
+      return pass('It does.');
+    },
+  },
+  {
+    id: 'XV-712',
+    category: 'network',
+    title: 'The NetworkPolicy lets Prometheus, KEDA and ingress in',
+    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests.',
+    reads:
+      'networkPolicy.prometheus, keda and ingressController; the namespaces of Prometheus objects and of KEDA; all namespaces',
+    applies: isOn,
+    run: async (input, cluster) => {
+      const verdicts = await awaitAll([
+        judgePrometheus(input.values, cluster).catch(unread),
+        judgeKeda(input.values, cluster).catch(unread),
+        judgeNames(input, cluster).catch(unread),
+      ]);
+      return verdicts.flat();
+    },
+  },
+  {
+    id: 'XV-713',
+    category: 'network',
+    title: 'Your own NetworkPolicy rules select something',
+    why: 'Namespaces have no label “name”, although many examples use it: such a rule lets nothing through. Each has kubernetes.io/metadata.name.',
+    reads: 'networkPolicy.ingress, networkPolicy.egress; the labels of all namespaces',
+    applies: ({ values }) =>
+      values.networkPolicy.enabled &&
+      values.networkPolicy.ingress.length + values.networkPolicy.egress.length > 0,
+    run: async ({ values }, cluster) => judgeSelectors(values, await cluster.read(namespaces)),
+  },
+  {
+    id: 'XV-714',
+    category: 'network',
+    title: 'The network plugin enforces NetworkPolicies',
+    why: 'The API server accepts a NetworkPolicy whether or not anything enforces it. With a plugin that does not, every pod may talk to every other.',
+    reads: 'DaemonSets of network plugins in every namespace',
+    applies: isOn,
+    run: async (_, cluster) => {
+      const plugins = await cluster.read(networkPlugins);
+      const evidence = plugins.map(({ name, daemonSet }) => `DaemonSet ${daemonSet}: ${name}`);
+      const good = plugins.find(({ enforces }) => enforces);
+      if (good) return pass(`${good.name} does.`, { evidence });
+      const names = plugins.map(({ name }) => name).join(', ');
+      if (plugins.length === 0 || plugins.some(({ enforces }) => enforces === null))
+        return unknown(
+          names
+            ? `${names} enforces NetworkPolicies only if that is turned on.`
+            : 'No network plugin was recognised, so it is unknown whether NetworkPolicies are enforced.',
+          { evidence },
+        );
+      return warn(`${names} does not enforce NetworkPolicies, so this one has no effect.`, {
+        evidence,
+        remedies: [{ text: 'Use a plugin that enforces them, such as Calico or Cilium.' }],
+      });
+    },
+  },
+];
+
+const isAddress = (host: string) => /^\[|^[\d.]+(:\d+)?$/.test(host);
+
+const namespacesOf = (objects: readonly { readonly namespace: string }[]) => [
+  ...new Set(objects.map(({ namespace }) => namespace)),
+];
+
+async function judgePrometheus(values: Deployment['values'], cluster: Cluster) {
+  if (!values.metrics.enabled) return [];
+  const { prometheuses } = await cluster.read(prometheusOperator, 'Prometheus');
+  return judgeClient('Prometheus', 'prometheus', values, prometheuses);
+}
+
+/** KEDA connects to XERV only for its metrics-api triggers. The chart decides it the same way. */
+async function judgeKeda(values: Deployment['values'], cluster: Cluster) {
+  const { enabled, extraTriggers } = values.keda;
+  if (!enabled || !extraTriggers.some(({ type }) => type === 'metrics-api')) return [];
+  const { controllers } = await cluster.read(keda);
+  return judgeClient('KEDA', 'keda', values, controllers);
+}
+
+/** Whether a client is let in; nothing if it does not run in this cluster. */
+function judgeClient(
+  who: string,
+  key: 'prometheus' | 'keda',
+  { networkPolicy }: Deployment['values'],
+  found: readonly { readonly namespace: string }[],
+): Verdict | [] {
+  const real = namespacesOf(found);
+  if (real.length === 0) return [];
+  const allowed = networkPolicy[key].namespaces;
+  const evidence = [
+    `networkPolicy.${key}.namespaces: ${allowed.join(', ') || 'none'}`,
+    `${who} in ${real.join(', ')}`,
+  ];
+  if (real.some((name) => allowed.includes(name))) return pass(`${who} is let in.`, { evidence });
+  return warn(`The NetworkPolicy does not let ${who} in.`, {
+    evidence,
+    remedies: [
+      { text: `Let ${who} in.`, changes: [{ path: path(key, 'namespaces'), value: real }] },
+    ],
+  });
+}
+
+/** Namespaces in the user's values that do not exist. */
+async function judgeNames(
+  { values: { networkPolicy }, given }: Deployment,
+  cluster: Cluster,
+): Promise<Verdict> {
+  const all = await cluster.read(namespaces);
+  const own = given.networkPolicy as Readonly<Record<string, unknown>> | undefined;
+  const sections = ['clients', 'ingressController', 'prometheus', 'keda', 'mesh', 'backendServers'];
+  const missing = sections
+    .filter((section) => own?.[section])
+    .flatMap((section) =>
+      networkPolicy[section as 'clients'].namespaces
+        .filter((name) => !Object.hasOwn(all, name))
+        .map((name) => `networkPolicy.${section}.namespaces: ${name}`),
+    );
+  if (missing.length === 0) return pass('Every namespace that is named exists.');
+  return warn('The NetworkPolicy names namespaces that do not exist.', {
+    evidence: missing,
+    remedies: [{ text: 'Name existing ones:', command: cmd`kubectl get namespaces` }],
+  });
+}

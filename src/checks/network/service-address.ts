@@ -1,0 +1,63 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import type { services } from '../../facts/reads/services.ts';
+import { type Fact, Unread, type ValueOf } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { servicesOf } from '../../values/addresses.ts';
+import type { Remedy, Verdict } from '../types.ts';
+import { pass, unknown, unread, warn } from '../verdicts.ts';
+
+interface ServiceAddress {
+  readonly address: string;
+  /** Path of the value with the address. */
+  readonly setting: string;
+  /** What should answer there, such as "The collector"; begins a sentence. */
+  readonly who: string;
+  /** Port to assume if the address has none. */
+  readonly defaultPort?: number;
+  readonly remedies: readonly Remedy[];
+}
+
+/**
+ * Checks that an address in the values leads to a Service of this cluster with ready endpoints.
+ * @param fact the Services that the values name
+ */
+export function judgeService(
+  { target }: Pick<Deployment, 'target'>,
+  fact: Fact<ValueOf<typeof services>>,
+  { address, setting, who, defaultPort, remedies }: ServiceAddress,
+): Verdict {
+  const [wanted] = servicesOf(address, target.namespace);
+  if (!wanted) return pass(`${who} is outside the cluster.`);
+  const name = `${wanted.namespace}/${wanted.name}`;
+  if (fact.state === 'unknown')
+    return unread(new Unread(fact.reason, fact.detail, `Service ${name}`));
+  const found = fact.value[name];
+  if (!found) return unknown(`Service ${name} was not checked.`);
+  const evidence = [`${setting}: Service ${name}`];
+  if (!found.exists) {
+    // A name with two parts, such as `redis.example`, may also be an outside host.
+    const isCertain = wanted.namespace === target.namespace || /\.svc\b/.test(address);
+    return isCertain
+      ? warn(`${who} does not exist: there is no Service ${name}.`, { evidence, remedies })
+      : unknown(`There is no Service ${name}; the address may be outside the cluster.`, {
+          evidence,
+        });
+  }
+  const port = wanted.port ?? defaultPort;
+  if (port !== undefined && found.ports.length > 0 && !found.ports.includes(port))
+    return warn(`Service ${name} has no port ${port}.`, {
+      evidence: [...evidence, `its ports: ${found.ports.join(', ')}`],
+      remedies,
+    });
+  if (found.readyEndpoints === 0)
+    return warn(`Service ${name} has no ready endpoint.`, {
+      evidence,
+      remedies: [
+        {
+          text: 'See why its pods are not ready:',
+          command: cmd`kubectl -n ${wanted.namespace} get endpointslices,pods`,
+        },
+      ],
+    });
+  return pass(`Service ${name} exists.`, { evidence });
+}

@@ -1,0 +1,71 @@
+import * as z from 'zod/mini';
+import { type Service, service } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { unwrap } from '../../facts/reads.ts';
+import { getNode, type Path } from '../../values/tree.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, orPass } from '../verdicts.ts';
+
+/** What a Service has for itself in the whole cluster: node ports and an address. */
+function numbersOf({ spec }: Service): readonly (number | string)[] {
+  const ports = [...spec.ports.map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
+  return [...ports, spec.clusterIP === 'None' ? '' : spec.clusterIP].flatMap((one) => one || []);
+}
+
+/** Finds out whose the node ports and the address are. The API server only says that they are taken. */
+async function findTaken(
+  { objects, target, effective }: Deployment,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  const wanted = objects.flatMap((object) => {
+    const parsed = object.kind === 'Service' ? z.safeParse(service, object) : undefined;
+    return parsed?.success ? [parsed.data] : [];
+  });
+  const numbers = wanted.flatMap(numbersOf);
+  if (numbers.length === 0) return [];
+  const all = await api.list('/api/v1/services', service);
+  const own = wanted.map(({ metadata }) => metadata.name);
+  const others = unwrap(all).filter(
+    ({ metadata }) => metadata.namespace !== target.namespace || !own.includes(metadata.name),
+  );
+  return others.flatMap((other) =>
+    numbersOf(other)
+      .filter((number) => numbers.includes(number))
+      .map((number) => {
+        const path = pathsOf(effective).find((one) => getNode(effective, one) === number);
+        const value = typeof number === 'number' ? 0 : '';
+        return fail(
+          `${typeof number === 'number' ? 'Node port' : 'The address'} ${number} belongs to Service ${other.metadata.namespace}/${other.metadata.name}.`,
+          path && {
+            remedies: [{ text: 'Let Kubernetes choose a free one.', changes: [{ path, value }] }],
+          },
+        );
+      }),
+  );
+}
+
+/** Values that may hold such a number. */
+function pathsOf(effective: Deployment['effective']): readonly Path[] {
+  const extra = getNode(effective, ['extraPorts']);
+  return [
+    ['service', 'nodePort'],
+    ['service', 'clusterIP'],
+    ...(Array.isArray(extra) ? extra.map((_, index) => ['extraPorts', index, 'nodePort']) : []),
+  ];
+}
+
+export const serviceNumbersCheck: Check = {
+  id: 'XV-717',
+  category: 'network',
+  title: 'No other Service has the same node port or address',
+  why: 'A node port and a cluster address belong to one Service of the whole cluster. The API server refuses a second one.',
+  reads: 'service.nodePort, service.clusterIP and extraPorts; all Services of the cluster',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the Services of the cluster', (api) => findTaken(input, api));
+    return orPass(found, 'No other Service has the same node port or address.');
+  },
+};

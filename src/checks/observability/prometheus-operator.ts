@@ -1,0 +1,99 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { apis } from '../../facts/reads/apis.ts';
+import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
+import { describeDown } from '../shared/add-ons.ts';
+import type { Check, Remedy } from '../types.ts';
+import { fail, pass, warn } from '../verdicts.ts';
+import {
+  monitorsOf,
+  operatorKinds,
+  renameSeries,
+  scrapeByAnnotation,
+} from './collected-metrics.ts';
+import { judgeSelection } from './prometheus-selection.ts';
+
+const api = 'monitoring.coreos.com/v1';
+
+const installOperator: Remedy = {
+  text: 'Install the Prometheus Operator, for example with kube-prometheus-stack.',
+  command: inTurn(
+    cmd`helm repo add prometheus-community https://prometheus-community.github.io/helm-charts`,
+    cmd`helm upgrade --install kps prometheus-community/kube-prometheus-stack -n monitoring --create-namespace`,
+  ),
+};
+
+const usesOperator = ({ values }: Pick<Deployment, 'values'>) =>
+  values.metrics.enabled && operatorKinds(values).length > 0;
+
+/** The Prometheus Operator, and whether it uses our monitors and alerts. */
+export const prometheusOperatorChecks: readonly Check[] = [
+  {
+    id: 'XV-601',
+    category: 'observability',
+    title: 'The Prometheus Operator is installed',
+    why: 'Monitors and alerts are Prometheus Operator kinds. Without their CRDs, the cluster refuses them and the install stops.',
+    reads: 'metrics.serviceMonitor, metrics.podMonitor, monitoring.alerts; the installed CRDs',
+    applies: usesOperator,
+    run: async ({ values, target }, cluster) => {
+      const installed = await cluster.read(apis);
+      const wanted = operatorKinds(values);
+      const missing = wanted.filter(({ kind }) => !installed.includes(`${api}/${kind}`));
+      if (missing.length === 0) return pass('Its CRDs are installed.');
+      const kinds = missing.map(({ kind }) => kind).join(' and ');
+      return fail(`The CRDs of ${kinds} (${api}) are not installed.`, {
+        evidence: missing.map(({ setting, kind }) => `${setting}.enabled: true makes a ${kind}`),
+        remedies: [installOperator, withoutOperator(values, target)],
+      });
+    },
+  },
+  {
+    id: 'XV-602',
+    category: 'observability',
+    title: 'The Prometheus Operator is running',
+    why: 'Monitors and alerts are only declarations. Without the operator nothing reads them, and nothing reports it.',
+    reads: 'Deployments labelled as the Prometheus Operator, and how many of their pods are ready',
+    applies: usesOperator,
+    run: async (_, cluster) => {
+      const { served, controllers } = await cluster.read(prometheusOperator);
+      // XV-601 reports it.
+      if (!served) return [];
+      const down = controllers.filter(({ ready }) => ready === 0);
+      if (controllers.length === 0)
+        return warn('The Prometheus Operator is not running (only its CRDs are installed).', {
+          evidence: ['Deployments with label app.kubernetes.io/name: prometheus-operator: none'],
+          remedies: [
+            installOperator,
+            { text: 'If something else reads monitors and alerts, ignore this.' },
+          ],
+        });
+      if (down.length === controllers.length)
+        return warn('The Prometheus Operator is not ready.', describeDown(down));
+      return pass(controllers.map(({ name, version }) => `${name} ${version}`.trim()).join(', '));
+    },
+  },
+  {
+    id: 'XV-603',
+    category: 'observability',
+    title: 'A Prometheus selects the monitors and alerts',
+    why: 'A Prometheus uses only objects whose labels and namespace it selects; kube-prometheus-stack those with its release label. Others are silently ignored.',
+    reads:
+      'labels and namespace of each rendered ServiceMonitor, PodMonitor and PrometheusRule; every Prometheus’s selectors; the namespaces’ labels',
+    applies: usesOperator,
+    run: judgeSelection,
+  },
+];
+
+function withoutOperator(values: Deployment['values'], target: Deployment['target']): Remedy {
+  const off = operatorKinds(values).map(({ setting }) => ({
+    path: [...setting.split('.'), 'enabled'],
+    value: false,
+  }));
+  const hasMonitor = monitorsOf(values).length > 0;
+  return {
+    text: hasMonitor
+      ? `Or go without it: annotate the pods for a Prometheus that discovers them by annotation, and turn alerts off. ${renameSeries}`
+      : 'Or turn alerts off.',
+    changes: hasMonitor ? [...off, ...scrapeByAnnotation(values, target)] : off,
+  };
+}

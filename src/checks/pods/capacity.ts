@@ -1,0 +1,235 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { awaitAll } from '../../facts/reads.ts';
+import {
+  type PlaceOptions,
+  repellingPods,
+  requestOf,
+  type Unplaced,
+} from '../../facts/scheduling/place.ts';
+import { nodeResources } from '../../facts/scheduling/pods.ts';
+import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { amountText } from '../shared/amounts.ts';
+import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
+import { describeLostVolume, hasQuorum, lostVolumeRemedies } from '../storage/lost-volumes.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+import { capacityFixes } from './capacity-fixes.ts';
+import { findGrowth } from './node-growth.ts';
+import { stopFirst } from './rollouts.ts';
+import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
+import { explainTaints, explainWithoutWorkers, isControlPlane } from './taints.ts';
+
+/** Room on the nodes. */
+export const capacityChecks: readonly Check[] = [
+  {
+    id: 'XV-801',
+    category: 'pods',
+    title: 'The nodes have room for the pods',
+    why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out.',
+    reads:
+      'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes',
+    applies: ({ objects }) => hasPods(objects),
+    run: async (input, cluster) => {
+      const [room, workloads] = await awaitAll([
+        findRoom(input, cluster),
+        workloadsIn(input.objects, cluster),
+      ]);
+      const verdicts = [judge(input, workloads, room)].flat();
+      const lost = judgeLostVolumes(input, workloads, room);
+      return lost.length > 0
+        ? [...lost, ...verdicts.filter(({ status }) => status !== 'pass')]
+        : verdicts;
+    },
+  },
+];
+
+/** A running release keeps its other pods, so a volume that is lost does not forbid an upgrade. */
+function judgeLostVolumes(
+  { action, target, values }: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  { lost }: Room,
+): readonly Verdict[] {
+  return lost.flatMap((volume) => {
+    const used = workloads.flatMap((workload) =>
+      Array.from({ length: workload.replicas }, (_, ordinal) => ({ workload, ordinal })),
+    );
+    const user = used.find(({ workload, ordinal }) =>
+      workload.pvcNames(ordinal).includes(volume.claim),
+    );
+    if (!user) return [];
+    const { kind, name, replicas } = user.workload;
+    const message = `${capitalize(describeLostVolume(volume))}.`;
+    const remedies = lostVolumeRemedies(volume, target.namespace, {
+      pod: kind === 'StatefulSet' ? `${name}-${user.ordinal}` : undefined,
+      hasCopies: values.dispatch.backend === 'raft' && hasQuorum(replicas, lost.length),
+    });
+    return [(action === 'upgrade' ? warn : fail)(message, { remedies })];
+  });
+}
+
+const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+function judge(
+  input: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  room: Room,
+): Verdict | readonly Verdict[] {
+  if (room.nodes.total === 0) return judgeEmptyCluster(room.nodes);
+  const rules = workloads.flatMap(({ name, pod }) =>
+    pod.otherRules.map((rule) => `${name}: ${rule}`),
+  );
+  if (rules.length > 0)
+    return unknown(
+      'Only the scheduler can tell whether the pods fit: they have rules that this check does not follow.',
+      { evidence: rules },
+    );
+  const unplaced = tryPlacing(room, workloads);
+  if (unplaced) return describeUnplaced(input, workloads, room, unplaced);
+  const now = judgeUpdate(input, workloads, room);
+  const later = now.status === 'pass' && judgeMostReplicas(input, workloads, room);
+  const placed =
+    now.status === 'pass' && room.unseen.length > 0
+      ? unknown('The nodes have room, but which of them can use the volumes could not be read.', {
+          evidence: room.unseen.map((name) => `PVC ${name}`),
+        })
+      : now;
+  return later ? [placed, later] : placed;
+}
+
+const judgeEmptyCluster = ({ source }: Nodes): Verdict =>
+  source
+    ? warn('The cluster has no nodes yet. The first pods will wait some minutes for one.', {
+        evidence: [`nodes: none; ${source} adds them`],
+      })
+    : fail('The cluster has no nodes.', {
+        evidence: ['nodes: none, and nothing was found that adds them'],
+        remedies: [{ text: 'Add a node.' }],
+      });
+
+function describeUnplaced(
+  input: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  room: Room,
+  unplaced: Unplaced,
+): Verdict {
+  const { nodes } = room;
+  const { seen, total, complete } = nodes;
+  const evidence = evidenceOf(unplaced, room);
+  const fits = (next: readonly ScheduledWorkload[]) =>
+    !tryPlacing(room, next, { unseenNodes: 'empty' });
+  if (!complete && seen.length < total)
+    return unknown(
+      `${seen.length} of ${total} nodes were checked, and not every replica found room there.`,
+      { evidence },
+    );
+  if (fits(workloads)) return unknown('Could not see what runs on the nodes.', { evidence });
+  const { workload, placed } = unplaced;
+  const fixes = capacityFixes(input, unplaced, seen, (change) => {
+    const next = workloads.map(change);
+    // Other rules of the pods mean new pods.
+    const restarts = next.some(({ pod }, index) => pod !== workloads[index]?.pod);
+    return fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts));
+  });
+  const grows = findGrowth(nodes);
+  const taints = seen.flatMap((node) => node.taints);
+  const lacksWorkers = !grows && seen.every((node) => node.taints.some(isControlPlane));
+  const remedies = [
+    ...fixes,
+    ...(lacksWorkers ? explainWithoutWorkers(taints, total) : explainTaints(taints)),
+    {
+      text: `${fixes.length > 0 || lacksWorkers ? 'Or add' : 'Add'} nodes that the pods can use: each replica requests ${requestText(workload)}.`,
+    },
+  ];
+  const message =
+    placed === 0
+      ? `No replica of ${workload.name} fits on your nodes.`
+      : `Only ${placed} of ${workload.replicas} replicas of ${workload.name} fit on your nodes.`;
+  return grows
+    ? warn(`${message} Unless a cluster autoscaler adds nodes, they stay Pending.`, {
+        evidence: [...evidence, grows],
+        remedies,
+      })
+    : fail(message, { evidence, remedies });
+}
+
+function judgeUpdate(
+  input: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  room: Room,
+): Verdict {
+  const count = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
+  const fitting = pass(`${count} ${count === 1 ? 'pod finds' : 'pods find'} room on the nodes.`, {
+    evidence: workloads.map((one) => `${one.name}: ${one.replicas} × ${requestText(one)}`),
+  });
+  const unplaced = tryUpdate(input, workloads, room);
+  if (!unplaced) return fitting;
+  const isUpgrade = input.action === 'upgrade';
+  const evidence = evidenceOf(unplaced, room, isUpgrade ? 'stay' : 'leave');
+  const details = { evidence, remedies: [stopFirst] };
+  const { name } = unplaced.workload;
+  const grows = findGrowth(room.nodes);
+  if (isUpgrade && grows)
+    return warn(
+      `The upgrade of ${name} needs room for one more pod. Unless a cluster autoscaler adds a node, it stays Pending.`,
+      { ...details, evidence: [...evidence, grows] },
+    );
+  return isUpgrade
+    ? fail(
+        `The upgrade of ${name} needs room for one more pod, which the nodes do not have.`,
+        details,
+      )
+    : warn(`${name} finds room, but an upgrade would need room for one more pod.`, details);
+}
+
+/** Checks that the autoscaler's maximum fits too. */
+function judgeMostReplicas(
+  { values }: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  room: Room,
+): Verdict | undefined {
+  if (!room.nodes.complete || findGrowth(room.nodes)) return undefined;
+  const most = workloads.map((one) => ({ ...one, replicas: one.maxReplicas }));
+  const unplaced = tryPlacing(room, most);
+  if (!unplaced) return undefined;
+  const { workload, placed } = unplaced;
+  return warn(
+    `Only ${placed} of up to ${workload.replicas} replicas of ${workload.name} fit on your nodes. The autoscaler may want more, and those would stay Pending.`,
+    {
+      evidence: evidenceOf(unplaced, room),
+      remedies: [...scaleTo(values, placed), { text: 'Or add nodes that the pods can use.' }],
+    },
+  );
+}
+
+function evidenceOf(
+  { workload, placed, reasons }: Unplaced,
+  { nodes: { seen, total }, volumes }: Room,
+  ownPods: PlaceOptions['ownPods'] = 'leave',
+): readonly string[] {
+  const why = reasons.map(([reason, count]) => `${count} ${reason}`).join(', ');
+  const isBound = reasons.some(([reason]) => reason.includes('volume'));
+  const bound = [...volumes].flatMap(([claim, { zones, hosts }]) =>
+    [...zones, ...hosts].length > 0
+      ? [`volume of PVC ${claim}: can only be used in ${[...zones, ...hosts].join(' or ')}`]
+      : [],
+  );
+  const repelling = seen
+    .flatMap((node) => repellingPods(node, ownPods))
+    .map(({ pod, key }) => `pod ${pod}: must not share a ${key} with these pods`);
+  return [
+    `replica ${placed + 1} of ${workload.replicas} of ${workload.name} (${requestText(workload)}): 0/${total} nodes are available: ${why}`,
+    ...(isBound ? bound.slice(0, 3) : []),
+    ...repelling.slice(0, 3),
+  ];
+}
+
+/** Such as `500m CPU and 1Gi of memory`, including injected proxies. */
+function requestText(workload: ScheduledWorkload): string {
+  const [cpu, memory, disk] = nodeResources.map((one) => amountText(one, requestOf(workload, one)));
+  const proxies = workload.pod.containers.filter(({ name }) => name.endsWith('-proxy'));
+  return [
+    `${cpu} CPU and ${memory} of memory`,
+    ...(requestOf(workload, 'ephemeral-storage') > 0 ? [` and ${disk} of scratch space`] : []),
+    ...(proxies.length > 0 ? [` with ${proxies.map(({ name }) => name).join(' and ')}`] : []),
+  ].join('');
+}

@@ -1,0 +1,198 @@
+import * as z from 'zod/mini';
+import { objectMetadata } from '../../cluster/objects/parts.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { selector } from '../../facts/reads/common-schemas.ts';
+import { labelSelector, selects } from '../../facts/reads/selectors.ts';
+import { defineRead, unwrap } from '../../facts/reads.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { replicaRange } from '../../values/scale.ts';
+import { listAt, mapAt, textAt } from '../shared/rendered.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { pass, warn } from '../verdicts.ts';
+
+type Budget = Deployment['values']['podDisruptionBudget'];
+
+const leaveToChart: Remedy = {
+  text: 'Leave the budget to the chart: one pod at a time.',
+  changes: [
+    { path: ['podDisruptionBudget', 'minAvailable'], value: undefined },
+    { path: ['podDisruptionBudget', 'maxUnavailable'], value: undefined },
+  ],
+};
+
+/** Converts a budget to a number of pods. Kubernetes rounds percentages up. */
+function podsOf(share: Budget['minAvailable'], replicas: number): number | undefined {
+  if (share === '') return undefined;
+  const percent = /^(\d+)%$/.exec(String(share))?.[1];
+  return percent === undefined ? Number(share) : Math.ceil((Number(percent) / 100) * replicas);
+}
+
+/** How many pods may be evicted at once; undefined if the user set no budget. */
+function allowed({ minAvailable, maxUnavailable }: Budget, replicas: number): number | undefined {
+  const kept = podsOf(minAvailable, replicas);
+  return kept === undefined ? podsOf(maxUnavailable, replicas) : replicas - kept;
+}
+
+const describe = ({ minAvailable, maxUnavailable }: Budget) =>
+  minAvailable !== ''
+    ? `podDisruptionBudget.minAvailable: ${minAvailable}`
+    : `podDisruptionBudget.maxUnavailable: ${maxUnavailable}`;
+
+const isRaft = ({ values }: Pick<Deployment, 'values'>) => values.dispatch.backend === 'raft';
+
+/** Disruption budgets and anti-affinity. */
+export const disruptionChecks: readonly Check[] = [
+  {
+    id: 'XV-805',
+    category: 'pods',
+    title: 'The disruption budget keeps the raft quorum',
+    why: 'A drain evicts as many pods as the budget allows. Without a majority raft cannot decide anything, and XERV stops.',
+    reads: 'podDisruptionBudget, replicaCount',
+    applies: (input) => isRaft(input) && input.values.podDisruptionBudget.enabled,
+    run: ({ values }) => judgeQuorum(values.podDisruptionBudget, values.replicaCount),
+  },
+  {
+    id: 'XV-806',
+    category: 'pods',
+    title: 'The disruption budget lets nodes be drained',
+    why: 'A budget that allows no disruption blocks every drain of the pod’s node, and with it cluster upgrades.',
+    reads: 'podDisruptionBudget, replicaCount or the autoscaler’s minimum',
+    applies: (input) => !isRaft(input) && input.values.podDisruptionBudget.enabled,
+    run: ({ values }) => {
+      const { least } = replicaRange(values);
+      const budget = values.podDisruptionBudget;
+      const evictable = allowed(budget, least);
+      if (least === 0 || evictable === undefined || evictable > 0)
+        return pass('It allows disruptions.');
+      return judgeBlocked(budget, least);
+    },
+  },
+  {
+    id: 'XV-807',
+    category: 'pods',
+    title: 'The pods keep away from their own release only',
+    why: 'A rule that selects app.kubernetes.io/name alone also repels the pods of every other XERV release in the namespace, which may then fit on no node.',
+    reads: 'affinity.podAntiAffinity as you set it',
+    applies: ({ values }) => values.affinity.podAntiAffinity !== undefined,
+    run: ({ values, target }) => {
+      const rules = listAt(
+        mapAt(values.affinity, 'podAntiAffinity'),
+        'requiredDuringSchedulingIgnoredDuringExecution',
+      );
+      const keys = rules.map((rule) => [
+        ...Object.keys(mapAt(rule, 'labelSelector', 'matchLabels')),
+        ...listAt(rule, 'labelSelector', 'matchExpressions').map((one) => textAt(one, 'key')),
+      ]);
+      const index = keys.findIndex(
+        (all) => all.length > 0 && all.every((key) => key === 'app.kubernetes.io/name'),
+      );
+      if (index < 0) return pass('No required rule selects other releases.');
+      const path = [
+        'affinity',
+        'podAntiAffinity',
+        'requiredDuringSchedulingIgnoredDuringExecution',
+      ];
+      const instance = { 'app.kubernetes.io/instance': target.release };
+      const added = rules.map((rule, at) =>
+        keys[at]?.every((key) => key === 'app.kubernetes.io/name')
+          ? {
+              ...mapAt(rule),
+              labelSelector: {
+                ...mapAt(rule, 'labelSelector'),
+                matchLabels: { ...mapAt(rule, 'labelSelector', 'matchLabels'), ...instance },
+              },
+            }
+          : rule,
+      );
+      return warn('The required anti-affinity applies to every XERV release in the namespace.', {
+        evidence: [`${path.join('.')}[${index}]: selects app.kubernetes.io/name only`],
+        remedies: [
+          { text: 'Select this release too.', changes: [{ path, value: added }] },
+          {
+            text: 'Or let the chart write it: podAntiAffinity.type required.',
+            changes: [
+              { path: ['affinity', 'podAntiAffinity'], value: undefined },
+              { path: ['podAntiAffinity', 'type'], value: 'required' },
+            ],
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-812',
+    category: 'pods',
+    title: 'One disruption budget covers the pods',
+    why: 'Kubernetes refuses to evict a pod that two PodDisruptionBudgets select. No node with such a pod can be drained.',
+    reads: 'the PodDisruptionBudgets of the namespace; podDisruptionBudget.enabled',
+    applies: ({ values, objects }) =>
+      values.podDisruptionBudget.enabled && scheduledWorkloads(objects).length > 0,
+    run: async ({ objects, target }, cluster) => {
+      const labels = scheduledWorkloads(objects)
+        .filter(({ server }) => !server)
+        .map((workload) => workload.labels);
+      const own = objects
+        .filter(({ kind }) => kind === 'PodDisruptionBudget')
+        .map(({ metadata }) => metadata.name);
+      const others = (await cluster.read(disruptionBudgets)).filter(
+        ({ name, release, selector }) =>
+          release !== target.release &&
+          !own.includes(name) &&
+          labels.some((one) => selector && selects(selector, one)),
+      );
+      if (others.length === 0) return pass('No other budget selects them.');
+      const names = others.map(({ name }) => name).join(', ');
+      return warn(`PodDisruptionBudget ${names} covers the pods too, so they cannot be evicted.`, {
+        remedies: [
+          {
+            text: 'Do without a budget of XERV’s own.',
+            changes: [{ path: ['podDisruptionBudget', 'enabled'], value: false }],
+          },
+        ],
+      });
+    },
+  },
+];
+
+const disruptionBudgets = defineRead({
+  name: 'disruptionBudgets',
+  words: 'the PodDisruptionBudgets',
+  /** `release` is the helm release that owns it; empty without one. */
+  schema: z.array(z.strictObject({ name: z.string(), release: z.string(), selector })),
+  async find({ api, subject }) {
+    const path = `/apis/policy/v1/namespaces/${subject.namespace}/poddisruptionbudgets`;
+    return unwrap(await api.list(path, disruptionBudget)).map(({ metadata, spec }) => ({
+      name: metadata.name,
+      release: metadata.annotations['meta.helm.sh/release-name'] ?? '',
+      selector: spec.selector,
+    }));
+  },
+});
+
+const disruptionBudget = z.object({
+  metadata: objectMetadata,
+  spec: z.object({ selector: labelSelector }),
+});
+
+function judgeQuorum(budget: Budget, replicas: number): Verdict {
+  const evictable = allowed(budget, replicas);
+  const quorum = Math.floor(replicas / 2) + 1;
+  if (evictable === undefined || replicas === 0)
+    return pass('The chart allows one disruption at a time.');
+  if (evictable <= 0) return judgeBlocked(budget, replicas);
+  const details = { evidence: [describe(budget), `quorum: ${quorum} of ${replicas}`] };
+  // With one or two replicas a drain must evict one anyway.
+  if (replicas >= 3 && replicas - evictable < quorum)
+    return warn(
+      `The budget lets ${evictable} of ${replicas} raft replicas be evicted at once; ${quorum} must stay.`,
+      { ...details, remedies: [leaveToChart] },
+    );
+  return pass(`At least ${replicas - evictable} of ${replicas} stay.`, details);
+}
+
+function judgeBlocked(budget: Budget, replicas: number): Verdict {
+  return warn(
+    `With ${replicas} ${replicas === 1 ? 'replica' : 'replicas'} the budget allows no disruption: a node with a replica cannot be drained.`,
+    { evidence: [describe(budget)], remedies: [leaveToChart] },
+  );
+}

@@ -1,0 +1,141 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { nodes } from '../../facts/reads/nodes.ts';
+import { secrets } from '../../facts/reads/secrets.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import { mayRunOn } from '../../facts/scheduling/nodes.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { cmd } from '../../shell/command.ts';
+import { mirroredImage, pullSecretsOf } from '../../values/global.ts';
+import { isImageName } from '../../values/image-name.ts';
+import { getNode } from '../../values/tree.ts';
+import { listAt, textAt } from '../shared/rendered.ts';
+import { hasPods } from '../shared/workloads.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass, skip, unread, warn } from '../verdicts.ts';
+
+/** The image, and the nodes that must run it. */
+export const imageChecks: readonly Check[] = [
+  {
+    id: 'XV-810',
+    category: 'pods',
+    title: 'The nodes can run the image',
+    why: 'A pod whose image cannot be pulled never starts; one whose image is built for another architecture exits at once.',
+    reads:
+      'image.repository, global.imageRegistry, the OS of the nodes that the pods may run on, the pods’ pull secrets; the registry itself is not queried',
+    applies: ({ objects }) => hasPods(objects),
+    run: async (input, cluster) => {
+      const { values } = input;
+      const repository = mirroredImage(values.image.repository, values);
+      const verdicts = await Promise.all([
+        judgeWindows(input, cluster).catch(unread),
+        pullSecretsOf(values).length > 0 ? judgePullSecrets(input, cluster).catch(unread) : [],
+        skip(
+          `Whether the nodes can pull ${repository}, and for which architectures it is built, was not checked.`,
+        ),
+      ]);
+      return verdicts.flat();
+    },
+  },
+  {
+    id: 'XV-811',
+    category: 'pods',
+    title: 'The image names are valid',
+    why: 'The API server accepts any text as an image. The kubelet does not: with upper-case letters, spaces or two tags the pod is stuck with InvalidImageName, and no registry is asked.',
+    reads: 'the image of every rendered container, including those of extraObjects',
+    anyChart: true,
+    applies: ({ objects }) => namedImages(objects).length > 0,
+    run: ({ objects }) => {
+      const wrong = namedImages(objects).filter(({ image }) => !isImageName(image));
+      if (wrong.length === 0) return pass('Every name is valid.');
+      return fail('The kubelet would reject an image name.', {
+        evidence: wrong.map(
+          ({ object, container, image }) =>
+            `${object}: container ${container}: image ${JSON.stringify(image)}`,
+        ),
+        remedies: [
+          {
+            text: 'Write it as REGISTRY/REPOSITORY:TAG, with the repository in lower case, one tag of at most 128 characters, and no spaces.',
+          },
+        ],
+      });
+    },
+  },
+];
+
+/** All containers with an image, also in custom resources with a pod template. */
+function namedImages(objects: Deployment['objects']) {
+  return objects.flatMap((object) =>
+    podSpecsOf(object).flatMap((spec) =>
+      [...listAt(spec, 'initContainers'), ...listAt(spec, 'containers')].flatMap((container) => {
+        const image = textAt(container, 'image');
+        return image === ''
+          ? []
+          : [
+              {
+                object: `${object.kind} ${object.metadata.name}`,
+                container: textAt(container, 'name'),
+                image,
+              },
+            ];
+      }),
+    ),
+  );
+}
+
+/** Pod specs of a Pod, a workload or a CronJob. */
+const podSpecsOf = (object: Deployment['objects'][number]): readonly unknown[] =>
+  object.kind === 'Pod'
+    ? [getNode(object, ['spec'])]
+    : [
+        getNode(object, ['spec', 'template', 'spec']),
+        getNode(object, ['spec', 'jobTemplate', 'spec', 'template', 'spec']),
+      ];
+
+const osLabel = 'kubernetes.io/os';
+
+/** XERV runs on Linux only. Windows nodes often have no taint that keeps pods away. */
+async function judgeWindows({ objects }: Deployment, cluster: Cluster): Promise<Verdict> {
+  const [main] = scheduledWorkloads(objects);
+  const { seen } = await cluster.read(nodes);
+  if (seen.length === 0) return skip('There are no nodes to check yet.');
+  const wrong = seen.filter(
+    (node) => main && node.labels[osLabel] === 'windows' && mayRunOn(node, main.pod),
+  );
+  if (!wrong[0]) return pass('The pods run on Linux nodes.');
+  return warn('Pods may land on Windows nodes, which cannot run them.', {
+    evidence: [`${wrong.length} nodes with ${osLabel}: windows, such as ${wrong[0].name}`],
+    remedies: [
+      {
+        text: 'Run on Linux only.',
+        changes: [{ path: ['nodeSelector', osLabel], value: 'linux' }],
+      },
+    ],
+  });
+}
+
+async function judgePullSecrets(
+  { values, target }: Deployment,
+  cluster: Cluster,
+): Promise<Verdict> {
+  const found = await cluster.read(secrets, 'the pull secrets');
+  const named = pullSecretsOf(values);
+  const missing = named.filter((name) => found[name]?.exists === false);
+  const wrong = named.filter((name) => {
+    const secret = found[name];
+    return secret?.exists && !/^kubernetes\.io\/docker(cfg|configjson)$/.test(secret.type);
+  });
+  if (missing.length > 0)
+    return fail(`There is no pull secret ${missing.join(', ')} in namespace ${target.namespace}.`, {
+      evidence: missing.map((name) => `imagePullSecrets: ${name}; no Secret of that name`),
+      remedies: missing.map((name) => ({
+        text: 'Create it:',
+        command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --docker-server=REGISTRY --docker-username=USER --docker-password=PASSWORD`,
+      })),
+    });
+  if (wrong.length > 0)
+    return fail(`Secret ${wrong.join(', ')} is not an image pull secret.`, {
+      evidence: wrong.map((name) => `Secret ${name}: type ${found[name]?.type}`),
+      remedies: [{ text: 'Name a Secret of type kubernetes.io/dockerconfigjson.' }],
+    });
+  return pass('The pull secrets are there.');
+}

@@ -1,0 +1,203 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { limitRanges } from '../../facts/reads/limit-ranges.ts';
+import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
+import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import { getNode } from '../../values/tree.ts';
+import { amountText } from '../shared/amounts.ts';
+import { listAt, textAt } from '../shared/rendered.ts';
+import {
+  hasPods,
+  type Resources,
+  resourceChanges,
+  serverContainer,
+  withResources,
+  workloadsWithDefaults,
+} from '../shared/workloads.ts';
+import { storageClassPath } from '../storage/claims.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass } from '../verdicts.ts';
+
+type LimitRanges = ValueOf<typeof limitRanges>;
+
+/** LimitRanges: bounds for pods and PVCs. */
+export const limitRangeChecks: readonly Check[] = [
+  {
+    id: 'XV-803',
+    category: 'pods',
+    title: 'The pods fit the namespace’s limit ranges',
+    why: 'A LimitRange bounds what a container, a pod or a PVC may request. The API server accepts the workload, then refuses its pods.',
+    reads: 'the namespace’s limit ranges; the rendered pods and PVCs, with mesh sidecars',
+    applies: ({ objects }) => hasPods(objects),
+    run: async (input, cluster) => {
+      const [ranges, workloads] = await awaitAll([
+        cluster.read(limitRanges),
+        workloadsWithDefaults(input.objects, cluster),
+      ]);
+      if (ranges.length === 0) return pass('The namespace has no LimitRange.');
+      return judge(input, workloads, ranges);
+    },
+  },
+];
+
+function judge(
+  input: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  ranges: LimitRanges,
+): Verdict {
+  const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
+  const claims = findForbiddenClaims(input, ranges);
+  if (breaches.length + claims.length === 0) return pass('The pods are within them.');
+  // A canary has the resources of the main workload.
+  const settable = workloads.filter(({ server }, index) => index === 0 || server);
+  const changes = [
+    ...settable.flatMap((one) => resourceChanges(one, moveWithin(one, ranges))),
+    ...claims.flatMap(({ change }) => change),
+  ];
+  const words = changes.map(({ path, value }) => `${path.join('.')} ${value}`).join(', ');
+  const others = new Set(breaches.flatMap(({ container }) => container ?? []));
+  for (const { server = serverContainer } of settable) others.delete(server);
+  const remedies: Remedy[] = [
+    ...(changes.length > 0 ? [{ text: `Stay within the LimitRange: ${words}.`, changes }] : []),
+    ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),
+    { text: 'Or ask the namespace’s owner to change the LimitRange.' },
+  ];
+  return fail('A LimitRange in the namespace refuses the pods or their volumes.', {
+    evidence: [...new Set([...breaches.map(describe), ...claims.map(({ text }) => text)])],
+    remedies,
+  });
+}
+
+/** A violated bound, of one container or of the whole pod. */
+interface Breach {
+  readonly range: string;
+  /** Undefined for the whole pod. */
+  readonly container: string | undefined;
+  readonly what: 'requests' | 'limits' | 'ratio';
+  readonly resource: string;
+  readonly bound: 'min' | 'max' | 'maxLimitRequestRatio';
+  readonly limit: number;
+  /** Undefined if the resource is not set. */
+  readonly is: number | undefined;
+}
+
+/** Source: https://kubernetes.io/docs/concepts/policy/limit-range/ */
+function breachesOf({ pod }: ScheduledWorkload, ranges: LimitRanges): readonly Breach[] {
+  const whole = (what: 'requests' | 'limits'): Amounts =>
+    Object.fromEntries(
+      pod.containers
+        .flatMap((one) => Object.keys(one[what]))
+        .map((resource) => [resource, sumOf(pod, what, resource)]),
+    );
+  return ranges.flatMap(({ name, limits }) =>
+    limits.flatMap((range) => {
+      if (range.type === 'Container')
+        return pod.containers.flatMap((one) => breachesOfOne(name, range, one, one.name));
+      return range.type === 'Pod'
+        ? breachesOfOne(name, range, { requests: whole('requests'), limits: whole('limits') })
+        : [];
+    }),
+  );
+}
+
+function breachesOfOne(
+  range: string,
+  { min, max, maxLimitRequestRatio }: LimitRanges[number]['limits'][number],
+  { requests, limits }: Resources,
+  container?: string,
+): readonly Breach[] {
+  const found: Breach[] = [];
+  const add = (isOutside: boolean, breach: Omit<Breach, 'range' | 'container'>) => {
+    if (isOutside) found.push({ range, container, ...breach });
+  };
+  for (const [resource, limit] of Object.entries(amountsOf(min))) {
+    const [request, most] = [requests[resource], limits[resource]];
+    const bound = { resource, limit, bound: 'min' } as const;
+    add((request ?? 0) < limit, { ...bound, what: 'requests', is: request });
+    add((most ?? Infinity) < limit, { ...bound, what: 'limits', is: most });
+  }
+  for (const [resource, limit] of Object.entries(amountsOf(max))) {
+    const [request, most] = [requests[resource], limits[resource]];
+    const bound = { resource, limit, bound: 'max' } as const;
+    add((request ?? 0) > limit, { ...bound, what: 'requests', is: request });
+    // Without a limit, a container could exceed the maximum.
+    add((most ?? Infinity) > limit, { ...bound, what: 'limits', is: most });
+  }
+  for (const [resource, limit] of Object.entries(amountsOf(maxLimitRequestRatio))) {
+    const ratio = (limits[resource] ?? Infinity) / (requests[resource] ?? 0);
+    const is = Number.isFinite(ratio) ? ratio : undefined;
+    add(!(ratio <= limit), { resource, limit, bound: 'maxLimitRequestRatio', what: 'ratio', is });
+  }
+  return found;
+}
+
+/** Moves the resources of a workload's own container into the bounds, one violation at a time. */
+function moveWithin(main: ScheduledWorkload, ranges: LimitRanges): ScheduledWorkload {
+  const own = main.server ?? serverContainer;
+  let now = main;
+  for (let round = 0; round < 10; round += 1) {
+    const breach = breachesOf(now, ranges).find(({ container = own }) => container === own);
+    if (!breach) return now;
+    now = moveTo(now, breach);
+  }
+  // The bounds contradict each other.
+  return main;
+}
+
+const moveTo = (
+  workload: ScheduledWorkload,
+  { what, resource, limit, is = 0 }: Breach,
+): ScheduledWorkload =>
+  withResources(workload, (now) => {
+    const next = { requests: { ...now.requests }, limits: { ...now.limits } };
+    if (what === 'ratio') {
+      next.requests[resource] = Math.ceil(((next.limits[resource] ?? 0) / limit) * 1000) / 1000;
+      return next;
+    }
+    // If the whole pod violates the bound, XERV's container changes by the difference.
+    const moved = Math.max(0, (next[what][resource] ?? 0) + limit - is);
+    next[what][resource] = moved;
+    // A request must not exceed its limit.
+    if ((next.requests[resource] ?? 0) > (next.limits[resource] ?? Infinity))
+      next[what === 'requests' ? 'limits' : 'requests'][resource] = moved;
+    return next;
+  });
+
+function describe({ range, container, what, resource, bound, limit, is }: Breach): string {
+  const field =
+    what === 'ratio' ? `limits.${resource} / requests.${resource}` : `${what}.${resource}`;
+  const text = (amount: number) =>
+    what === 'ratio' ? String(Math.round(amount * 100) / 100) : amountText(resource, amount);
+  return `LimitRange ${range}: ${bound} ${resource} ${text(limit)}; ${container ? `container ${container}` : 'the pod'} has ${field} ${is === undefined ? 'not set' : text(is)}`;
+}
+
+/** PVCs whose size a LimitRange forbids. */
+function findForbiddenClaims({ objects, values }: Deployment, ranges: LimitRanges) {
+  const path = storageClassPath(values)?.slice(0, -1);
+  const claims = [
+    ...objects.filter(({ kind }) => kind === 'PersistentVolumeClaim'),
+    ...objects.flatMap((object) => listAt(object, 'spec', 'volumeClaimTemplates')),
+  ];
+  const bounds = ranges.flatMap(({ name, limits }) =>
+    limits
+      .filter(({ type }) => type === 'PersistentVolumeClaim')
+      .flatMap(({ min, max }) => [
+        { name, bound: 'min', size: min.storage ?? '0' },
+        { name, bound: 'max', size: max.storage ?? '8Ei' },
+      ]),
+  );
+  return claims.flatMap((claim) => {
+    const size = String(getNode(claim, ['spec', 'resources', 'requests', 'storage']) ?? '');
+    return bounds
+      .filter(({ bound, size: limit }) =>
+        bound === 'min'
+          ? parseQuantity(size) < parseQuantity(limit)
+          : parseQuantity(size) > parseQuantity(limit),
+      )
+      .map(({ name, bound, size: limit }) => ({
+        text: `LimitRange ${name}: ${bound} storage ${limit}; PVC ${textAt(claim, 'metadata', 'name')} requests ${size}`,
+        change: path ? [{ path: [...path, 'size'], value: limit }] : [],
+      }));
+  });
+}

@@ -1,0 +1,282 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { nodes } from '../../facts/reads/nodes.ts';
+import { quotas } from '../../facts/reads/quotas.ts';
+import { workload } from '../../facts/reads/workload.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import type { Container } from '../../facts/scheduling/pods.ts';
+import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import {
+  amountForPods,
+  countsPods,
+  podResource,
+  type Quota,
+  type Shortage,
+  shortagesOf,
+  shortageText,
+} from '../shared/quotas.ts';
+import {
+  fewerReplicas,
+  hasPods,
+  resourceChanges,
+  scaleTo,
+  serverContainer,
+  serverResources,
+  withResources,
+  workloadsWithDefaults,
+} from '../shared/workloads.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+import { needsOneMore, type Rollouts, rolloutsOf, stopFirst } from './rollouts.ts';
+
+/** Quotas on pods and their requests. */
+export const podQuotaChecks: readonly Check[] = [
+  {
+    id: 'XV-802',
+    category: 'pods',
+    title: 'The namespace’s quota has room for the pods',
+    why: 'The API server accepts the workload, then refuses each pod that exceeds the quota; only the namespace’s events say so.',
+    reads:
+      'the namespace’s quotas and their usage; the rendered pods, with mesh sidecars, and how many an autoscaler may want; in an upgrade, whether pods are replaced',
+    applies: ({ objects }) => hasPods(objects),
+    run: async (input, cluster) => {
+      const found = await cluster.read(quotas);
+      return found.length === 0
+        ? pass('The namespace has no quota.')
+        : judge(input, found, cluster);
+    },
+  },
+];
+
+async function judge(
+  input: Deployment,
+  quotas: readonly Quota[],
+  cluster: Cluster,
+): Promise<Verdict> {
+  const [workloads, rollouts] = await Promise.all([
+    workloadsWithDefaults(input.objects, cluster),
+    rolloutsOf(input, cluster),
+  ]);
+  const unset = findUnsetResources(quotas, workloads);
+  if (unset.length > 0) return describeUnsetResources(unset);
+  const running = await runningPods(input, workloads, rollouts, cluster);
+  const shortWith = (changed: readonly ScheduledWorkload[]) =>
+    shortagesOf(
+      quotas,
+      (resource, quota) => amountForPods(resource, quota, changed),
+      (resource, quota) =>
+        running.requests[resource] ?? amountForPods(resource, quota, running.pods) ?? 0,
+    );
+  const short = shortWith(workloads);
+  if (short.length > 0) return describeShortage(input, workloads, short, shortWith);
+  const unclear = quotas.filter((quota) =>
+    workloads.some((one) => countsPods(quota, one) === undefined),
+  );
+  const overhead = workloads.filter(({ pod }) =>
+    pod.otherRules.some((rule) => rule.startsWith('runtimeClassName')),
+  );
+  if (overhead.length > 0)
+    return unknown(
+      'The quota has room for the containers, but a RuntimeClass may add to what the pods request.',
+      {
+        evidence: overhead.flatMap(({ name, pod }) =>
+          pod.otherRules.map((rule) => `${name}: ${rule}`),
+        ),
+      },
+    );
+  const updating = shortWith(
+    workloads.map((one) =>
+      needsOneMore(one, rollouts) ? { ...one, replicas: one.replicas + 1 } : one,
+    ),
+  );
+  if (updating.length > 0)
+    return (input.live ? fail : warn)(
+      'The quota has no room for the extra pod that an upgrade starts first.',
+      { evidence: updating.map(shortageText), remedies: [stopFirst] },
+    );
+  return (
+    judgeMostReplicas(input, workloads, shortWith) ??
+    pass('They have room.', {
+      evidence: unclear.map(
+        ({ name, scopes }) =>
+          `ResourceQuota ${name} counts only some pods (${scopes.map(({ scope }) => scope).join(', ')}), and was not checked`,
+      ),
+    })
+  );
+}
+
+type ShortWith = (workloads: readonly ScheduledWorkload[]) => readonly Shortage[];
+
+/** The running pods. The upgrade frees their share of the quota. */
+async function runningPods(
+  { live }: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  rollouts: Rollouts,
+  cluster: Cluster,
+) {
+  const [main, found] = live
+    ? await Promise.all([cluster.hint(workload), cluster.hint(nodes)])
+    : [];
+  if (!main) return { pods: [], requests: {} };
+  const pods = workloads.map((one) => ({
+    ...one,
+    replicas:
+      one.name === main.name ? main.replicas : (rollouts[`${one.kind}/${one.name}`]?.replicas ?? 0),
+  }));
+  // The nodes show what the running pods request; the new version may request something else.
+  const sum = (of: 'cpu' | 'memory' | 'pods') =>
+    (found?.seen ?? []).reduce((total, { ownRoom }) => total + (ownRoom?.[of] ?? 0), 0);
+  const isSeen = sum('pods') === pods.reduce((total, { replicas }) => total + replicas, 0);
+  const [cpu, memory] = [sum('cpu'), sum('memory')];
+  const requests: Record<string, number> = isSeen
+    ? { cpu, memory, 'requests.cpu': cpu, 'requests.memory': memory }
+    : {};
+  return { pods, requests };
+}
+
+interface UnsetResource {
+  readonly quota: string;
+  readonly resource: string;
+  readonly container: string;
+}
+
+/** Source: https://kubernetes.io/docs/concepts/policy/resource-quotas/#requests-vs-limits */
+const findUnsetResources = (
+  quotas: readonly Quota[],
+  workloads: readonly ScheduledWorkload[],
+): readonly UnsetResource[] =>
+  quotas.flatMap((quota) =>
+    Object.keys(quota.hard).flatMap((resource) => {
+      const [what, of] = podResource(resource) ?? [];
+      if (!what || !of || of === 'ephemeral-storage') return [];
+      return workloads
+        .filter((one) => countsPods(quota, one) === true)
+        .flatMap(({ pod }) => pod.containers.filter((one) => one[what][of] === undefined))
+        .map(({ name }) => ({ quota: quota.name, resource, container: name }));
+    }),
+  );
+
+/** The chart's defaults. */
+const defaultResources: Readonly<Record<string, string>> = {
+  'requests.cpu': '100m',
+  'requests.memory': '256Mi',
+  'limits.cpu': '1',
+  'limits.memory': '1Gi',
+};
+
+function describeUnsetResources(unset: readonly UnsetResource[]): Verdict {
+  const own = unset.filter(({ container }) => container === serverContainer);
+  const keys = new Set(own.map(({ resource }) => podResource(resource)?.join('.') ?? ''));
+  const changes = [...keys].map((key) => ({
+    path: ['resources', ...key.split('.')],
+    value: defaultResources[key],
+  }));
+  const others = new Set(unset.map(({ container }) => container));
+  others.delete(serverContainer);
+  return fail('The quota requires every container to set resources, and some do not.', {
+    evidence: unset.map(
+      ({ quota, resource, container }) =>
+        `ResourceQuota ${quota} counts ${resource}; container ${container} does not set it`,
+    ),
+    remedies: [
+      ...(changes.length > 0 ? [{ text: 'Set them for XERV.', changes }] : []),
+      ...(others.size > 0
+        ? [
+            {
+              text: `Set resources of ${[...others].join(', ')}, or create a LimitRange with defaults.`,
+            },
+          ]
+        : []),
+    ],
+  });
+}
+
+function describeShortage(
+  input: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  short: readonly Shortage[],
+  shortWith: ShortWith,
+): Verdict {
+  const [main, ...others] = workloads;
+  const fits = (changed: ScheduledWorkload) => shortWith([changed, ...others]).length === 0;
+  const remedies: Remedy[] = [];
+  if (main && main.replicas === input.values.replicaCount) {
+    const count = fewerReplicas(input, main.replicas).find((replicas) =>
+      fits({ ...main, replicas }),
+    );
+    if (count)
+      remedies.push({
+        text: `Run ${count} of ${main.replicas} replicas.`,
+        changes: [{ path: ['replicaCount'], value: count }],
+      });
+  }
+  const smaller = main && withLess(main, short);
+  if (smaller && fits(smaller)) {
+    const changes = resourceChanges(main, smaller);
+    const words = changes
+      .map(({ path, value }) => `${path.slice(1).join('.')} ${value}`)
+      .join(', ');
+    remedies.push({ text: `Ask for less: ${words}.`, changes });
+  }
+  return fail('The namespace’s quota has no room for all pods.', {
+    evidence: short.map(shortageText),
+    remedies: [...remedies, { text: 'Or ask the namespace’s owner to raise the quota.' }],
+  });
+}
+
+/** Reduces XERV's resources to fit the quota; undefined if too little would remain. */
+function withLess(
+  main: ScheduledWorkload,
+  short: readonly Shortage[],
+): ScheduledWorkload | undefined {
+  const resources = { requests: {}, limits: {} } as Record<
+    'requests' | 'limits',
+    Record<string, number>
+  >;
+  for (const { resource, wanted, left } of short) {
+    const [what, of] = podResource(resource) ?? [];
+    if (!what || !of) return undefined;
+    const step = of === 'cpu' ? 0.01 : 2 ** 20;
+    const now = serverResources(main)[what][of] ?? 0;
+    const amount = Math.floor((now - (wanted - left) / main.replicas) / step + 1e-6) * step;
+    if (amount < (of === 'cpu' ? step : 64 * step)) return undefined;
+    resources[what][of] = Math.min(amount, resources[what][of] ?? amount);
+  }
+  return withResources(main, (now) => {
+    const limits = { ...now.limits, ...resources.limits };
+    return { limits, requests: withinLimits({ ...now.requests, ...resources.requests }, limits) };
+  });
+}
+
+/** The API server refuses requests above the limit. */
+const withinLimits = (
+  requests: Container['requests'],
+  limits: Container['limits'],
+): Container['requests'] =>
+  Object.fromEntries(
+    Object.entries(requests).map(([of, amount]) => [of, Math.min(amount, limits[of] ?? amount)]),
+  );
+
+function judgeMostReplicas(
+  { values }: Deployment,
+  workloads: readonly ScheduledWorkload[],
+  shortWith: ShortWith,
+): Verdict | undefined {
+  const scaled = workloads.find(({ maxReplicas, replicas }) => maxReplicas > replicas);
+  if (!scaled) return undefined;
+  const shortAt = (replicas: number) =>
+    shortWith(workloads.map((one) => (one === scaled ? { ...one, replicas } : one)));
+  const short = shortAt(scaled.maxReplicas);
+  if (short.length === 0) return undefined;
+  let count = scaled.maxReplicas - 1;
+  while (count > scaled.replicas && shortAt(count).length > 0) count -= 1;
+  return warn(
+    `The quota has room for ${count} of up to ${scaled.maxReplicas} replicas of ${scaled.name}. The autoscaler may want more, and those would stay Pending.`,
+    {
+      evidence: short.map(shortageText),
+      remedies: [
+        ...scaleTo(values, count),
+        { text: 'Or ask the namespace’s owner to raise the quota.' },
+      ],
+    },
+  );
+}

@@ -1,0 +1,121 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { dryRun } from '../../facts/reads/change.ts';
+import { server } from '../../facts/reads/server.ts';
+import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
+import { listAt, mapAt } from '../shared/rendered.ts';
+import { hasPods } from '../shared/workloads.ts';
+import type { Check, ValueChange, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+
+/** Pod Security, and the user IDs that OpenShift allows. */
+export const podSecurityChecks: readonly Check[] = [
+  {
+    id: 'XV-103',
+    category: 'pods',
+    title: 'Pod Security admits the pods',
+    why: 'The API server accepts the workload, then refuses its pods: the install looks fine, but no pod ever appears.',
+    reads:
+      'the API server’s answer to a pod of each template; warnings for the workload; the namespace’s labels',
+    anyChart: true,
+    applies: () => true,
+    run: async (input, cluster) =>
+      judgePodSecurity(await cluster.read(dryRun, 'what Pod Security says'), input),
+  },
+  {
+    id: 'XV-809',
+    category: 'pods',
+    title: 'The cluster allows the pods’ user',
+    why: 'OpenShift assigns each namespace a range of user IDs and refuses pods that ask for others, unless their ServiceAccount may use an SCC such as anyuid. On OpenShift the chart sets no IDs.',
+    reads:
+      'podSecurityContext and securityContext, as rendered and as you set them; whether the cluster is OpenShift',
+    applies: ({ objects }) => hasPods(objects),
+    run: async ({ objects, given }, cluster) => {
+      const { distribution } = await cluster.read(server, 'what kind of cluster this is');
+      if (distribution !== 'openshift') return pass('The cluster allows any user ID.');
+      const rendered = renderedIds(objects);
+      if (rendered.length === 0) return pass('OpenShift chooses the pods’ IDs.');
+      return warn('OpenShift refuses pods with fixed IDs, unless an SCC allows them.', {
+        evidence: rendered,
+        remedies: [
+          {
+            text: 'Let OpenShift choose them.',
+            changes: givenIds(given).map((path) => ({ path, value: undefined })),
+          },
+        ],
+      });
+    },
+  },
+];
+
+/** The chart's defaults for these values meet the restricted level; the user's may not. */
+const securityPaths = [['podSecurityContext'], ['securityContext']] as const;
+
+function judgePodSecurity(results: readonly DryRunResult[], input: Deployment): readonly Verdict[] {
+  const pods = results.filter(isPodResult);
+  const refused = results.filter(({ reason }) => reason === 'pod-security');
+  const changes = securityPaths.flatMap((path): ValueChange[] =>
+    Object.hasOwn(input.given, path[0]) ? [{ path, value: undefined }] : [],
+  );
+  const details = (evidence: readonly string[]) => ({
+    evidence: [...new Set(evidence)],
+    remedies: [
+      changes.length > 0
+        ? {
+            text: 'Use the chart’s own security contexts, which meet the restricted level.',
+            changes,
+          }
+        : {
+            text: 'Change what the message names, or ask the namespace’s owner for another level.',
+          },
+    ],
+  });
+  if (refused.length > 0)
+    return [
+      fail(
+        `Pod Security refuses the pods in namespace ${input.target.namespace}.`,
+        details(refused.map(({ object, message }) => `${object}: ${message}`)),
+      ),
+    ];
+  const warned = results.flatMap(({ object, warnings }) =>
+    warnings.filter((text) => podSecurity.test(text)).map((text) => `${object}: ${text}`),
+  );
+  if (warned.length > 0)
+    return [warn('Pod Security only warns about the pods; they can run today.', details(warned))];
+  if (pods.some(({ elsewhere }) => elsewhere)) {
+    return [
+      pass(
+        `Namespace ${input.target.namespace} does not exist yet and would have no Pod Security label.`,
+      ),
+    ];
+  }
+  const unclear = pods.filter(({ outcome }) => outcome !== 'accepted');
+  // Something else refused the pod first; other checks report it.
+  if (unclear.length > 0)
+    return unclear.map(({ object, message }) =>
+      unknown(`Could not find out what Pod Security says of ${object}.`, { evidence: [message] }),
+    );
+  return [pass(pods.length > 0 ? 'Pod Security admits the pods.' : 'No pods are rendered.')];
+}
+
+const ids = ['runAsUser', 'runAsGroup', 'fsGroup'];
+
+/** Fixed IDs in the rendered pods, as text. */
+function renderedIds(objects: Deployment['objects']): string[] {
+  return objects.flatMap((object) => {
+    const spec = mapAt(object, 'spec', 'template', 'spec');
+    return [spec, ...listAt(spec, 'containers')].flatMap((part) =>
+      ids.flatMap((key) => {
+        const value = mapAt(part, 'securityContext')[key];
+        return typeof value === 'number'
+          ? [`${object.kind} ${object.metadata.name}: ${key}: ${value}`]
+          : [];
+      }),
+    );
+  });
+}
+
+/** Paths where the user set IDs. */
+const givenIds = (given: Deployment['given']) =>
+  ['podSecurityContext', 'securityContext'].flatMap((section) =>
+    ids.flatMap((key) => (key in mapAt(given, section) ? [[section, key]] : [])),
+  );

@@ -1,0 +1,77 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { rollouts } from '../../facts/reads/change.ts';
+import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import type { DryRunResult } from '../cluster/refusals.ts';
+import type { Remedy } from '../types.ts';
+
+export type Rollouts = ValueOf<typeof rollouts>;
+
+/** What an upgrade does to each workload; empty for an install, or if it was not determined. */
+export const rolloutsOf = async (
+  { live }: Pick<Deployment, 'live'>,
+  cluster: Cluster,
+): Promise<Rollouts> => (live && (await cluster.hint(rollouts))) ?? {};
+
+/**
+ * Whether the update starts a new pod before it stops an old one. If it is unknown whether pods
+ * restart, assume that they do.
+ * @param always whether they restart in any case
+ */
+export function needsOneMore(
+  { kind, name, replicas, startsFirst }: ScheduledWorkload,
+  changes: Rollouts,
+  always = false,
+): boolean {
+  const { replicas: running = 0, restarts = true } = changes[`${kind}/${name}`] ?? {};
+  // More pods may join only when the running ones have changed.
+  return (always || restarts) && startsFirst(Math.min(replicas, running || replicas));
+}
+
+export const stopFirst: Remedy = {
+  text: 'Let an upgrade stop a pod before it starts its successor.',
+  changes: [
+    {
+      path: ['updateStrategy'],
+      value: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
+    },
+  ],
+};
+
+/**
+ * Finds refusals that do not matter. The dry run adds a pod to the running ones, but the controller
+ * may create none, or stop an old one first.
+ */
+export function irrelevantRefusal(
+  objects: Deployment['objects'],
+  changes: Rollouts,
+): (result: DryRunResult) => boolean {
+  const running = scheduledWorkloads(objects).filter(
+    ({ kind, name, replicas }) => replicas <= (changes[`${kind}/${name}`]?.replicas ?? 0),
+  );
+  return ({ object, message }) =>
+    running.some(
+      (workload) =>
+        object === `Pod/${workload.name}-*` &&
+        (changes[`${workload.kind}/${workload.name}`]?.restarts === false ||
+          (!workload.startsFirst(workload.replicas) && fitsAlone(message))),
+    );
+}
+
+/**
+ * Whether the quota has room for the pod once the old one is gone.
+ * @param message such as `exceeded quota: team, requested: pods=1, used: pods=1, limited: pods=1`
+ */
+function fitsAlone(message: string): boolean {
+  const read = (word: string) => {
+    const list = new RegExp(`${word}: ([^ ]+=[^ ]+?)(?:, |$)`).exec(message)?.[1] ?? '';
+    const pairs = list.split(',').map((pair) => pair.split('=', 2) as [string, string?]);
+    return new Map(pairs.map(([key, amount = '']) => [key, parseQuantity(amount)]));
+  };
+  const [requested, limited] = [read('requested'), read('limited')];
+  return (
+    requested.size > 0 &&
+    [...requested].every(([key, amount]) => amount <= (limited.get(key) ?? Number.NaN))
+  );
+}

@@ -1,0 +1,107 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { limitRanges } from '../../facts/reads/limit-ranges.ts';
+import { nodes } from '../../facts/reads/nodes.ts';
+import { quotas } from '../../facts/reads/quotas.ts';
+import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { mayRunOn } from '../../facts/scheduling/nodes.ts';
+import { amountsOf } from '../../facts/scheduling/pods.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import { amountText } from '../shared/amounts.ts';
+import { withoutScopes } from '../shared/quotas.ts';
+import { mapAt } from '../shared/rendered.ts';
+import { hasPods, serverContainer } from '../shared/workloads.ts';
+import type { Check, Verdict } from '../types.ts';
+import { pass, warn } from '../verdicts.ts';
+
+/** The maximum that a VerticalPodAutoscaler may set. */
+export const verticalMaximumChecks: readonly Check[] = [
+  {
+    id: 'XV-804',
+    category: 'pods',
+    title: 'The cluster has what the VerticalPodAutoscaler may give',
+    why: 'The VerticalPodAutoscaler raises requests up to maxAllowed. A pod that requests more than the largest node, the quota or a LimitRange allows stays Pending or is refused.',
+    reads: 'vpa.containerPolicies; the nodes, quotas and limit ranges',
+    applies: ({ values, objects }) => values.vpa.enabled && hasPods(objects),
+    run: judge,
+  },
+];
+
+const resources = ['cpu', 'memory'] as const;
+
+async function judge({ values, objects }: Deployment, cluster: Cluster): Promise<Verdict> {
+  const bounds = await findBounds(objects, cluster);
+  const policies = values.vpa.containerPolicies;
+  const policy =
+    policies.find((one) => one.containerName === serverContainer) ??
+    policies.find((one) => one.containerName === '*');
+  const most = amountsOf(mapAt(policy, 'maxAllowed'));
+  const exceeded = resources.flatMap((resource) => {
+    const amount = most[resource] ?? 0;
+    const [lowest] = bounds(resource).sort((one, other) => one.amount - other.amount);
+    return lowest && amount > lowest.amount ? [{ resource, amount, lowest }] : [];
+  });
+  if (!policy || exceeded.length === 0) return pass('Its maximum is within the limits.');
+  const available = exceeded.map(({ resource, lowest }) => [
+    resource,
+    amountText(resource, lowest.amount),
+  ]);
+  const maxAllowed = { ...mapAt(policy, 'maxAllowed'), ...Object.fromEntries(available) };
+  const words = exceeded.map(
+    ({ resource, amount, lowest }) =>
+      `${resource} ${amountText(resource, amount)}, ${lowest.words} ${amountText(resource, lowest.amount)}`,
+  );
+  return warn(`maxAllowed exceeds what is available: ${words.join('; ')}.`, {
+    evidence: exceeded.map(
+      ({ resource, amount }) =>
+        `vpa.containerPolicies[${policies.indexOf(policy)}].maxAllowed.${resource}: ${amountText(resource, amount)}`,
+    ),
+    remedies: [
+      {
+        text: 'Lower it to what is available.',
+        changes: [
+          {
+            path: ['vpa', 'containerPolicies'],
+            value: policies.map((one) => (one === policy ? { ...one, maxAllowed } : one)),
+          },
+        ],
+      },
+    ],
+  });
+}
+
+/** The most that nodes, quotas and LimitRanges allow for one pod. */
+async function findBounds(objects: Deployment['objects'], cluster: Cluster) {
+  const [{ seen, total }, found = [], ranges = []] = await awaitAll([
+    cluster.read(nodes),
+    cluster.ifKnown(quotas),
+    cluster.ifKnown(limitRanges),
+  ]);
+  const [main] = scheduledWorkloads(objects);
+  const usable = seen.filter((node) => !main || mayRunOn(node, main.pod));
+  return (resource: 'cpu' | 'memory') => [
+    // If some nodes were not read, a larger one may exist.
+    ...(seen.length === total && usable.length > 0
+      ? [
+          {
+            words: 'the largest node has',
+            amount: Math.max(...usable.map(({ allocatable }) => allocatable[resource])),
+          },
+        ]
+      : []),
+    ...withoutScopes(found).flatMap(({ name, hard }) =>
+      [hard[resource], hard[`requests.${resource}`]]
+        .filter((amount) => amount !== undefined)
+        .map((amount) => ({
+          words: `ResourceQuota ${name} has`,
+          amount: parseQuantity(amount),
+        })),
+    ),
+    ...ranges.flatMap(({ name, limits }) =>
+      limits
+        .filter(({ type }) => type === 'Container' || type === 'Pod')
+        .flatMap(({ max }) => max[resource] ?? [])
+        .map((amount) => ({ words: `LimitRange ${name} allows`, amount: parseQuantity(amount) })),
+    ),
+  ];
+}

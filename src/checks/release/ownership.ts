@@ -1,0 +1,225 @@
+import type { Problem } from '../../base/errors.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
+import { identityLabels, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { type Owner, ownerOf, sourceOf } from '../../cluster/objects/object-owner.ts';
+import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
+import { describeOwner, mayTakeOver, readOwner } from '../../cluster/objects/owner.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { type Cluster, unwrap } from '../../facts/reads.ts';
+import { type CommandTarget, kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
+import type { Check, Verdict } from '../types.ts';
+import { orPass, pass, report, unanswered } from '../verdicts.ts';
+
+/** An object that helm would create, but that exists and does not belong to this release. */
+interface ForeignObject {
+  readonly object: ManifestObject;
+  readonly existing: Metadata;
+}
+
+/**
+ * Finds objects that helm refuses to take over ("invalid ownership metadata"). helm notices them
+ * only after it has recorded a new revision.
+ */
+async function findForeignObjects(
+  { target, objects, record }: Deployment,
+  api: ReadApi,
+): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: Verdict[] }> {
+  const live = record?.status === 'uninstalled' ? undefined : record;
+  const known = new Set((live?.manifest.objects ?? []).map(keyOf));
+  const created = objects.filter((object) => !known.has(keyOf(object)));
+  const { found: resources, failed } = await discoverResources(api, created);
+  const found = await Promise.all(
+    created.map(async (object) => {
+      const resource = resources.get(kindKey(object));
+      if (!resource) return [];
+      const namespace = object.metadata.namespace ?? target.namespace;
+      const path = resourcePath(object.apiVersion, resource, namespace, object.metadata.name);
+      return [{ object, answer: await optional(api.get(path, anyObject)) }];
+    }),
+  );
+  const answers = found.flat();
+  return {
+    foreign: answers.flatMap(({ object, answer }) => {
+      const existing = answer.ok && answer.value?.metadata;
+      return existing && !isOwn(existing, target) ? [{ object, existing }] : [];
+    }),
+    unseen: unanswered(sameNames, [...failed, ...answers.map(({ answer }) => answer)]),
+  };
+}
+
+const sameNames = 'existing objects of the same names';
+
+/** helm's rule (pkg/action/validate.go). */
+function isOwn({ labels, annotations }: Metadata, { release, namespace }: CommandTarget): boolean {
+  return (
+    labels['app.kubernetes.io/managed-by'] === 'Helm' &&
+    annotations['meta.helm.sh/release-name'] === release &&
+    annotations['meta.helm.sh/release-namespace'] === namespace
+  );
+}
+
+/**
+ * Reports objects that belong to someone else. A tool that keeps objects would undo whatever is done to
+ * them here, so it gets one problem for all of them, and no command that changes them.
+ */
+function ownershipProblems(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
+  const refused = foreign.filter(({ existing }) => !mayTakeOver(existing, target));
+  const owners = new Map(
+    refused.flatMap(({ existing }) => {
+      const owner = ownerOf(existing);
+      return owner ? [[owner.name, owner] as const] : [];
+    }),
+  );
+  const keptBy = ({ existing }: ForeignObject) => ownerOf(existing)?.name;
+  return [
+    ...[...owners.values()].map((owner) =>
+      describeKept(
+        owner,
+        refused.filter((one) => keptBy(one) === owner.name),
+        target,
+      ),
+    ),
+    ...refused
+      .filter((one) => keptBy(one) === undefined)
+      .map((one) => describeForeign(one, target)),
+  ];
+}
+
+function describeKept(
+  { name, release }: Owner,
+  objects: readonly ForeignObject[],
+  target: CommandTarget,
+): Problem {
+  const list = objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
+  const labels = Object.entries(identityLabels(target.release, undefined));
+  const isXerv = objects.some(({ existing }) =>
+    labels.every(([key, value]) => existing.labels[key] === value),
+  );
+  const place = `namespace ${target.namespace}`;
+  return {
+    message: isXerv
+      ? `XERV already runs in ${place}, and ${name} keeps it.`
+      : `${name} keeps objects in ${place} that this release needs.`,
+    why: `These belong to it: ${list.join(', ')}. It would bring them back, or undo what helm does to them.`,
+    next: [
+      ...(isXerv ? [`Change XERV ${sourceOf(name)}.`] : []),
+      'Or install beside it, under another name or in another namespace.',
+      ...(isXerv && release
+        ? [
+            `To move it to helm, first remove it from ${name.replace(/ \(.*/, '')} without its objects. Then remove the labels and annotations that name ${name.replace(/ \(.*/, '')}, and install again:`,
+            onCluster(target, release),
+          ]
+        : []),
+    ].join('\n'),
+  };
+}
+
+function describeForeign(
+  { object: { kind, metadata }, existing }: ForeignObject,
+  target: CommandTarget,
+): Problem {
+  const namespace = metadata.namespace ?? target.namespace;
+  const there = { ...target, namespace };
+  const what = kind.toLowerCase();
+  return {
+    message: `${kind} ${metadata.name} exists in namespace ${namespace} and ${describeOrigin(existing, namespace)}.`,
+    why: 'helm does not take over objects of other owners.',
+    next: [
+      'Choose another release name (--release) or fullnameOverride.',
+      `Or, if it is not needed: ${kubectlCommand(there, 'delete', what, metadata.name)}`,
+      'Or give it to this release:',
+      `  ${kubectlCommand(there, 'label', what, metadata.name, 'app.kubernetes.io/managed-by=Helm', '--overwrite')}`,
+      `  ${kubectlCommand(there, 'annotate', what, metadata.name, `meta.helm.sh/release-name=${target.release}`, `meta.helm.sh/release-namespace=${target.namespace}`, '--overwrite')}`,
+    ].join('\n'),
+  };
+}
+
+function describeOrigin(existing: Metadata, namespace: string): string {
+  const release = existing.annotations['meta.helm.sh/release-name'];
+  const where = existing.annotations['meta.helm.sh/release-namespace'] ?? namespace;
+  return release
+    ? `belongs to helm release ${release} in namespace ${where}`
+    : 'was not created by helm';
+}
+
+/** Announces that objects applied without helm become part of this release. */
+function takeOverNotices(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
+  const taken = foreign.filter(({ existing }) => mayTakeOver(existing, target));
+  if (taken.length === 0) return [];
+  const names = taken.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
+  return [
+    {
+      message: `XERV runs in namespace ${target.namespace} without a helm release. This install takes over its objects: ${names.join(', ')}.`,
+      next: 'If a script or a pipeline still applies them, stop it first.',
+    },
+  ];
+}
+
+/** The tool that manages the release, such as Flux. */
+export function otherOwner(
+  { target, record }: Deployment,
+  cluster: Cluster,
+): Promise<Owner | undefined> {
+  return cluster.ask('the release’s workloads', async (api) =>
+    unwrap(await readOwner(api, target, record?.manifest.objects)),
+  );
+}
+
+export const foreignObjectCheck: Check = {
+  id: 'XV-902',
+  category: 'release',
+  title: 'No object of the same name has another owner',
+  why: 'helm does not take over objects it did not create, and stops there.',
+  reads: 'each rendered object that the release does not have yet, with its labels and annotations',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
+      findForeignObjects(input, api),
+    );
+    const found = ownershipProblems(foreign, input.target).map((one) => report('fail', one));
+    return orPass([...found, ...unseen], 'No object of the same name has another owner.');
+  },
+};
+
+export const ownershipChecks: readonly Check[] = [
+  foreignObjectCheck,
+  {
+    id: 'XV-905',
+    category: 'release',
+    title: 'No other tool manages the release',
+    why: 'Flux, Argo CD and similar tools keep a release as their own source describes it. They undo changes made here, or fail afterwards.',
+    reads:
+      "the labels, annotations and field managers of the release's workloads; helm's release record",
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => {
+      const owner = await otherOwner(input, cluster);
+      return owner
+        ? report('warn', describeOwner(owner, input.target.release))
+        : pass('No other tool manages the release.');
+    },
+  },
+  {
+    id: 'XV-906',
+    category: 'release',
+    title: 'No objects of XERV were applied without helm',
+    why: 'An install takes over objects that were applied with kubectl, such as the output of render. From then on helm changes and deletes them.',
+    reads: 'the labels, annotations and owners of existing objects with the name of a rendered one',
+    needsTypedName: 'always',
+    anyChart: true,
+    stopsHelm: true,
+    applies: () => true,
+    run: async (input, cluster) => {
+      const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
+        findForeignObjects(input, api),
+      );
+      const found = takeOverNotices(foreign, input.target).map((one) => report('warn', one));
+      return orPass([...found, ...unseen], 'No objects of XERV were applied without helm.');
+    },
+  },
+];

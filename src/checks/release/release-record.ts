@@ -1,0 +1,24 @@
+import { releaseRecord } from '../../facts/reads/change.ts';
+import type { Check } from '../types.ts';
+import { orPass, report } from '../verdicts.ts';
+
+export const releaseRecordCheck: Check = {
+  id: 'XV-901',
+  category: 'release',
+  title: 'helm can change the release',
+  why: 'helm refuses a release that is being changed by someone else, was half removed, or belongs to another chart. With a record that was copied from another namespace, helm would change the release there.',
+  reads: "helm's release record",
+  // A rollback only warns if another helm process seems unfinished.
+  needsTypedName: 'always',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (_, cluster) => {
+    const { failures, warnings = [] } = await cluster.read(releaseRecord);
+    const found = [
+      ...warnings.map((problem) => report('warn', problem)),
+      ...failures.map((problem) => report('fail', problem)),
+    ];
+    return orPass(found, 'helm can change the release.');
+  },
+};

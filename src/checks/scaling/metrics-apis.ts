@@ -1,0 +1,248 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { keda } from '../../facts/reads/keda.ts';
+import { servedMetrics } from '../../facts/reads/served-metrics.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import { cmd, inTurn } from '../../shell/command.ts';
+import { scalerOf } from '../../values/scale.ts';
+import { ownMetrics } from '../observability/collected-metrics.ts';
+import { textAt } from '../shared/rendered.ts';
+import type { Check, Remedy, ValueChange, Verdict } from '../types.ts';
+import { fail, pass, unknown, warn } from '../verdicts.ts';
+import {
+  findMetricsApi,
+  type MetricsApi,
+  type MetricsGroup,
+  usesExternalMetrics,
+} from './find-metrics-api.ts';
+import { resourcesScaledOn, scaledResources } from './scaled-resources.ts';
+
+const isHpa = ({ values }: Deployment) => scalerOf(values) === 'hpa';
+
+const installMetricsServer: Remedy = {
+  text: 'Install metrics-server (on kind and bare metal with --set args={--kubelet-insecure-tls}).',
+  command: inTurn(
+    cmd`helm repo add metrics-server https://kubernetes-sigs.github.io/metrics-server/`,
+    cmd`helm upgrade --install metrics-server metrics-server/metrics-server -n kube-system`,
+  ),
+};
+
+/** The Prometheus names of XERV's own metrics, as in the chart. */
+const ownSeries = {
+  pendingTraces: 'xerv_dispatch_queue_depth',
+  activeTraces: 'xerv_active_traces',
+} as const;
+
+/** The metrics APIs that autoscalers read: metrics-server and the adapters. */
+export const metricsApiChecks: readonly Check[] = [
+  {
+    id: 'XV-410',
+    category: 'scaling',
+    title: 'CPU and memory usage is measured',
+    why: 'Autoscalers read CPU and memory usage from metrics-server. Without it they do nothing, and say so only in their conditions.',
+    reads: 'the APIService of metrics.k8s.io; the targets of the autoscaler; vpa.enabled',
+    applies: ({ values }) => resourcesScaledOn(values).length > 0 || values.vpa.enabled,
+    run: async (input, cluster) =>
+      judgeApi('metrics.k8s.io', await findMetricsApi('metrics.k8s.io', cluster), {
+        missing: 'metrics-server is not installed: nothing measures CPU and memory usage.',
+        evidence: measured(input),
+        remedies: [
+          installMetricsServer,
+          { text: 'Or turn off what needs it.', changes: withoutMeasuring(input) },
+        ],
+      }),
+  },
+  {
+    id: 'XV-412',
+    category: 'scaling',
+    title: 'The autoscaler’s metrics are served',
+    why: 'A HorizontalPodAutoscaler reads pod metrics from custom.metrics.k8s.io and others from external.metrics.k8s.io. Only an adapter serves them, and only those it is configured for; without one the autoscaler stops with ScalingActive False.',
+    reads:
+      'autoscaling.metrics, autoscaling.customMetrics; the APIServices, and the metrics that they list',
+    applies: (input) => isHpa(input) && adapterGroups(input).length > 0,
+    run: async (input, cluster) => {
+      const groups = adapterGroups(input);
+      const verdicts = await Promise.all(
+        groups.map((group) => judgeAdapter(group, input, cluster)),
+      );
+      return verdicts.flat();
+    },
+  },
+];
+
+interface ApiQuestion {
+  readonly missing: string;
+  readonly evidence: readonly string[];
+  readonly remedies: readonly Remedy[];
+}
+
+function judgeApi(
+  group: MetricsGroup,
+  api: MetricsApi,
+  { missing, evidence, remedies }: ApiQuestion,
+): Verdict {
+  if (api.state === 'absent') return fail(missing, { evidence, remedies });
+  if (api.state === 'unseen') return unknown(`Could not see who serves ${group}.`);
+  if (api.available) return pass(`${api.service} serves ${group}.`);
+  return warn(`${api.service} does not serve ${group} right now.`, {
+    evidence: [`APIService ${api.name}: not available`, ...(api.reason ? [api.reason] : [])],
+    remedies: [{ text: 'See why:', command: cmd`kubectl describe apiservice ${api.name}` }],
+  });
+}
+
+function measured({ values }: Deployment): string[] {
+  return [
+    ...scaledResources(values).map(
+      ({ setting, resource }) => `${setting}: scales on ${resource} usage`,
+    ),
+    ...(values.vpa.enabled ? ['vpa.enabled: true'] : []),
+  ];
+}
+
+function withoutMeasuring(input: Deployment): ValueChange[] {
+  const { values } = input;
+  const vpa = values.vpa.enabled ? [{ path: ['vpa', 'enabled'], value: false }] : [];
+  const resources = resourcesScaledOn(values);
+  if (resources.length === 0) return vpa;
+  if (isHpa(input)) return [{ path: ['autoscaling', 'enabled'], value: false }, ...vpa];
+  if (!usesExternalMetrics(input)) return [{ path: ['keda', 'enabled'], value: false }, ...vpa];
+  const { triggers, extraTriggers } = values.keda;
+  const others = extraTriggers.filter(({ type }) => type !== 'cpu' && type !== 'memory');
+  return [
+    ...(['cpu', 'memory'] as const)
+      .filter((one) => triggers[one].enabled)
+      .map((one) => ({ path: ['keda', 'triggers', one, 'enabled'], value: false })),
+    ...(others.length < extraTriggers.length
+      ? [{ path: ['keda', 'extraTriggers'], value: others }]
+      : []),
+    ...vpa,
+  ];
+}
+
+/** Metric types of a HorizontalPodAutoscaler that need an adapter. */
+const groupOfType: Readonly<Record<string, MetricsGroup>> = {
+  Pods: 'custom.metrics.k8s.io',
+  Object: 'custom.metrics.k8s.io',
+  External: 'external.metrics.k8s.io',
+};
+
+function adapterUsers({ values: { autoscaling } }: Deployment) {
+  return [
+    ...ownMetrics
+      .filter((key) => autoscaling.metrics[key].enabled)
+      .map((key) => ({
+        group: 'custom.metrics.k8s.io' as MetricsGroup,
+        setting: `autoscaling.metrics.${key}`,
+        type: 'Pods',
+        name: ownSeries[key],
+        key,
+      })),
+    ...autoscaling.customMetrics.flatMap((metric, index) => {
+      const type = String(metric.type);
+      const group = groupOfType[type];
+      const name = textAt(metric, type.toLowerCase(), 'metric', 'name');
+      const setting = `autoscaling.customMetrics[${index}]`;
+      return group ? [{ group, setting, type, name, key: undefined }] : [];
+    }),
+  ];
+}
+
+async function judgeAdapter(
+  group: MetricsGroup,
+  input: Deployment,
+  cluster: Cluster,
+): Promise<readonly Verdict[]> {
+  const [api, served, operator] = await Promise.all([
+    findMetricsApi(group, cluster),
+    cluster.ifKnown(servedMetrics),
+    cluster.hint(keda),
+  ]);
+  const remedies = withoutAdapter(input, operator?.served === true);
+  const answering = judgeApi(group, api, {
+    missing: `Nothing serves ${group}, which the autoscaler reads.`,
+    evidence: adapterSettings(input, group),
+    remedies,
+  });
+  if (answering.status !== 'pass') return [answering];
+  const listed = served?.[group === 'custom.metrics.k8s.io' ? 'custom' : 'external'] ?? [];
+  return [answering, ...judgeListed(group, listed, input, remedies)];
+}
+
+/** Checks that the adapter lists the metrics. Not every adapter lists what it serves. */
+function judgeListed(
+  group: MetricsGroup,
+  listed: readonly string[],
+  input: Deployment,
+  remedies: readonly Remedy[],
+): readonly Verdict[] {
+  const users = adapterUsers(input).filter((one) => one.group === group && one.name !== '');
+  // Some adapters list nothing, or one placeholder for all metrics.
+  const isListing = listed.some(
+    (name) => group === 'external.metrics.k8s.io' || name.includes('/'),
+  );
+  const names = users.map(({ name }) => name).join(', ');
+  if (!isListing || listed.some((name) => /^externalmetrics$|\*/i.test(name)))
+    return [unknown(`Could not see whether ${group} has ${names}: it lists no metrics.`)];
+  return users.map(({ name, type, setting, key: own }) => {
+    const path = type === 'Pods' ? `pods/${name}` : name;
+    const isListed = listed.some((one) =>
+      type === 'Object' ? one.endsWith(`/${name}`) : one === path,
+    );
+    if (isListed) return pass(`${group} lists ${path}.`);
+    const evidence = [`${setting}: ${path}`, `${group} lists ${listed.length} others`];
+    // prometheus-adapter lists a metric only once a series exists.
+    if (own !== undefined && input.action !== 'upgrade')
+      return unknown(`${group} does not list ${path} yet; it can only appear once XERV runs.`, {
+        evidence,
+      });
+    return warn(`${group} does not list ${path}: the autoscaler could not read it.`, {
+      evidence,
+      remedies: [
+        { text: 'Configure the adapter to serve it, for example with a prometheus-adapter rule.' },
+        ...remedies,
+      ],
+    });
+  });
+}
+
+const adapterGroups = (input: Deployment) => [
+  ...new Set(adapterUsers(input).map(({ group }) => group)),
+];
+const adapterSettings = (input: Deployment, group: MetricsGroup) =>
+  adapterUsers(input)
+    .filter((one) => one.group === group)
+    .map(({ setting }) => setting);
+
+/** Two ways to do without an adapter: KEDA first if it is installed, otherwise CPU and memory. */
+function withoutAdapter(input: Deployment, hasKeda: boolean): readonly Remedy[] {
+  const { values } = input;
+  const keys = adapterUsers(input).flatMap(({ key }) => key ?? []);
+  const hasOwn = adapterUsers(input).some(({ key }) => key === undefined);
+  const off: Remedy = {
+    text: 'Scale on CPU and memory usage only.',
+    changes: [
+      ...keys.map((key) => ({ path: ['autoscaling', 'metrics', key, 'enabled'], value: false })),
+      ...(hasOwn
+        ? [
+            {
+              path: ['autoscaling', 'customMetrics'],
+              value: values.autoscaling.customMetrics.filter(
+                ({ type }) => !groupOfType[String(type)],
+              ),
+            },
+          ]
+        : []),
+    ],
+  };
+  const useKeda: Remedy = {
+    text: 'Let KEDA scale, which queries Prometheus itself.',
+    changes: [
+      { path: ['autoscaling', 'enabled'], value: false },
+      { path: ['keda', 'enabled'], value: true },
+      ...(keys.length > 0 ? keys : (['pendingTraces'] as const)).map((key) => ({
+        path: ['keda', 'triggers', key, 'enabled'],
+        value: true,
+      })),
+    ],
+  };
+  return hasKeda ? [useKeda, off] : [off, useKeda];
+}

@@ -1,0 +1,118 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { linkerd } from '../../facts/reads/linkerd.ts';
+import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import { amountsOf, type Container } from '../../facts/scheduling/pods.ts';
+import { scalerOf } from '../../values/scale.ts';
+import { isLinkerdInjected } from '../mesh/selected-mesh.ts';
+import { mapAt } from '../shared/rendered.ts';
+import { serverContainer, workloadsWithDefaults } from '../shared/workloads.ts';
+import type { Check, Remedy, ValueChange, Verdict } from '../types.ts';
+import { fail, pass } from '../verdicts.ts';
+import { scaledResources } from './scaled-resources.ts';
+
+type Resource = 'cpu' | 'memory';
+
+/** Resources that are scaled on as a percentage of the requests. */
+const scaledByPercentage = ({ values }: Pick<Deployment, 'values'>): readonly Resource[] => {
+  const found = scaledResources(values).filter(({ isShare }) => isShare);
+  return [...new Set(found.map(({ resource }) => resource))];
+};
+
+/** Requests that utilization targets are measured against. */
+export const requestChecks: readonly Check[] = [
+  {
+    id: 'XV-404',
+    category: 'scaling',
+    title: 'Every resource scaled on is requested',
+    why: 'CPU and memory utilization is a percentage of the pods’ requests. If any container requests none, even a mesh proxy, there is no percentage, and the autoscaler does nothing or is refused.',
+    reads:
+      'resources; the autoscaler’s CPU and memory targets; every container of the rendered pods, with mesh proxies; limit range defaults',
+    applies: ({ values }) => scalerOf(values) !== undefined,
+    run: async (input, cluster) => {
+      const scaled = scaledByPercentage(input);
+      const containers = scaled.length === 0 ? [] : await containersOfPod(input, cluster);
+      const missing = containers.flatMap((container) =>
+        scaled
+          .filter((resource) => !(container.requests[resource] ?? 0))
+          .map((resource) => ({ container: container.name, resource })),
+      );
+      return missing.length === 0
+        ? pass('Every resource scaled on is requested.')
+        : describe(missing);
+    },
+  },
+];
+
+/** The pod's long-running containers; if helm has not rendered, XERV's own from the values. */
+async function containersOfPod(
+  { values, effective, objects }: Deployment,
+  cluster: Cluster,
+): Promise<readonly Container[]> {
+  const [[main], mesh] = await Promise.all([
+    workloadsWithDefaults(objects, cluster),
+    isLinkerdInjected(values) ? cluster.ifKnown(linkerd) : undefined,
+  ]);
+  const limits = amountsOf(mapAt(effective, 'resources', 'limits'));
+  const requests = { ...limits, ...amountsOf(mapAt(effective, 'resources', 'requests')) };
+  const containers = main?.pod.containers ?? [
+    { name: serverContainer, role: 'main' as const, requests, limits },
+  ];
+  return containers.filter(({ role }) => role !== 'init').map((one) => withMeshRequests(one, mesh));
+}
+
+/**
+ * Adds the mesh's default requests to Linkerd's proxy. If they are unknown, assume that they are
+ * set.
+ */
+function withMeshRequests(
+  container: Container,
+  mesh: ValueOf<typeof linkerd> | undefined,
+): Container {
+  if (container.name !== 'linkerd-proxy') return container;
+  const given = mesh ? amountsOf(mesh.proxyRequests) : { cpu: 1, memory: 1 };
+  return { ...container, requests: { ...given, ...container.requests } };
+}
+
+interface Missing {
+  readonly container: string;
+  readonly resource: Resource;
+}
+
+const defaultRequests = { cpu: '100m', memory: '256Mi' } as const;
+/** The proxy's requests in Linkerd's high availability values. */
+const proxyRequests = { cpu: '100m', memory: '20Mi' } as const;
+
+function describe(missing: readonly Missing[]): Verdict {
+  const resources = [...new Set(missing.map(({ resource }) => resource))].join(' and ');
+  const changes = missing.flatMap(({ container, resource }): ValueChange[] => {
+    if (container === serverContainer)
+      return [{ path: ['resources', 'requests', resource], value: defaultRequests[resource] }];
+    return container === 'linkerd-proxy'
+      ? [
+          {
+            path: ['podAnnotations', `config.linkerd.io/proxy-${resource}-request`],
+            value: proxyRequests[resource],
+          },
+        ]
+      : [];
+  });
+  const others = [...new Set(missing.map(({ container }) => container))].filter(
+    (name) => name !== serverContainer && name !== 'linkerd-proxy',
+  );
+  const remedies: Remedy[] = [
+    ...(changes.length > 0 ? [{ text: 'Request it.', changes }] : []),
+    ...(others.length > 0
+      ? [{ text: `Set resources.requests of ${others.join(', ')} where you define it.` }]
+      : []),
+  ];
+  const own = missing.some(({ container }) => container === serverContainer);
+  const who = own ? 'request none' : 'one of their containers requests none';
+  return fail(`The pods are scaled on ${resources}, but ${who}.`, {
+    evidence: missing.map(({ container, resource }) =>
+      container === serverContainer
+        ? `resources.requests.${resource}: not set`
+        : `container ${container}: resources.requests.${resource}: not set`,
+    ),
+    remedies,
+  });
+}

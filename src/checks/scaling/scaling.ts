@@ -1,0 +1,197 @@
+import { serverNames } from '../../base/servers.ts';
+import { xervFeatures } from '../../base/xerv-features.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { replicaRange, scalerOf } from '../../values/scale.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
+import { findExposures } from '../network/exposures.ts';
+import { listAt, textAt } from '../shared/rendered.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { fail, pass, warn } from '../verdicts.ts';
+
+const off = (section: 'keda' | 'autoscaling'): Remedy => ({
+  text: `Turn ${section}.enabled off.`,
+  changes: [{ path: [section, 'enabled'], value: false }],
+});
+
+const isScaled = ({ values }: Pick<Deployment, 'values'>) => scalerOf(values) !== undefined;
+
+/** Horizontal scaling, with KEDA or a HorizontalPodAutoscaler. */
+export const scalingChecks: readonly Check[] = [
+  {
+    id: 'XV-401',
+    category: 'scaling',
+    title: 'No autoscaler scales raft',
+    why: 'A raft cluster has fixed members. An autoscaler that removed some could lose the majority, and XERV would stop.',
+    reads: 'dispatch.backend, autoscaling.enabled, keda.enabled',
+    applies: ({ values }) => values.dispatch.backend === 'raft',
+    run: ({ values }) => {
+      const on = (['keda', 'autoscaling'] as const).filter((section) => values[section].enabled);
+      if (on.length === 0) return pass('No autoscaler is on.');
+      return fail('Raft needs a fixed number of replicas.', {
+        evidence: ['dispatch.backend: raft', ...on.map((section) => `${section}.enabled: true`)],
+        remedies: [
+          {
+            text: `Turn ${on.map((section) => `${section}.enabled`).join(' and ')} off.`,
+            changes: on.map((section) => ({ path: [section, 'enabled'], value: false })),
+          },
+          { text: `Or use a backend that can scale: ${serverNames.join(' or ')}.` },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-403',
+    category: 'scaling',
+    title: 'The minimum is not above the maximum',
+    why: 'An autoscaler whose minimum exceeds its maximum is refused or misbehaves.',
+    reads: 'minimum and maximum of the autoscaler; replicaCount',
+    applies: isScaled,
+    run: ({ values, given }) => {
+      const { least, most } = replicaRange(values);
+      const [minimum, maximum] = rangePaths(values);
+      const evidence = [`${minimum.join('.')}: ${least}; ${maximum.join('.')}: ${most}`];
+      if (least > most)
+        return fail(`The minimum of ${least} replicas is above the maximum of ${most}.`, {
+          evidence,
+          remedies: [
+            { text: `Raise the maximum to ${least}.`, changes: [{ path: maximum, value: least }] },
+          ],
+        });
+      const count = getNode(given, ['replicaCount']);
+      if (typeof count === 'number' && (count < least || count > most))
+        return warn(
+          `replicaCount ${count} has no effect: the autoscaler keeps ${least} to ${most}.`,
+          {
+            evidence: [...evidence, `replicaCount: ${count}`],
+            remedies: [
+              {
+                text: 'Leave it out: the autoscaler sets the number.',
+                changes: [{ path: ['replicaCount'], value: undefined }],
+              },
+            ],
+          },
+        );
+      return pass(`${least} to ${most} replicas.`, { evidence });
+    },
+  },
+  {
+    id: 'XV-407',
+    category: 'scaling',
+    title: 'XERV can wake from scale-to-zero',
+    why: `At zero replicas only a schedule or a trigger of your own can start XERV again: its metrics come from its pods. ${xervFeatures.sharedQueue.missing} So nothing in Redis or NATS would wake it. Without such a trigger the chart keeps one replica.`,
+    reads: 'keda.minReplicaCount, compared with what the chart renders',
+    applies: ({ values }) => scalerOf(values) === 'keda' && values.keda.minReplicaCount === 0,
+    run: ({ objects }) => {
+      const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+      const least = getNode(scaled, ['spec', 'minReplicaCount']);
+      if (!scaled || least === 0) return pass('A schedule or your own trigger can wake XERV.');
+      return warn(
+        'keda.minReplicaCount 0 is ignored: nothing could wake XERV, so one replica stays.',
+        {
+          evidence: [`ScaledObject ${scaled.metadata.name}: spec.minReplicaCount: ${least}`],
+          remedies: [
+            {
+              text: 'Set the values to match.',
+              changes: [{ path: ['keda', 'minReplicaCount'], value: 1 }],
+            },
+            { text: 'Or add a schedule: keda.triggers.cron.' },
+          ],
+        },
+      );
+    },
+  },
+  {
+    id: 'XV-408',
+    category: 'scaling',
+    title: 'Nothing calls XERV at zero replicas',
+    why: `At zero replicas API calls and webhooks are refused, not queued, and schedules inside flows do not run. ${xervFeatures.keptPipelines.missing}`,
+    reads:
+      'keda.minReplicaCount and idleReplicaCount as rendered; ingress, httpRoute, the Service type',
+    applies: ({ values }) => scalerOf(values) === 'keda',
+    run: ({ objects }) => {
+      const scaled = objects.find(({ kind }) => kind === 'ScaledObject') as Tree | undefined;
+      const path = (['minReplicaCount', 'idleReplicaCount'] as const).find(
+        (key) => getNode(scaled, ['spec', key]) === 0,
+      );
+      if (path === undefined) return pass('At least one replica stays.');
+      const exposures = findExposures(objects).map(({ kind, name }) => `${kind} ${name}`);
+      return warn(
+        'At zero replicas XERV loses its pipelines and queued work, and API calls fail.',
+        {
+          evidence: [
+            `keda.${path}: 0`,
+            ...exposures.map((exposure) => `${exposure} would have no backend`),
+          ],
+          remedies: [
+            {
+              text: 'Keep one replica.',
+              changes: [
+                { path: ['keda', path], value: path === 'minReplicaCount' ? 1 : undefined },
+              ],
+            },
+          ],
+        },
+      );
+    },
+  },
+  {
+    id: 'XV-411',
+    category: 'scaling',
+    title: 'The KEDA fallback is within the maximum',
+    why: 'KEDA falls back to this number of replicas while it cannot read its triggers; above the maximum it is never reached. With CPU and memory triggers only, KEDA accepts no fallback.',
+    reads: 'keda.fallback.replicas, keda.maxReplicaCount; the triggers as rendered',
+    applies: ({ values }) => scalerOf(values) === 'keda' && values.keda.fallback.enabled,
+    run: ({ values: { keda }, objects, given }) => {
+      if (scalesOnResourcesOnly(objects)) return judgeUnsupportedFallback(given);
+      const evidence = [
+        `keda.fallback.replicas: ${keda.fallback.replicas}; keda.maxReplicaCount: ${keda.maxReplicaCount}`,
+      ];
+      if (keda.fallback.replicas <= keda.maxReplicaCount)
+        return pass(`It is ${keda.fallback.replicas}.`, { evidence });
+      return fail('keda.fallback.replicas is above keda.maxReplicaCount.', {
+        evidence,
+        remedies: [
+          {
+            text: `Lower it to ${keda.maxReplicaCount}.`,
+            changes: [{ path: ['keda', 'fallback', 'replicas'], value: keda.maxReplicaCount }],
+          },
+          off('keda'),
+        ],
+      });
+    },
+  },
+];
+
+/** Whether KEDA scales on CPU and memory only. */
+function scalesOnResourcesOnly(objects: Deployment['objects']): boolean {
+  const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+  const types = listAt(scaled, 'spec', 'triggers').map((trigger) => textAt(trigger, 'type'));
+  return types.length > 0 && types.every((type) => type === 'cpu' || type === 'memory');
+}
+
+/** The chart omits the fallback; that is a failure only if the user asked for one. */
+function judgeUnsupportedFallback(given: Tree): Verdict {
+  if (getNode(given, ['keda', 'fallback', 'enabled']) !== true)
+    return pass('There is none: KEDA scales on CPU and memory only.');
+  return fail('KEDA has no fallback when it scales on CPU and memory only.', {
+    evidence: ['keda.fallback.enabled: true', 'triggers: cpu and memory only'],
+    remedies: [
+      {
+        text: 'Turn it off.',
+        changes: [{ path: ['keda', 'fallback', 'enabled'], value: false }],
+      },
+    ],
+  });
+}
+
+function rangePaths(values: Deployment['values']) {
+  return scalerOf(values) === 'keda'
+    ? ([
+        ['keda', 'minReplicaCount'],
+        ['keda', 'maxReplicaCount'],
+      ] as const)
+    : ([
+        ['autoscaling', 'minReplicas'],
+        ['autoscaling', 'maxReplicas'],
+      ] as const);
+}

@@ -1,0 +1,154 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { requestedRevision } from '../../facts/reads/istio.ts';
+import { limitRanges } from '../../facts/reads/limit-ranges.ts';
+import { namespace } from '../../facts/reads/namespace.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import {
+  type Amounts,
+  amountsOf,
+  type Container,
+  type Labels,
+} from '../../facts/scheduling/pods.ts';
+import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { resourcesPath } from '../../values/bundled-server.ts';
+import { scalerOf } from '../../values/scale.ts';
+import type { Remedy, ValueChange } from '../types.ts';
+import { amountText } from './amounts.ts';
+
+/** XERV's container; the value `resources` applies to it. */
+export const serverContainer = 'xerv';
+
+export const hasPods = (objects: Deployment['objects']): boolean =>
+  scheduledWorkloads(objects).length > 0;
+
+/** The rendered workloads, including the proxies that a mesh will inject. */
+export async function workloadsIn(
+  objects: Deployment['objects'],
+  cluster: Cluster,
+): Promise<readonly ScheduledWorkload[]> {
+  const { labels = {} } = (await cluster.ifKnown(namespace)) ?? {};
+  return scheduledWorkloads(objects).map((workload) => {
+    const containers = [...workload.pod.containers, ...proxiesOf(workload, labels)];
+    return { ...workload, pod: { ...workload.pod, containers } };
+  });
+}
+
+/**
+ * The same, with the defaults that LimitRanges set for containers without resources.
+ * Source: https://kubernetes.io/docs/concepts/policy/limit-range/
+ */
+export async function workloadsWithDefaults(
+  objects: Deployment['objects'],
+  cluster: Cluster,
+): Promise<readonly ScheduledWorkload[]> {
+  const [workloads, ranges = []] = await Promise.all([
+    workloadsIn(objects, cluster),
+    cluster.ifKnown(limitRanges),
+  ]);
+  const all = ranges.flatMap(({ limits }) => limits.filter(({ type }) => type === 'Container'));
+  const limits: Amounts = Object.assign({}, ...all.map((one) => amountsOf(one.default)));
+  const requests: Amounts = Object.assign({}, ...all.map((one) => amountsOf(one.defaultRequest)));
+  return workloads.map((workload) => {
+    const containers = workload.pod.containers.map((one) => ({
+      ...one,
+      limits: { ...limits, ...one.limits },
+      requests: { ...limits, ...requests, ...one.requests },
+    }));
+    return { ...workload, pod: { ...workload.pod, containers } };
+  });
+}
+
+/**
+ * Injected proxies, with the default resources of their charts. An installation may use others, so
+ * these are estimates.
+ * Sources: values.yaml of the charts istiod and linkerd-control-plane
+ */
+function proxiesOf(
+  { labels, annotations }: ScheduledWorkload,
+  namespace: Labels,
+): readonly Container[] {
+  const read = (key: string, cpu: string, memory: string) =>
+    amountsOf({ cpu: annotations[key + cpu], memory: annotations[key + memory] });
+  const istio = 'sidecar.istio.io/proxy';
+  const linkerd = 'config.linkerd.io/proxy-';
+  const wanted = labels['sidecar.istio.io/inject'];
+  return [
+    ...((wanted === undefined ? requestedRevision(namespace) : wanted === 'true')
+      ? [
+          {
+            name: 'istio-proxy',
+            role: 'main' as const,
+            requests: { cpu: 0.1, memory: 128 * 2 ** 20, ...read(istio, 'CPU', 'Memory') },
+            limits: { cpu: 2, memory: 2 ** 30, ...read(istio, 'CPULimit', 'MemoryLimit') },
+          },
+        ]
+      : []),
+    ...(['enabled', 'ingress'].includes(annotations['linkerd.io/inject'] ?? '')
+      ? [
+          {
+            name: 'linkerd-proxy',
+            role: 'main' as const,
+            requests: read(linkerd, 'cpu-request', 'memory-request'),
+            limits: read(linkerd, 'cpu-limit', 'memory-limit'),
+          },
+        ]
+      : []),
+  ];
+}
+
+export type Resources = Pick<Container, 'requests' | 'limits'>;
+
+export const serverResources = ({ pod, server }: ScheduledWorkload): Resources =>
+  pod.containers.find(({ name }) => name === (server ?? serverContainer)) ?? {
+    requests: {},
+    limits: {},
+  };
+
+/** Changes the resources of the container of XERV, or of a bundled server. */
+export const withResources = (
+  workload: ScheduledWorkload,
+  change: (now: Resources) => Resources,
+): ScheduledWorkload => ({
+  ...workload,
+  pod: {
+    ...workload.pod,
+    containers: workload.pod.containers.map((one) =>
+      one.name === (workload.server ?? serverContainer) ? { ...one, ...change(one) } : one,
+    ),
+  },
+});
+
+/** Changes of the values that turn the resources of that container from `before` into `after`. */
+export function resourceChanges(
+  before: ScheduledWorkload,
+  after: ScheduledWorkload,
+): readonly ValueChange[] {
+  return (['requests', 'limits'] as const).flatMap((what) =>
+    Object.entries(serverResources(after)[what]).flatMap(([resource, amount]) =>
+      serverResources(before)[what][resource] === amount
+        ? []
+        : [
+            {
+              path: [...resourcesPath(before.server), what, resource],
+              value: amountText(resource, amount),
+            },
+          ],
+    ),
+  );
+}
+
+/** Smaller replica counts to try, largest first; raft needs an odd number. */
+export const fewerReplicas = (
+  { values }: Pick<Deployment, 'values'>,
+  replicas: number,
+): readonly number[] =>
+  Array.from({ length: Math.max(0, replicas - 1) }, (_, index) => replicas - 1 - index).filter(
+    (count) => values.dispatch.backend !== 'raft' || count % 2 === 1,
+  );
+
+/** Lowers the autoscaler's maximum, if there is an autoscaler. */
+export function scaleTo(values: Deployment['values'], count: number): readonly Remedy[] {
+  const scaler = scalerOf(values);
+  const path = scaler === 'keda' ? ['keda', 'maxReplicaCount'] : ['autoscaling', 'maxReplicas'];
+  return scaler ? [{ text: `Let it scale to ${count}.`, changes: [{ path, value: count }] }] : [];
+}

@@ -1,0 +1,60 @@
+import type { VolumeTopology } from '../../facts/scheduling/place.ts';
+import { cmd } from '../../shell/command.ts';
+import type { Remedy } from '../types.ts';
+
+/** The volume of a PVC that no node of the cluster can use: its node or its whole zone is gone. */
+export interface LostVolume {
+  readonly claim: string;
+  readonly boundTo: 'node' | 'zone';
+  /** The names of those that can use it. */
+  readonly places: readonly string[];
+}
+
+/** @param topology where the volume can be used: a node's name says more than its zone */
+export const lostVolume = (claim: string, { zones, hosts }: VolumeTopology): LostVolume =>
+  hosts.length > 0
+    ? { claim, boundTo: 'node', places: hosts }
+    : { claim, boundTo: 'zone', places: zones };
+
+const names = ({ places }: LostVolume) => places.join(' or ');
+
+/** A clause, without the full stop. */
+export const describeLostVolume = (volume: LostVolume): string =>
+  `the volume of PVC ${volume.claim} can only be used ${
+    volume.boundTo === 'node'
+      ? `on node ${names(volume)}, which is not in the cluster`
+      : `in zone ${names(volume)}, where there is no node`
+  }`;
+
+/**
+ * The two ways on: the old place, or a new volume.
+ * @param pod the pod of a StatefulSet, which makes a new PVC for it; undefined if helm makes the PVC
+ * @param hasCopies whether other Raft members have the data
+ */
+export function lostVolumeRemedies(
+  volume: LostVolume,
+  namespace: string,
+  { pod, hasCopies }: { readonly pod: string | undefined; readonly hasCopies: boolean },
+): readonly Remedy[] {
+  const objects = [`pvc/${volume.claim}`, ...(pod ? [`pod/${pod}`] : [])];
+  // Without --wait=false, kubectl may wait for good: the StatefulSet makes both again at once.
+  const command = cmd`kubectl -n ${namespace} delete ${objects} --ignore-not-found --wait=false`;
+  return [
+    {
+      text:
+        volume.boundTo === 'node'
+          ? `Bring node ${names(volume)} back.`
+          : `Add a node in zone ${names(volume)}.`,
+    },
+    {
+      text: hasCopies
+        ? 'Or, if the node is gone for good, delete the PVC and its pod. The member starts empty and copies the data from the others:'
+        : `Or, if the node is gone for good, its data is lost. Delete the PVC to start with an empty volume${pod ? '' : ', then install or upgrade again'}:`,
+      command,
+    },
+  ];
+}
+
+/** Whether enough Raft members are left to copy the data from. */
+export const hasQuorum = (replicas: number, lost: number): boolean =>
+  replicas - lost > replicas / 2;

@@ -1,0 +1,230 @@
+import type { Problem } from '../../base/errors.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import {
+  anyObject,
+  type PersistentVolumeClaim,
+  persistentVolumeClaim,
+  type StorageClass,
+  storageClass,
+} from '../../cluster/objects/objects.ts';
+import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
+import { awaitAll, toUnread, unwrap } from '../../facts/reads.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import type { Check, Remedy, Verdict } from '../types.ts';
+import { orPass, report, unanswered, unread } from '../verdicts.ts';
+import { storageClassPath } from './claims.ts';
+
+/** A PVC that the release will need, and its StorageClass. */
+interface WantedClaim {
+  readonly name: string;
+  /** undefined: the cluster's default class; empty: no class, but a manually created volume. */
+  readonly storageClass: string | undefined;
+}
+
+/**
+ * Reports why new PVCs would get no volume: a missing StorageClass, no default class, or a missing
+ * driver. PVCs with a volume need no class any more. An old PVC without a volume keeps its own
+ * class, whatever the values say.
+ */
+export async function storageProblems(
+  { target, objects, values }: Pick<Deployment, 'target' | 'objects' | 'values'>,
+  api: ReadApi,
+): Promise<Verdict[]> {
+  const wanted = wantedClaims(objects);
+  if (wanted.length === 0) return [];
+  const [listed, ...live] = await Promise.all([
+    api.list(paths.storageClasses, storageClass),
+    ...wanted.map(({ name }) =>
+      optional(api.get(`${paths.claims(target.namespace)}/${name}`, persistentVolumeClaim)),
+    ),
+  ]);
+  const unseen = unanswered('the PVCs', live);
+  const missing = wanted.filter((_, index) => live[index]?.ok && !live[index].value);
+  const old = live.flatMap((found) => (found.ok && isUnbound(found.value) ? [found.value] : []));
+  if (missing.length === 0 && old.length === 0) return unseen;
+  const classes = unwrap(listed);
+  const used = new Set(missing.flatMap((claim) => classOf(claim, classes) ?? []));
+  const others = await Promise.all([
+    ...[...used].map((one) => driverProblems(api, one).catch(unread)),
+    stuckProblems(api, old, classes, target).catch(unread),
+  ]);
+  const fixes = useAnotherClass(values, classes);
+  return [
+    ...classProblems(missing, classes).map((problem) => report('fail', problem, fixes)),
+    ...others.flat(),
+    ...unseen,
+  ];
+}
+
+/** Whether the PVC has no volume, and so no data. */
+const isUnbound = (claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim =>
+  claim?.status.phase === 'Pending' && !claim.spec.volumeName;
+
+function classOf({ storageClass: name }: WantedClaim, classes: readonly StorageClass[]) {
+  return classes.find((one) =>
+    name === undefined ? isDefaultClass(one) : one.metadata.name === name,
+  );
+}
+
+/**
+ * The CSI drivers that replace Kubernetes' old built-in provisioners (k8s.io/csi-translation-lib).
+ */
+const csiReplacements: Readonly<Record<string, string>> = {
+  'kubernetes.io/aws-ebs': 'ebs.csi.aws.com',
+  'kubernetes.io/azure-disk': 'disk.csi.azure.com',
+  'kubernetes.io/azure-file': 'file.csi.azure.com',
+  'kubernetes.io/cinder': 'cinder.csi.openstack.org',
+  'kubernetes.io/gce-pd': 'pd.csi.storage.gke.io',
+  'kubernetes.io/portworx-volume': 'pxd.portworx.com',
+  'kubernetes.io/vsphere-volume': 'csi.vsphere.vmware.com',
+};
+
+/** AWS runs it outside the cluster, for clusters in EKS Auto Mode. */
+const eksAutoMode = 'ebs.csi.eks.amazonaws.com';
+
+/**
+ * The CSI driver that a class needs and the cluster lacks. Other provisioners have no driver
+ * object.
+ */
+async function missingDriver(
+  api: ReadApi,
+  { provisioner }: StorageClass,
+): Promise<string | undefined> {
+  const isDriver = /(^|\.)csi\./.test(provisioner) && provisioner !== eksAutoMode;
+  const driver = csiReplacements[provisioner] ?? (isDriver ? provisioner : undefined);
+  if (driver === undefined) return undefined;
+  const found = await optional(api.get(paths.csiDriver(driver), anyObject));
+  if (!found.ok) throw toUnread(found.failure, `the CSI driver ${driver}`);
+  return found.value ? undefined : driver;
+}
+
+async function driverProblems(api: ReadApi, used: StorageClass): Promise<Verdict[]> {
+  const driver = await missingDriver(api, used);
+  if (driver === undefined) return [];
+  return [
+    report('fail', {
+      message: `StorageClass ${used.metadata.name} needs the driver ${driver}, which this cluster does not have.`,
+      why: `Its provisioner is ${used.provisioner}, and there is no CSIDriver ${driver}.`,
+      next: `Install the driver ${driver} (managed clusters offer it as an add-on), or name another class.`,
+    }),
+  ];
+}
+
+/** Explains why an old PVC will never get a volume. */
+async function stuckReason(
+  api: ReadApi,
+  { metadata, spec }: PersistentVolumeClaim,
+  classes: readonly StorageClass[],
+): Promise<{ readonly name: string; readonly why: string } | undefined> {
+  const { name } = metadata;
+  // A PVC without a class gets the default class as soon as there is one.
+  if (!spec.storageClassName) return undefined;
+  const used = classes.find((one) => one.metadata.name === spec.storageClassName);
+  if (!used) return { name, why: `StorageClass ${spec.storageClassName} does not exist` };
+  const driver = await missingDriver(api, used);
+  return driver === undefined
+    ? undefined
+    : { name, why: `StorageClass ${spec.storageClassName} lacks its driver ${driver}` };
+}
+
+async function stuckProblems(
+  api: ReadApi,
+  unbound: readonly PersistentVolumeClaim[],
+  classes: readonly StorageClass[],
+  target: CommandTarget,
+): Promise<Verdict[]> {
+  const reasons = await awaitAll(unbound.map((claim) => stuckReason(api, claim, classes)));
+  const stuck = reasons.flatMap((reason) => reason ?? []);
+  if (stuck.length === 0) return [];
+  const names = stuck.map(({ name }) => name);
+  return [
+    report('fail', {
+      message: `${names.join(', ')} from an earlier install ${names.length === 1 ? 'waits' : 'wait'} for a volume that will never be created.`,
+      why: [...new Set(stuck.map(({ why }) => why))].join('; '),
+      next: `Delete what holds no data; the install creates it again: ${kubectlCommand(target, 'delete', 'pvc', ...names)}`,
+    }),
+  ];
+}
+
+function wantedClaims(objects: readonly ManifestObject[]): WantedClaim[] {
+  const toWanted = (name: string, { spec }: PersistentVolumeClaim): WantedClaim => ({
+    name,
+    storageClass: spec.storageClassName ?? undefined,
+  });
+  return [
+    ...claimsOf(objects).map((claim) => toWanted(claim.metadata.name, claim)),
+    ...workloadsOf(objects).flatMap(({ name, object }) =>
+      (object.spec.volumeClaimTemplates ?? []).flatMap((template) =>
+        claimNames(template.metadata.name, name, object.spec.replicas ?? 1).map((claim) =>
+          toWanted(claim, template),
+        ),
+      ),
+    ),
+  ];
+}
+
+/** Reports the classes that new PVCs need and the cluster lacks. */
+function classProblems(
+  missing: readonly WantedClaim[],
+  classes: readonly StorageClass[],
+): Problem[] {
+  const names = classes.map(({ metadata }) => metadata.name);
+  const list = names.length > 0 ? `It has ${names.join(', ')}.` : 'It has none.';
+  const wanted = new Set(missing.map((claim) => claim.storageClass));
+  return [...wanted].flatMap((name): Problem[] => {
+    if (name === undefined)
+      return classes.some(isDefaultClass)
+        ? []
+        : [
+            {
+              message: 'No StorageClass is named, and the cluster has no default.',
+              why: list,
+              next: 'Name one, or mark one as the default.',
+            },
+          ];
+    if (name === '' || names.includes(name)) return [];
+    return [
+      {
+        message: `The cluster has no StorageClass ${name}.`,
+        why: list,
+        next: 'Name an existing one, or none to use the default.',
+      },
+    ];
+  });
+}
+
+/** Replaces a missing StorageClass by an existing one. */
+function useAnotherClass(
+  values: Deployment['values'],
+  classes: readonly StorageClass[],
+): readonly Remedy[] {
+  const path = storageClassPath(values);
+  if (!path) return [];
+  const change = (text: string, value?: string): Remedy[] => [{ text, changes: [{ path, value }] }];
+  const usual = classes.find(isDefaultClass);
+  if (usual) return change(`Use the cluster's default class, ${usual.metadata.name}.`);
+  // Prefer a class whose volumes can grow.
+  const name = (classes.find((one) => one.allowVolumeExpansion) ?? classes[0])?.metadata.name;
+  return name ? change(`Use class ${name}.`, name) : [];
+}
+
+export const storageClassCheck: Check = {
+  id: 'XV-301',
+  category: 'storage',
+  title: 'The volumes can be provisioned',
+  why: 'Pods wait for their volumes. Without a StorageClass that provisions them, they stay Pending forever.',
+  reads:
+    'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const found = await cluster.ask('the StorageClasses', (api) => storageProblems(input, api));
+    return orPass(found, 'The volumes can be provisioned.');
+  },
+};

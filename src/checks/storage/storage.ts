@@ -1,0 +1,185 @@
+import { hasFeature } from '../../base/xerv-features.ts';
+import type { Deployment } from '../../facts/check-input.ts';
+import { server } from '../../facts/reads/server.ts';
+import { storageClasses } from '../../facts/reads/storage-classes.ts';
+import { cmd } from '../../shell/command.ts';
+import { replicaRange } from '../../values/scale.ts';
+import { getNode } from '../../values/tree.ts';
+import { looksLikeProduction } from '../shared/production.ts';
+import { listAt, mapAt, textAt } from '../shared/rendered.ts';
+import type { Check, Remedy } from '../types.ts';
+import { fail, pass, warn } from '../verdicts.ts';
+import { storageClassPath } from './claims.ts';
+
+/** ReadWriteOncePod is stable since 1.29, and was off by default before 1.27. */
+const onePodMinor = 29;
+const oneWriter = ['ReadWriteOnce', 'ReadWriteOncePod'];
+
+/** Volumes and their StorageClasses. */
+export const storageChecks: readonly Check[] = [
+  {
+    id: 'XV-302',
+    category: 'storage',
+    title: 'Every raft replica has its own volume',
+    why: 'Each raft replica writes to its own volume. A shared access mode asks for something that is not needed, and many classes cannot provide it.',
+    reads: 'storage.accessMode; the version of Kubernetes',
+    applies: ({ values }) => values.dispatch.backend === 'raft',
+    run: async ({ values }, cluster) => {
+      const mode = values.storage.accessMode;
+      const remedy: Remedy = {
+        text: 'Use ReadWriteOnce.',
+        changes: [{ path: ['storage', 'accessMode'], value: 'ReadWriteOnce' }],
+      };
+      if (mode === 'ReadWriteOncePod') {
+        const found = await cluster.ifKnown(server);
+        if (found && found.minor < onePodMinor)
+          return warn(`Kubernetes ${found.gitVersion} may not support ReadWriteOncePod.`, {
+            evidence: [
+              `storage.accessMode: ${mode}, which is stable since 1.${onePodMinor}`,
+              `server: ${found.gitVersion}`,
+            ],
+            remedies: [remedy],
+          });
+      }
+      if (oneWriter.includes(mode)) return pass(`The access mode is ${mode}.`);
+      const evidence = [`storage.accessMode: ${mode}`];
+      return mode === 'ReadOnlyMany'
+        ? fail('With storage.accessMode ReadOnlyMany no replica could write.', {
+            evidence,
+            remedies: [remedy],
+          })
+        : warn(`storage.accessMode is ${mode}, but each volume has one writer.`, {
+            evidence,
+            remedies: [remedy],
+          });
+    },
+  },
+  {
+    id: 'XV-303',
+    category: 'storage',
+    title: 'Persistent data has a volume',
+    why: 'XERV locks its log, so a single-writer volume cannot serve several pods. With several replicas the chart uses scratch space instead, which is lost with the pod.',
+    reads: 'persistence, replicaCount or the autoscaler’s maximum',
+    applies: ({ values }) => values.dispatch.backend !== 'raft' && values.persistence.enabled,
+    run: ({ values }) => {
+      const { most } = replicaRange(values);
+      const mode = values.persistence.accessMode;
+      if (most <= 1) return pass('One replica has the volume.');
+      if (mode === 'ReadWriteMany') return pass('Each replica has its own directory.');
+      return warn(
+        `persistence is ignored: ${most} replicas cannot share a ${mode} volume, and use scratch space.`,
+        {
+          evidence: [
+            `persistence.enabled: true; persistence.accessMode: ${mode}; up to ${most} replicas`,
+          ],
+          remedies: [
+            {
+              text: 'Set the values to match.',
+              changes: [{ path: ['persistence', 'enabled'], value: false }],
+            },
+            {
+              text: 'Or share the volume: persistence.accessMode ReadWriteMany, with a storageClass that supports it.',
+            },
+          ],
+        },
+      );
+    },
+  },
+  {
+    id: 'XV-304',
+    category: 'storage',
+    title: 'An upgrade releases the volume first',
+    why: 'A rolling update starts the new pod while the old one still holds the volume: the new pod waits for it forever, and the old one stays until the new one is ready.',
+    reads: 'updateStrategy as you set it, persistence',
+    applies: ({ values, objects }) =>
+      values.persistence.enabled && claimOfDeployment(objects) !== '',
+    run: ({ given, objects, values }) => {
+      const type = getNode(given, ['updateStrategy', 'type']);
+      const mode = values.persistence.accessMode;
+      const deployment = objects.find(({ kind }) => kind === 'Deployment');
+      const rendered = mapAt(deployment, 'spec', 'strategy');
+      const surge = getNode(rendered, ['rollingUpdate', 'maxSurge']);
+      if (textAt(rendered, 'type') !== 'RollingUpdate' || surge === 0 || surge === '0%')
+        return pass('The old pod is stopped first.');
+      if (mode === 'ReadWriteMany') return pass('Several pods may use the volume.');
+      return warn('updateStrategy RollingUpdate cannot hand over a single-writer volume.', {
+        evidence: [
+          `updateStrategy.type: ${type ?? 'RollingUpdate'}`,
+          `PVC ${claimOfDeployment(objects)}: ${mode}`,
+        ],
+        remedies: [
+          {
+            text: 'Leave the strategy to the chart, which then uses Recreate.',
+            changes: [{ path: ['updateStrategy'], value: undefined }],
+          },
+        ],
+      });
+    },
+  },
+  {
+    id: 'XV-305',
+    category: 'storage',
+    title: 'Data outlives the pod',
+    why: 'XERV 0.1.0 holds deployed pipelines, queued work and workflow runs in the process, with every backend and with a volume too. After a restart all of them are gone. A pipeline that is part of the release (--pipeline FILE) is loaded again at every start.',
+    reads:
+      'image.tag, pipeline.existingSecret; context and namespace names that look like production',
+    applies: ({ action }) => action !== 'upgrade',
+    run: ({ values, target }) => {
+      if (hasFeature('keptPipelines', values.image)) return pass('Pipelines outlive the pod.');
+      if (values.pipeline.existingSecret)
+        return pass('Every pod loads the pipeline when it starts.');
+      if (!looksLikeProduction([target.context, target.namespace]))
+        return pass('Neither context nor namespace looks like production.');
+      return warn(
+        'Every restart makes XERV forget its pipelines, the workflows that you gave it.',
+        {
+          evidence: [`context ${target.context}, namespace ${target.namespace}`],
+          remedies: [
+            { text: 'Keep them in files too, and deploy them again after every restart.' },
+          ],
+        },
+      );
+    },
+  },
+  {
+    id: 'XV-308',
+    category: 'storage',
+    title: 'One StorageClass is the default',
+    why: 'If several classes are marked as the default, Kubernetes uses the newest. The volumes may come from another class than you expect.',
+    reads: 'storage.class or persistence.storageClass; which StorageClasses are the default',
+    applies: ({ values }) => {
+      const path = storageClassPath(values);
+      return path !== undefined && getNode(values, path) === '';
+    },
+    run: async ({ values }, cluster) => {
+      const classes = await cluster.read(storageClasses);
+      const usual = classes.filter(({ isDefault }) => isDefault).map(({ name }) => name);
+      const [first] = usual;
+      // XV-301 reports that there is none.
+      if (first === undefined || usual.length === 1)
+        return pass(first ? `It is ${first}.` : 'None is the default.');
+      return warn(`${usual.length} StorageClasses are the default; the newest is used.`, {
+        evidence: usual.map((name) => `StorageClass ${name}: is-default-class: true`),
+        remedies: [
+          {
+            text: `Name the class: ${usual.join(' or ')}.`,
+            changes: [{ path: storageClassPath(values) ?? [], value: first }],
+          },
+          {
+            text: 'Or ask a cluster admin to mark only one, for example with',
+            command: cmd`kubectl annotate storageclass ${usual.at(-1)} storageclass.kubernetes.io/is-default-class-`,
+          },
+        ],
+      });
+    },
+  },
+];
+
+/** Name of the PVC that the Deployment mounts as /data; empty if there is none. */
+function claimOfDeployment(objects: Deployment['objects']): string {
+  const deployment = objects.find(({ kind }) => kind === 'Deployment');
+  const data = listAt(deployment, 'spec', 'template', 'spec', 'volumes').find(
+    (volume) => textAt(volume, 'name') === 'data',
+  );
+  return textAt(data, 'persistentVolumeClaim', 'claimName');
+}

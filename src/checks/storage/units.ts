@@ -1,0 +1,50 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { printPath } from '../../values/path.ts';
+import { findMissingUnit } from '../../values/quantity.ts';
+import { getNode, type Path } from '../../values/tree.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass } from '../verdicts.ts';
+import { dataVolume } from './volume-size.ts';
+
+const resources = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'storage' } as const;
+
+/** Amounts without a unit, which Kubernetes accepts. */
+export const unitChecks: readonly Check[] = [
+  {
+    id: 'XV-310',
+    category: 'storage',
+    title: 'CPU, memory and volumes have their unit',
+    why: 'Kubernetes accepts amounts without a unit, and reads them as bytes or whole CPUs: a volume of 100 holds 100 bytes.',
+    reads: 'resources, storage.size, persistence.size; what the live release has may stay',
+    applies: () => true,
+    run: (input) => {
+      const { path: size } = dataVolume(input) ?? {};
+      const found = [
+        ...Object.entries(resources).flatMap(([name, resource]) =>
+          ['requests', 'limits'].flatMap((kind) =>
+            judgeAmount(input, ['resources', kind, name], resource),
+          ),
+        ),
+        ...(size ? judgeAmount(input, size, 'storage') : []),
+      ];
+      return found.length === 0 ? pass('Every amount has its unit.') : found;
+    },
+  },
+];
+
+function judgeAmount(
+  { effective, live }: Deployment,
+  path: Path,
+  resource: (typeof resources)[keyof typeof resources],
+): Verdict[] {
+  const amount = String(getNode(effective, path) ?? '');
+  const missing = findMissingUnit(resource, amount);
+  if (!missing || String(getNode(live, path)) === amount) return [];
+  const { says, meant } = missing;
+  return [
+    fail(`${printPath(path)} is ${says}.`, {
+      evidence: [`${printPath(path)}: ${amount}`],
+      remedies: [{ text: 'Write the unit.', changes: [{ path, value: meant }] }],
+    }),
+  ];
+}

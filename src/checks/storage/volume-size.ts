@@ -1,0 +1,144 @@
+import type { Deployment } from '../../facts/check-input.ts';
+import { claims } from '../../facts/reads/claims.ts';
+import { storageClasses } from '../../facts/reads/storage-classes.ts';
+import type { Cluster } from '../../facts/reads.ts';
+import { cmd } from '../../shell/command.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import { replicaRange } from '../../values/scale.ts';
+import { getNode } from '../../values/tree.ts';
+import { bytesText } from '../shared/amounts.ts';
+import type { Check, Verdict } from '../types.ts';
+import { fail, pass, skip, warn } from '../verdicts.ts';
+
+/** The size of the volumes. */
+export const volumeSizeChecks: readonly Check[] = [
+  {
+    id: 'XV-306',
+    category: 'storage',
+    title: 'Workflow runs have enough disk space',
+    why: 'Each workflow run takes a 16 MiB file on /data while it lasts. If they fill the volume, XERV fails; if they exceed the ephemeral storage limit, the pod is evicted.',
+    reads:
+      'executor.maxConcurrentTraces; the size of the volume or the existing PVC, or resources.limits.ephemeral-storage',
+    applies: () => true,
+    run: judgeTraces,
+  },
+  {
+    id: 'XV-307',
+    category: 'storage',
+    title: 'The volumes can grow',
+    why: 'Only a StorageClass with allowVolumeExpansion lets a PVC grow. With any other class a larger volume means a new one, and the data must be moved.',
+    reads: 'PVC sizes, live and requested; their StorageClasses',
+    applies: ({ live }) => live !== undefined,
+    run: async (input, cluster) => {
+      const existing = await cluster.read(claims);
+      const { path, size } = dataVolume(input) ?? {};
+      if (!path || !size) return pass('There is no volume.');
+      const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
+      if (growing.length === 0) return pass('No volume grows.');
+      const classes = await cluster.read(storageClasses);
+      const stuck = growing.flatMap((claim) => {
+        const found = classes.find(({ name }) => name === claim.storageClass);
+        return found?.allowVolumeExpansion ? [] : [{ claim, isKnown: found !== undefined }];
+      });
+      const [first] = stuck;
+      if (!first) return pass('Their classes let them grow.');
+      const largest = growing.reduce((one, other) =>
+        parseQuantity(one.size) >= parseQuantity(other.size) ? one : other,
+      );
+      return fail(`The volumes cannot grow to ${size}.`, {
+        evidence: stuck.map(
+          ({ claim, isKnown }) =>
+            `PVC ${claim.name}: ${claim.size}, StorageClass ${claim.storageClass || '(none)'}: ${isKnown ? 'allowVolumeExpansion: false' : 'not there'}`,
+        ),
+        remedies: [
+          {
+            text: `Leave them at ${largest.size}.`,
+            changes: [{ path, value: largest.size }],
+          },
+          {
+            text: 'Or allow it in the class, if its driver supports it:',
+            command: cmd`kubectl patch storageclass ${first.claim.storageClass} -p ${'allowVolumeExpansion: true'}`,
+          },
+        ],
+      });
+    },
+  },
+];
+
+/** Size of the file that each workflow run takes. Source: arena/writer.rs of XERV 0.1.0. */
+const bytesOfTrace = 16 * 2 ** 20;
+
+/** The value that sets the size of /data; undefined for scratch space or an existing PVC. */
+export function dataVolume({ values }: Pick<Deployment, 'values'>) {
+  if (values.dispatch.backend === 'raft')
+    return { path: ['storage', 'size'], size: String(values.storage.size) };
+  const { enabled, existingClaim, accessMode, size } = values.persistence;
+  const { most } = replicaRange(values);
+  if (!enabled || existingClaim || (most > 1 && accessMode !== 'ReadWriteMany')) return undefined;
+  return { path: ['persistence', 'size'], size: String(size) };
+}
+
+interface Storage {
+  readonly words: string;
+  /** Path of the value that sets the size; undefined if none does. */
+  readonly path: readonly string[] | undefined;
+  readonly of: string;
+}
+
+/** Name of the user's existing PVC that becomes /data; empty if there is none. */
+function existingClaimOf(values: Deployment['values']): string {
+  const { enabled, existingClaim } = values.persistence;
+  return values.dispatch.backend !== 'raft' && enabled && replicaRange(values).most <= 1
+    ? existingClaim
+    : '';
+}
+
+async function judgeTraces(input: Deployment, cluster: Cluster): Promise<Verdict> {
+  const { values, effective } = input;
+  const traces = values.executor.maxConcurrentTraces;
+  const needed = traces * bytesOfTrace;
+  const volume = dataVolume(input);
+  const limit = getNode(effective, ['resources', 'limits', 'ephemeral-storage']);
+  const claim = existingClaimOf(values);
+  const existing = claim === '' ? [] : await cluster.read(claims);
+  const size = existing.find(({ name }) => name === claim)?.size;
+  if (claim !== '' && size === undefined) return skip(`PVC ${claim} was not found.`);
+  const room: Storage | undefined = volume
+    ? { words: `${volume.path.join('.')}: ${volume.size}`, path: volume.path, of: volume.size }
+    : size !== undefined
+      ? { words: `PVC ${claim}: ${size}`, path: undefined, of: size }
+      : limit !== undefined && limit !== null
+        ? {
+            words: `resources.limits.ephemeral-storage: ${limit}`,
+            path: ['resources', 'limits', 'ephemeral-storage'],
+            of: String(limit),
+          }
+        : undefined;
+  const arithmetic = `executor.maxConcurrentTraces: ${traces} × 16Mi = ${bytesText(needed)}`;
+  if (!room) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
+  const bytes = parseQuantity(room.of);
+  // With ReadWriteMany all replicas write to one volume.
+  const sharing = volume?.path[0] === 'persistence' ? replicaRange(values).most : 1;
+  if (needed * sharing < bytes) return pass('They do.', { evidence: [arithmetic, room.words] });
+  const fitting = Math.max(1, Math.floor((bytes * 0.9) / sharing / bytesOfTrace));
+  return warn(
+    `${traces} workflow runs take ${bytesText(needed * sharing)}, and ${room.path?.join('.') ?? `PVC ${claim}`} is ${room.of}.`,
+    {
+      evidence: [arithmetic, room.words],
+      remedies: [
+        ...(room.path
+          ? [
+              {
+                text: `Make room for ${bytesText(needed * sharing * 1.25)}.`,
+                changes: [{ path: room.path, value: bytesText(needed * sharing * 1.25) }],
+              },
+            ]
+          : []),
+        {
+          text: `${room.path ? 'Or run' : 'Run'} at most ${fitting} workflows at once.`,
+          changes: [{ path: ['executor', 'maxConcurrentTraces'], value: fitting }],
+        },
+      ],
+    },
+  );
+}

@@ -1,0 +1,165 @@
+import { maskUrl } from '../base/url-credentials.ts';
+import {
+  type CommandTarget,
+  flag,
+  namespaceFlag,
+  type RepeatedFlags,
+} from '../shell/cluster-commands.ts';
+import { type Command, pack, unpack } from '../shell/command.ts';
+import type { CommandName, GivenFlags, TypedCommand } from '../shell/typed-command.ts';
+import { commandTable, type FlagGroup } from './command-table.ts';
+import { flagArguments } from './flag.ts';
+import { flagsOf } from './flag-table.ts';
+import type { FlagValues } from './flag-values.ts';
+
+/** An invocation, as far as printed commands repeat it. */
+interface Invoked extends Omit<TypedCommand, 'flags'> {
+  readonly flags: FlagValues;
+  readonly program: string | undefined;
+  readonly typed: GivenFlags;
+}
+
+/**
+ * Flags that a printed command must repeat, and the flag groups of the commands that accept them.
+ */
+const repeated: Readonly<Record<string, readonly FlagGroup[]>> = {
+  kubeconfig: ['target'],
+  as: ['target'],
+  'as-group': ['target'],
+  'request-timeout': ['target'],
+  chart: ['values'],
+  'chart-version': ['values'],
+  'values-out': ['values', 'file'],
+};
+
+/**
+ * Reads the flags to repeat, from arguments and environment: kubectl and helm do not know our
+ * variables.
+ */
+export function readRepeatedFlags(flags: Pick<FlagValues, 'list'>): RepeatedFlags | undefined {
+  const given = Object.keys(repeated).flatMap((name) => {
+    const values = flags.list(name);
+    return values.length > 0 ? [[name, values.map(maskUrl)] as const] : [];
+  });
+  return given.length > 0 ? Object.fromEntries(given) : undefined;
+}
+
+/**
+ * Where the commands lead that are printed for an invocation.
+ * @param place as the cluster has it; by default as the flags say
+ */
+export function commandTarget(
+  { command, operands, flags, program, typed }: Invoked,
+  place: Partial<Pick<CommandTarget, 'context' | 'namespace' | 'release'>> = {},
+): CommandTarget {
+  return {
+    context: flags.text('context') ?? '',
+    namespace: flags.text('namespace') ?? 'xerv',
+    release: flags.text('release') ?? 'xerv',
+    ...place,
+    flags: readRepeatedFlags(flags),
+    program,
+    typed: () => ({ command, operands, flags: typed }),
+    retype: typedCommand,
+    // `npm start` sets the playground's files.
+    ...(unpack(program ?? '').calls[0]?.program === 'npm' && {
+      implies: (name, value) =>
+        ['kubeconfig', 'values-out'].includes(name) &&
+        !typed.has(name) &&
+        flags.text(name) === value,
+    }),
+  };
+}
+
+/** Flags with their values; an empty list removes a flag. */
+type FlagChanges = Readonly<Record<string, readonly (string | boolean)[]>>;
+
+/** Groups of flags that another command keeps: how the release shall be. */
+const aboutRelease: readonly FlagGroup[] = ['values', 'questions', 'checks', 'rollout'];
+
+/**
+ * The command that the user typed, with the change that helps, on this target.
+ * @param command another command; it keeps the typed flags that are about the release
+ */
+export function typedCommand(
+  target: CommandTarget,
+  changes: FlagChanges = {},
+  command?: CommandName,
+): Command {
+  const typed = target.typed?.();
+  const name = command ?? typed?.command ?? 'install';
+  const isSame = name === typed?.command;
+  const { groups } = commandTable[name];
+  const kept = flagsOf(isSame ? groups : groups.filter((group) => aboutRelease.includes(group)));
+  const flags = new Map([
+    ...[...(typed?.flags ?? [])].filter(([given]) => kept.some((flag) => flag.name === given)),
+    ...Object.entries(changes),
+  ]);
+  const known = flagsOf(groups).filter((flag) => !isPlace(flag.name));
+  const args = [...flags].flatMap(([given, values]) =>
+    known
+      .filter((flag) => flag.name === given)
+      .flatMap((flag) => values.flatMap((value) => flagArguments(flag, value))),
+  );
+  // `ownCommand` leaves the default name out, but a typed one overrides the header of a values file.
+  const namesRelease = flags.has('values') && (flags.has('release') || typed?.flags.has('release'));
+  if (namesRelease && target.release === 'xerv') args.push('--release', target.release);
+  return ownCommand(target, name, ...(isSame ? typed.operands : []), ...args);
+}
+
+/** Whether the typed command gives values of its own, instead of adding to those of the release. */
+export function replacesValues({ typed }: CommandTarget): boolean {
+  const { command, flags } = typed?.() ?? {};
+  return (
+    command !== 'upgrade' &&
+    !flags?.has('reuse-values') &&
+    flagsOf(['values', 'questions']).some(({ name }) => flags?.has(name) && !isPlace(name))
+  );
+}
+
+/** Whether `ownCommand` adds a flag by itself. */
+function isPlace(name: string): boolean {
+  return ['context', 'namespace', 'release'].includes(name) || Object.hasOwn(repeated, name);
+}
+
+/** Another command of this program on the same target. */
+export function ownCommand(
+  target: CommandTarget,
+  command: CommandName,
+  ...args: readonly string[]
+): Command {
+  const { context, release, flags = {}, program } = target;
+  const { groups } = commandTable[command];
+  const names = Object.keys(flags).filter((name) =>
+    (repeated[name] ?? ['target']).some((group) => groups.includes(group)),
+  );
+  const hasRelease = flagsOf(groups).some(({ name }) => name === 'release');
+  const words = [
+    command,
+    args,
+    groups.includes('target') ? flag('context', [context]) : [],
+    hasRelease ? namespaceFlag(target) : [],
+    !hasRelease || release === 'xerv' ? [] : ['--release', release],
+    names.flatMap((name) =>
+      flag(
+        name,
+        flags[name]?.filter((value) => !target.implies?.(name, value)),
+      ),
+    ),
+  ];
+  return startedAs(program, ...words.flat());
+}
+
+/** A command of this program, started as the user did. */
+export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
+  const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
+  return pack([{ ...start, args: [...start.args, ...args.map(maskUrl)], isOwn: true }]);
+}
+
+/** Advice for a screen whose keys do what the commands of this program would. */
+export function adviceForKeys(text: string): string {
+  const { before, calls, rest } = unpack(text);
+  if (calls.length === 0) return text;
+  const hasKey = calls[0]?.isOwn && before.endsWith(': ');
+  return (hasKey ? `${before.slice(0, -2)}.` : before + pack(calls)) + adviceForKeys(rest);
+}

@@ -1,0 +1,47 @@
+import type { WorkloadKind } from '../objects/manifest.ts';
+
+const within = (group: string, plural: string) => (namespace: string) =>
+  `/${group}/namespaces/${encodeURIComponent(namespace)}/${plural}`;
+
+/** Paths of the API. */
+export const paths = {
+  namespace: (namespace: string) => `/api/v1/namespaces/${encodeURIComponent(namespace)}`,
+  pods: within('api/v1', 'pods'),
+  claims: within('api/v1', 'persistentvolumeclaims'),
+  secrets: within('api/v1', 'secrets'),
+  configMaps: within('api/v1', 'configmaps'),
+  services: within('api/v1', 'services'),
+  quotas: within('api/v1', 'resourcequotas'),
+  limitRanges: within('api/v1', 'limitranges'),
+  events: within('api/v1', 'events'),
+  statefulSets: within('apis/apps/v1', 'statefulsets'),
+  deployments: within('apis/apps/v1', 'deployments'),
+  replicaSets: within('apis/apps/v1', 'replicasets'),
+  controllerRevisions: within('apis/apps/v1', 'controllerrevisions'),
+  autoscalers: within('apis/autoscaling/v2', 'horizontalpodautoscalers'),
+  nodes: '/api/v1/nodes',
+  apiService: (name: string) =>
+    `/apis/apiregistration.k8s.io/v1/apiservices/${encodeURIComponent(name)}`,
+  volume: (name: string) => `/api/v1/persistentvolumes/${encodeURIComponent(name)}`,
+  storageClasses: '/apis/storage.k8s.io/v1/storageclasses',
+  csiDriver: (name: string) => `/apis/storage.k8s.io/v1/csidrivers/${encodeURIComponent(name)}`,
+} as const;
+
+/** Query parameter `?labelSelector=…`. */
+export const byLabels = (selector: string) => `?labelSelector=${encodeURIComponent(selector)}`;
+
+/** The same, for all of these labels. */
+export const labelQuery = (labels: Readonly<Record<string, string>>) =>
+  byLabels(labelPairs(labels).join(','));
+
+/** Query parameter that finds a name in all namespaces. */
+export const byName = (name: string) =>
+  `?fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`;
+
+export function collectionOf(kind: WorkloadKind, namespace: string): string {
+  return kind === 'StatefulSet' ? paths.statefulSets(namespace) : paths.deployments(namespace);
+}
+
+/** Labels as kubectl takes them: `app=x`. */
+export const labelPairs = (labels: Readonly<Record<string, unknown>>): string[] =>
+  Object.entries(labels).map(([key, value]) => `${key}=${value}`);

@@ -1,0 +1,45 @@
+import type { ApiFailure } from '../types.ts';
+
+export interface ApiRequest {
+  readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
+  /** Starts with `/api`; may contain a query. */
+  readonly path: string;
+  /** JSON; for PATCH a merge patch, unless `contentType` says otherwise. */
+  readonly body?: string;
+  readonly contentType?: typeof applyPatch | 'application/yaml';
+  readonly accept?: string;
+  readonly timeoutMilliseconds: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An HTTP answer of the API server or of a proxy on the way. */
+export interface ApiAnswer {
+  readonly status: number;
+  readonly contentType: string;
+  readonly retryAfterSeconds?: number;
+  /** Texts of the `Warning` headers. */
+  readonly warnings?: readonly string[];
+  readonly body: string;
+}
+
+/** Server-side apply. It accepts JSON, which is valid YAML. */
+export const applyPatch = 'application/apply-patch+yaml';
+
+/** Time limit for a login that a credential plugin asks for, in milliseconds. */
+export const loginLimit = 5 * 60_000;
+export const loginTimeoutMessage = `getting credentials: no login within ${loginLimit / 60_000} min`;
+
+export type TransportResult =
+  | { readonly answered: true; readonly answer: ApiAnswer }
+  | { readonly answered: false; readonly failure: ApiFailure };
+
+/** Sends requests to the API server, through kubectl's proxy or with one kubectl per request. */
+export interface Transport {
+  send(request: ApiRequest): Promise<TransportResult>;
+  /** Safe to call twice. */
+  close(): Promise<void>;
+}
+
+export function noAnswer(kind: ApiFailure['kind'], message: string): TransportResult {
+  return { answered: false, failure: { kind, message } };
+}

@@ -1,0 +1,248 @@
+import { retry } from '../api/retry.ts';
+import { childEnvironment, type Environment } from '../process/child-environment.ts';
+import type {
+  ChartSource,
+  ClusterAccess,
+  Exec,
+  Helm,
+  HelmCallOptions,
+  HelmFailure,
+  HelmResult,
+  HelmVersion,
+  UninstallOptions,
+} from '../types.ts';
+import {
+  rollbackArguments,
+  showArguments,
+  templateArguments,
+  uninstallArguments,
+  upgradeArguments,
+} from './arguments.ts';
+import { isChartDirectory, parseChartMetadata, readChartFile } from './chart.ts';
+import { classifyHelmError, type HelmContext } from './failures.ts';
+
+export type { Helm } from '../types.ts';
+
+export interface HelmDependencies {
+  /** Path of helm. */
+  readonly path: string;
+  readonly exec: Exec;
+  readonly access: ClusterAccess;
+  /** Our own environment; helm gets a filtered copy. */
+  readonly env: Environment;
+  /** Masks secrets in helm's output. */
+  readonly redact?: (text: string) => string;
+}
+
+/**
+ * Time limits in milliseconds. `render` may download a chart, `change` may run the chart's hooks.
+ */
+const limits = { version: 30_000, render: 120_000, change: 30 * 60_000 };
+/** After SIGTERM, helm gets this long to mark the release as failed, in milliseconds. */
+const timeToMarkFailed = 30_000;
+/** On Windows, a cancelled helm gets this long to finish its change, in milliseconds. */
+const timeToFinish = 120_000;
+
+interface Command extends HelmContext {
+  readonly args: readonly string[];
+  readonly lifetime: 'short' | 'long';
+  readonly limit: number;
+  readonly input?: string;
+  readonly killAfterMilliseconds?: number;
+  readonly onStderrLine?: (line: string) => void;
+}
+
+/**
+ * Runs helm 3.12+ or 4. Uses only flags that mean the same in both.
+ *
+ * @returns functions that report helm's failures as results and never throw them
+ */
+export function createHelm(dependencies: HelmDependencies): Helm {
+  const { path, exec, access, env, redact = (text: string) => text } = dependencies;
+
+  async function run(command: Command, options: HelmCallOptions = {}): Promise<HelmResult<string>> {
+    const { onStderrLine } = command;
+    const timeoutMilliseconds = options.timeoutMilliseconds ?? command.limit;
+    const result = await exec(path, command.args, {
+      env: childEnvironment(env, access, command.lifetime),
+      timeoutMilliseconds,
+      ...(command.input !== undefined && { input: command.input }),
+      ...(options.signal && { signal: options.signal }),
+      ...(command.killAfterMilliseconds && {
+        killAfterMilliseconds: command.killAfterMilliseconds,
+      }),
+      ...(onStderrLine && { onStderrLine: (line: string) => onStderrLine(redact(line)) }),
+    });
+    if (result.exitCode === 0) return { ok: true, value: result.stdout };
+    if (result.startFailure)
+      return failed(
+        `${path} cannot be started.`,
+        result.startFailure.message,
+        'Check that it is built for this machine and that you may run it.',
+      );
+    const failure = classifyHelmError(result.stderr, command, redact);
+    if (result.cancelled)
+      return failed(
+        'helm was cancelled.',
+        failure.detail,
+        'Run this again when you are ready.',
+        'cancelled',
+      );
+    if (result.timedOut)
+      return failed(
+        `helm took longer than ${timeoutMilliseconds / 1000} s.`,
+        failure.detail,
+        'Check what the cluster is doing, then run this again.',
+        'timeout',
+      );
+    if (result.exitCode === undefined && !result.outputTooLong)
+      return failed(
+        'helm was killed by another process.',
+        failure.detail,
+        'Check whether this machine ran out of memory, then run this again.',
+      );
+    return { ok: false, failure };
+  }
+
+  async function show(
+    what: 'chart' | 'values',
+    chart: ChartSource,
+    options?: HelmCallOptions,
+  ): Promise<HelmResult<string>> {
+    if (await isChartDirectory(chart)) {
+      const content = await readChartFile(chart, what === 'chart' ? 'Chart.yaml' : 'values.yaml');
+      if (content !== undefined) return { ok: true, value: content };
+      if (what === 'values') return { ok: true, value: '' };
+      const failure = classifyHelmError('Chart.yaml file is missing', {
+        chart: chart.reference,
+      });
+      return { ok: false, failure };
+    }
+    return run(
+      {
+        args: showArguments(what, chart),
+        lifetime: 'short',
+        limit: limits.render,
+        chart: chart.reference,
+      },
+      options,
+    );
+  }
+
+  /** Runs a command that changes a release, and retries transient failures. */
+  async function runChange(
+    args: readonly string[],
+    options: UninstallOptions,
+    more: Pick<Command, 'input' | 'chart'> = {},
+  ): Promise<HelmResult<string>> {
+    const { release, namespace, onStderrLine, signal } = options;
+    const command: Command = {
+      args,
+      lifetime: 'long',
+      limit: limits.change,
+      killAfterMilliseconds: timeToMarkFailed,
+      release,
+      namespace,
+      ...(onStderrLine && { onStderrLine }),
+      ...more,
+    };
+    const isTransient = (result: HelmResult<string>) =>
+      !result.ok && result.failure.kind === 'transient';
+    const attempt = () =>
+      run(command, { ...options, ...(signal && { signal: stopSignal(signal) }) });
+    return retry(attempt, isTransient, signal);
+  }
+
+  return {
+    async version(options) {
+      const args = ['version', '--template', '{{.Version}}'];
+      const result = await run({ args, lifetime: 'short', limit: limits.version }, options);
+      if (!result.ok) return result;
+      const version = parseHelmVersion(result.value);
+      if (version) return { ok: true, value: version };
+      return failed(
+        `${path} is not helm.`,
+        'It does not report a version.',
+        'Install helm 3.12 or newer and run this again.',
+      );
+    },
+    async template(options) {
+      const { chart, release, namespace } = options;
+      const result = await run(
+        {
+          args: templateArguments(options),
+          lifetime: 'short',
+          limit: limits.render,
+          input: options.values,
+          chart: chart.reference,
+          release,
+          namespace,
+        },
+        options,
+      );
+      if (!result.ok) return result;
+      return { ok: true, value: result.value.replace(downloadLines, '') };
+    },
+    upgradeInstall: (options) =>
+      runChange(upgradeArguments(options, access), options, {
+        input: options.values,
+        chart: options.chart.reference,
+      }),
+    rollback: (options) => runChange(rollbackArguments(options, access), options),
+    uninstall: (options) => runChange(uninstallArguments(options, access), options),
+    async showChart(chart, options) {
+      const shown = await show('chart', chart, options);
+      if (!shown.ok) return shown;
+      const metadata = parseChartMetadata(shown.value);
+      if (metadata) return { ok: true, value: metadata };
+      return failed(
+        `The Chart.yaml of ${chart.reference} is not valid.`,
+        'It must be YAML with at least a name and a version.',
+        'Fix the chart, or use another one with --chart.',
+      );
+    },
+    showValues: (chart, options) => show('values', chart, options),
+  };
+}
+
+/**
+ * When to stop a helm that changes a release. Windows has no SIGTERM: helm would die at once and leave
+ * the release pending. It does not wait for pods, so there we let it finish.
+ */
+function stopSignal(cancel: AbortSignal): AbortSignal {
+  if (process.platform !== 'win32' || cancel.aborted) return cancel;
+  const stop = new AbortController();
+  const stopLater = () => setTimeout(() => stop.abort(), timeToFinish).unref();
+  cancel.addEventListener('abort', stopLater, { once: true });
+  return stop.signal;
+}
+
+/** helm 4.2 prints these lines on stdout, before the manifests. */
+const downloadLines = /^(?:(?:Pulled|Digest): .*\n)+/;
+
+function failed(
+  message: string,
+  detail: string,
+  next: string,
+  kind: HelmFailure['kind'] = 'other',
+): HelmResult<never> {
+  return { ok: false, failure: { kind, message, detail, next } };
+}
+
+/** The oldest helm that the tests run. */
+const oldestHelm = { major: 3, minor: 12 } as const;
+
+/**
+ * Parses the output of `helm version --template '{{.Version}}'`: "v3.17.3", "v4.1.4+gabc".
+ *
+ * @returns undefined for anything else
+ */
+export function parseHelmVersion(output: string): HelmVersion | undefined {
+  const [, version, major, minor] = /^\s*v?((\d+)\.(\d+)\.\d+[^\s+]*)/.exec(output) ?? [];
+  if (version === undefined) return undefined;
+  const parsed = { major: Number(major), minor: Number(minor) };
+  const tooOld =
+    parsed.major < oldestHelm.major ||
+    (parsed.major === oldestHelm.major && parsed.minor < oldestHelm.minor);
+  return { version, ...parsed, tooOld };
+}

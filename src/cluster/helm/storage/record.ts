@@ -1,0 +1,178 @@
+import { isAbsolute, normalize } from 'node:path';
+import { promisify } from 'node:util';
+import { gunzip, gzipSync } from 'node:zlib';
+import * as z from 'zod/mini';
+import { Manifest } from '../../objects/manifest.ts';
+import { mapOf } from '../../objects/parts.ts';
+import type { RecordChange, StoredRelease } from '../../types.ts';
+
+/**
+ * Bounds decompression: records are a few hundred KB, but gzip could inflate 1 MiB to a gigabyte.
+ */
+const longestRecord = 64 * 1024 * 1024;
+
+/**
+ * Unpacks the JSON text of a release record: base64, and gzip except from very old helms.
+ * Source: helm, pkg/storage/driver/util.go.
+ * @param stored the value of the key `release`, without the base64 that the API adds to Secrets
+ * @returns undefined if it cannot be unpacked
+ */
+async function unpackRecord(stored: string): Promise<string | undefined> {
+  const packed = Buffer.from(stored, 'base64');
+  if (packed[0] !== 0x1f || packed[1] !== 0x8b) return packed.toString('utf8');
+  const limit = { maxOutputLength: longestRecord };
+  const unpacked = await promisify(gunzip)(packed, limit).catch(() => undefined);
+  return unpacked?.toString('utf8');
+}
+
+const text = z._default(
+  z.pipe(
+    z.nullable(z.string()),
+    z.transform((value) => value ?? ''),
+  ),
+  '',
+);
+const map = mapOf(z.unknown());
+
+/** The fields of helm's release record that we read. Source: helm, pkg/release. */
+const recordSchema = z.looseObject({
+  name: z.string(),
+  namespace: text,
+  version: z.number(),
+  manifest: text,
+  config: map,
+  apply_method: z.optional(z.string()),
+  info: z.looseObject({
+    status: z.string(),
+    first_deployed: text,
+    last_deployed: text,
+    deleted: text,
+    description: text,
+    notes: text,
+  }),
+  chart: z.looseObject({
+    metadata: z.looseObject({ name: z.string(), version: text, appVersion: text }),
+    values: map,
+  }),
+});
+
+/**
+ * Decodes a release record.
+ * @param stored as for {@link unpackRecord}
+ * @returns undefined if it is not a release
+ */
+export async function decodeRelease(stored: string): Promise<StoredRelease | undefined> {
+  const record = parseJson(await unpackRecord(stored), recordSchema);
+  return record && toRelease(record);
+}
+
+function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
+  const { info, chart } = record;
+  return {
+    name: record.name,
+    namespace: record.namespace,
+    revision: record.version,
+    status: info.status,
+    chartName: chart.metadata.name,
+    chartVersion: chart.metadata.version,
+    appVersion: chart.metadata.appVersion,
+    updated: info.last_deployed,
+    ...(info.deleted && { deleted: info.deleted }),
+    values: record.config,
+    manifest: new Manifest(record.manifest),
+    description: info.description,
+    firstDeployed: info.first_deployed,
+    notes: info.notes,
+    chartValues: chart.values,
+    ...(record.apply_method !== undefined && { applyMethod: record.apply_method }),
+  };
+}
+
+/** Of a file within the chart's folder: it will be written to one. */
+const fileName = z
+  .string()
+  .check(z.refine((name) => !isAbsolute(name) && !normalize(name).startsWith('..')));
+const file = z.looseObject({ name: fileName, data: text });
+const files = z._default(z.nullable(z.array(file)), []);
+const storedChart = z.looseObject({
+  chart: z.looseObject({
+    metadata: z.looseObject({}),
+    values: map,
+    schema: text,
+    templates: files,
+    files,
+  }),
+});
+
+/**
+ * Reads the chart that made a revision from its record.
+ * @returns the content of its files by path; undefined if it cannot be read
+ */
+export async function decodeChart(
+  stored: string,
+): Promise<Readonly<Record<string, string>> | undefined> {
+  const record = parseJson(await unpackRecord(stored), storedChart);
+  if (!record) return undefined;
+  const { metadata, values, schema, templates, files: others } = record.chart;
+  const decode = (base64: string) => Buffer.from(base64, 'base64').toString();
+  return {
+    'Chart.yaml': JSON.stringify(metadata),
+    'values.yaml': JSON.stringify(values),
+    ...(schema && { 'values.schema.json': decode(schema) }),
+    ...Object.fromEntries(
+      [...(templates ?? []), ...(others ?? [])].map(({ name, data }) => [name, decode(data)]),
+    ),
+  };
+}
+
+const changeable = z.looseObject({
+  manifest: z.string(),
+  info: z.looseObject({ status: z.string() }),
+});
+
+/**
+ * Edits the JSON text instead of parsing and writing it, because JavaScript would round large
+ * numbers.
+ * @returns the record in helm's encoding, or undefined if it has an unknown format
+ */
+export async function changeRecord(
+  stored: string,
+  { manifest: edit, status }: RecordChange,
+): Promise<string | undefined> {
+  const json = await unpackRecord(stored);
+  const record = parseJson(json, changeable);
+  if (json === undefined || !record) return undefined;
+  const { manifest, info } = record;
+  const edited = edit ? replaceField(json, 'manifest', manifest, edit(manifest)) : json;
+  const changed = edited && status ? replaceField(edited, 'status', info.status, status) : edited;
+  return changed === undefined ? undefined : gzipSync(changed).toString('base64');
+}
+
+/** @returns undefined if it is no JSON, or does not match the schema */
+export function parseJson<T>(json: string | undefined, schema: z.ZodMiniType<T>): T | undefined {
+  try {
+    return z.safeParse(schema, JSON.parse(json ?? '')).data;
+  } catch {
+    return undefined;
+  }
+}
+
+/** @returns undefined unless the text contains the field with this value exactly once */
+function replaceField(json: string, field: string, from: string, to: string): string | undefined {
+  // Go's encoding comes from helm, the other one from tools that rewrote the record.
+  for (const encode of [encodeAsGo, JSON.stringify]) {
+    const pieces = json.split(`"${field}":${encode(from)}`);
+    if (pieces.length === 2) return pieces.join(`"${field}":${encodeAsGo(to)}`);
+  }
+  return undefined;
+}
+
+/**
+ * Like JSON.stringify, but also escapes <, >, & and line separators, as Go's encoding/json does.
+ */
+function encodeAsGo(text: string): string {
+  return JSON.stringify(text).replace(
+    /[<>&\u2028\u2029]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}

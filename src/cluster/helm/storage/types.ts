@@ -1,0 +1,142 @@
+import type { ApiResult } from '../../api/api-result.ts';
+import type { Manifest } from '../../objects/manifest.ts';
+
+/** A revision of a release, as helm stored it. */
+export interface Release {
+  readonly name: string;
+  readonly namespace: string;
+  readonly revision: number;
+  /** helm's status: deployed, failed, pending-install, pending-upgrade, uninstalling, … */
+  readonly status: string;
+  readonly chartName: string;
+  readonly chartVersion: string;
+  readonly appVersion: string;
+  /** RFC 3339. */
+  readonly updated: string;
+  /** RFC 3339: start of the uninstall. */
+  readonly deleted?: string;
+  /** The user's values, without the chart's defaults. */
+  readonly values: Readonly<Record<string, unknown>>;
+  readonly manifest: Manifest;
+  /** See `noteInputs`. */
+  readonly inputDigests?: InputDigests | undefined;
+}
+
+/** Digests of what containers read at their start: by Secret or ConfigMap key, then by container run. */
+export type InputDigests = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** A release with all fields that we read of helm's record. */
+export interface StoredRelease extends Release {
+  /** helm's last message about the revision: "Upgrade complete", "Release "x" failed: …". */
+  readonly description: string;
+  /** RFC 3339. */
+  readonly firstDeployed: string;
+  readonly notes: string;
+  /** Default values of the chart version that made this revision. */
+  readonly chartValues: Readonly<Record<string, unknown>>;
+  /** How helm 4 applied the revision: `ssa` or `csa`. Absent with helm 3. */
+  readonly applyMethod?: string;
+  /**
+   * The namespace that the record names, if it is not the one that holds it: a backup tool copied the
+   * record. helm goes by it, whatever `--namespace` says.
+   */
+  readonly copiedFrom?: string;
+}
+
+export interface ReleaseRevision {
+  readonly revision: number;
+  readonly status: string;
+}
+
+export type RevisionName = Pick<Release, 'name' | 'namespace' | 'revision'>;
+
+/** All revisions that helm stores of a release. */
+export interface ReleaseHistory {
+  /**
+   * The newest revision with any status, even `uninstalled` (after `helm uninstall
+   * --keep-history`).
+   */
+  readonly newest: StoredRelease;
+  /** The newest revision with the status `deployed`. Its pods may never have been ready. */
+  readonly deployedRevision: number | undefined;
+  /** Revisions whose pods became ready, newest first: see `mark`. */
+  readonly ranRevisions: readonly number[];
+  /** Revisions whose rollout failed or timed out. */
+  readonly failedRevisions: readonly number[];
+  /** Revisions whose pods became ready, but could not write their data. */
+  readonly unwritableRevisions: readonly number[];
+  /** Newest first. */
+  readonly revisions: readonly ReleaseRevision[];
+}
+
+/** How the rollout of a revision ended. */
+export type RevisionMark = 'ran' | 'failed' | 'unwritable';
+
+/** A change to helm's record of a revision. */
+export interface RecordChange {
+  readonly manifest?: (manifest: string) => string;
+  /** helm's status, such as `failed`. */
+  readonly status?: string;
+}
+
+/** Where helm stores releases (HELM_DRIVER). */
+export type ReleaseDriver = 'secret' | 'configmap' | 'sql' | 'memory';
+
+/** helm's release records. */
+export interface ReleaseStorage {
+  /** Returns undefined if helm stores no such release. */
+  history(
+    release: { readonly namespace: string; readonly name: string },
+    signal?: AbortSignal,
+  ): Promise<ApiResult<ReleaseHistory | undefined>>;
+  /** Returns undefined if helm does not store this revision. */
+  revision(
+    revision: RevisionName,
+    signal?: AbortSignal,
+  ): Promise<ApiResult<StoredRelease | undefined>>;
+  /** Returns the files of the chart that made a revision, by path. */
+  chart(
+    revision: RevisionName,
+    signal?: AbortSignal,
+  ): Promise<ApiResult<Readonly<Record<string, string>>>>;
+  /**
+   * Changes helm's record of a revision. Fails if helm writes it at the same time.
+   * @param backup name of a new Secret with the old record
+   */
+  change(
+    revision: RevisionName,
+    change: RecordChange,
+    options?: { readonly backup?: string },
+  ): Promise<ApiResult<void>>;
+  /** Deletes helm's records of a release, and none of its objects. */
+  forget(release: Pick<Release, 'namespace' | 'name'>): Promise<ApiResult<void>>;
+  /**
+   * Notes how the rollout of a revision ended. helm's status does not say so: it is `deployed` as soon
+   * as the objects are applied. Does nothing if helm stores releases outside the cluster.
+   */
+  mark(revision: RevisionName, mark: RevisionMark): Promise<void>;
+  /**
+   * Keeps the digests beside helm's record until helm next writes it. They derive from passwords, so
+   * this does nothing unless the record is a Secret.
+   */
+  noteInputs(revision: RevisionName, digests: InputDigests): Promise<void>;
+  /**
+   * Remembers the marks while helm runs: helm 3.12 removes them from the revision that
+   * it supersedes.
+   * @returns sets again those that are gone
+   */
+  rememberMarks(release: Pick<Release, 'namespace' | 'name'>): Promise<() => Promise<void>>;
+  /**
+   * Lists the newest revision of every release, by name. Includes uninstalled releases whose
+   * history helm kept.
+   */
+  list(
+    filter: {
+      /** Absent for all namespaces. */
+      readonly namespace?: string;
+      /** Only releases of the chart with this name. */
+      readonly chartName?: string;
+    },
+    signal?: AbortSignal,
+  ): Promise<ApiResult<StoredRelease[]>>;
+}

@@ -1,0 +1,291 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+import { DeployError, type Problem } from '../../base/errors.ts';
+import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
+import { suggest } from '../../base/suggest.ts';
+import type { Environment } from '../process/child-environment.ts';
+import type { ClusterAccess } from '../types.ts';
+import {
+  findKubeconfigFiles,
+  type Kubeconfig,
+  mergeKubeconfigs,
+  readKubeconfigFile,
+} from './kubeconfig-files.ts';
+
+/**
+ * Shown as the context's name inside a pod. Commands that we print contain it, so we accept it,
+ * too.
+ */
+const inClusterName = 'in-cluster';
+
+/** The flags that choose the cluster and the identity. */
+export interface AccessRequest {
+  /** `--kubeconfig`: one file. */
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly impersonateUser?: string | undefined;
+  readonly impersonateGroups?: readonly string[];
+  readonly requestTimeoutMilliseconds: number;
+}
+
+/** What kubectl, too, derives the kubeconfig's location from. */
+export interface KubeconfigLocation {
+  readonly env: Environment;
+  readonly homeDirectory: string;
+  /** Where tests keep a pod's own credentials and the kubeconfig of a server, instead of in `/`. */
+  readonly root?: string;
+}
+
+/** Where a distribution leaves the kubeconfig of its server. */
+const serverKubeconfigs = [
+  '/etc/rancher/k3s/k3s.yaml',
+  '/etc/rancher/rke2/rke2.yaml',
+  '/var/snap/microk8s/current/credentials/client.config',
+  '/etc/kubernetes/admin.conf',
+];
+
+interface ResolvedAccess {
+  readonly access: ClusterAccess;
+  /** The context's name for display; "in-cluster" inside a pod. */
+  readonly contextName: string;
+  /** The default namespace of the context or the pod. */
+  readonly namespace: string | undefined;
+  /** Every context of the kubeconfig, sorted. */
+  readonly contexts: readonly string[];
+  /** Set if the context leads to another cluster than its own file says. */
+  readonly notice?: string;
+}
+
+/**
+ * Resolves kubeconfig and context once, in kubectl's order (flag, KUBECONFIG, ~/.kube/config,
+ * in-cluster), without starting kubectl. Keeps no credentials.
+ *
+ * @throws DeployError with every problem: exit code 3 without a kubeconfig, 2 if it is broken or
+ *   lacks the context
+ */
+export async function resolveAccess(
+  request: AccessRequest,
+  location: KubeconfigLocation,
+): Promise<ResolvedAccess> {
+  const problems: Problem[] = [];
+  if (request.impersonateGroups?.length && !request.impersonateUser)
+    problems.push({
+      message: '--as-group needs --as: a group is impersonated together with a user.',
+      where: '--as-group',
+    });
+  if (request.kubeconfig?.includes(delimiter))
+    problems.push({
+      message: `The kubeconfig's path ${request.kubeconfig} holds "${delimiter}", which separates files in KUBECONFIG.`,
+      next: 'Move or link it to a path without that character.',
+      where: '--kubeconfig',
+    });
+  const files = findKubeconfigFiles(request, location);
+  const read = files.paths.map(readKubeconfigFile);
+  const configs = read.flatMap((one) => (one.state === 'read' ? [one.config] : []));
+  problems.push(...read.flatMap((one) => (one.state === 'broken' ? [one.problem] : [])));
+  if (problems.length === 0 && configs.length === 0) {
+    if (files.named) refuse(exitCodes.usage, missingFile(files.paths.join(delimiter)));
+    if (!request.context || request.context === inClusterName) return inCluster(request, location);
+    refuse(exitCodes.unfit, noKubeconfig(files.paths, location));
+  }
+  const config = mergeKubeconfigs(configs);
+  const context = request.context || config.currentContext;
+  const forHelm = location.env.HELM_KUBECONTEXT ?? '';
+  const isAmbiguous = !request.context && forHelm !== context && config.contexts.has(forHelm);
+  if (problems.length === 0)
+    problems.push(
+      ...contextProblems(config, context, Boolean(request.context)),
+      ...(isAmbiguous ? [ambiguous(context, forHelm)] : []),
+    );
+  if (problems.length > 0) throw new DeployError(exitCodes.usage, problems);
+  const chosen = config.contexts.get(context);
+  const notice = otherServer(
+    read.flatMap((one, index) =>
+      one.state === 'read' ? [{ path: files.paths[index] ?? '', config: one.config }] : [],
+    ),
+    context,
+  );
+  return {
+    ...(notice && { notice }),
+    access: {
+      ...identity(request),
+      kubeconfig: files.paths.join(delimiter),
+      context,
+      server: config.servers.get(chosen?.cluster ?? '') || undefined,
+    },
+    contextName: context,
+    namespace: chosen?.namespace || undefined,
+    contexts: [...config.contexts.keys()].sort(),
+  };
+}
+
+/**
+ * Several files often have a cluster of the same name, and kubectl takes the first. People also use that
+ * to replace an address on purpose, so it is no error.
+ */
+function otherServer(
+  files: readonly { readonly path: string; readonly config: Kubeconfig }[],
+  context: string,
+): string | undefined {
+  const own = files.find(({ config }) => config.contexts.has(context));
+  const cluster = own?.config.contexts.get(context)?.cluster ?? '';
+  const used = files.find(({ config }) => config.servers.has(cluster));
+  const [meant, taken] = [own, used].map((one) => one?.config.servers.get(cluster));
+  if (!own || !used || !meant || meant === taken) return undefined;
+  return `Context ${context} leads to ${taken}, not to ${meant}: two files of KUBECONFIG have a cluster ${cluster}, and kubectl uses the one of ${used.path}. For the other one, add --kubeconfig ${own.path}`;
+}
+
+function identity(request: AccessRequest) {
+  return {
+    impersonateUser: request.impersonateUser,
+    impersonateGroups: request.impersonateGroups ?? [],
+    requestTimeoutMilliseconds: request.requestTimeoutMilliseconds,
+  };
+}
+
+function contextProblems(config: Kubeconfig, context: string, named: boolean): Problem[] {
+  const names = [...config.contexts.keys()].sort();
+  const list = `It has: ${names.join(', ')}.`;
+  if (names.length === 0)
+    return [
+      {
+        message: 'The kubeconfig has no contexts: it names no cluster.',
+        next: "Get one from a cluster admin or your provider's command line, and name it with --kubeconfig or KUBECONFIG.",
+      },
+    ];
+  if (!context)
+    return [
+      {
+        message: 'The kubeconfig has no current context.',
+        why: list,
+        next: 'Name one with --context.',
+      },
+    ];
+  const chosen = config.contexts.get(context);
+  if (!chosen) {
+    const close = suggest(context, names);
+    return [
+      {
+        message: named
+          ? `The kubeconfig has no context "${context}".`
+          : `The kubeconfig's current context "${context}" is not in it.`,
+        why: list,
+        next: close ? `Did you mean --context ${close}?` : 'Name one of them with --context.',
+        where: named ? '--context' : 'current-context',
+      },
+    ];
+  }
+  // kubectl would silently use localhost:8080.
+  if (!config.servers.get(chosen.cluster))
+    return [dangling(context, 'cluster', chosen.cluster, 'which has no server in the kubeconfig')];
+  if (chosen.user && !config.users.has(chosen.user))
+    return [dangling(context, 'user', chosen.user, 'who is not in the kubeconfig')];
+  return [];
+}
+
+/** helm alone would use another cluster than kubectl, so the user must choose. */
+function ambiguous(context: string, forHelm: string): Problem {
+  return {
+    message: `HELM_KUBECONTEXT names the context "${forHelm}", but the kubeconfig's current one is "${context}".`,
+    next: `Name the one you mean: --context ${forHelm}`,
+    where: 'HELM_KUBECONTEXT',
+  };
+}
+
+function dangling(context: string, kind: string, name: string, why: string): Problem {
+  return {
+    message:
+      name === ''
+        ? `The context "${context}" names no ${kind}.`
+        : `The context "${context}" names the ${kind} "${name}", ${why}.`,
+    next: 'Choose another context with --context, or get a complete kubeconfig.',
+    where: '--context',
+  };
+}
+
+/** A context of the kubeconfig, as the wizard lists it. */
+interface KubeContext {
+  readonly name: string;
+  /** Empty if the kubeconfig has no such cluster. */
+  readonly server: string;
+  readonly isCurrent: boolean;
+}
+
+/**
+ * Lists every context of the kubeconfig that kubectl would use, sorted, without contacting a
+ * cluster.
+ * @returns no contexts without a kubeconfig; broken files as problems
+ */
+export function listContexts(
+  kubeconfig: string | undefined,
+  location: KubeconfigLocation,
+): { readonly contexts: readonly KubeContext[]; readonly problems: readonly Problem[] } {
+  const { paths } = findKubeconfigFiles({ kubeconfig }, location);
+  const read = paths.map(readKubeconfigFile);
+  const { contexts, currentContext, servers } = mergeKubeconfigs(
+    read.flatMap((one) => (one.state === 'read' ? [one.config] : [])),
+  );
+  return {
+    contexts: [...contexts]
+      .map(([name, { cluster }]) => ({
+        name,
+        server: servers.get(cluster) ?? '',
+        isCurrent: name === currentContext,
+      }))
+      .sort((one, other) => one.name.localeCompare(other.name)),
+    problems: read.flatMap((one) => (one.state === 'broken' ? [one.problem] : [])),
+  };
+}
+
+async function inCluster(
+  request: AccessRequest,
+  location: KubeconfigLocation,
+): Promise<ResolvedAccess> {
+  const { env, root = '/' } = location;
+  const directory = join(root, 'var/run/secrets/kubernetes.io/serviceaccount');
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
+  if (!host || !port || !existsSync(join(directory, 'token')))
+    refuse(exitCodes.unfit, noKubeconfig(findKubeconfigFiles(request, location).paths, location));
+  const namespace = await readFile(join(directory, 'namespace'), 'utf8').catch(() => '');
+  return {
+    access: {
+      ...identity(request),
+      kubeconfig: undefined,
+      context: undefined,
+      server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    },
+    contextName: inClusterName,
+    namespace: namespace.trim() || undefined,
+    contexts: [],
+  };
+}
+
+function refuse(exitCode: ExitCode, problem: Problem): never {
+  throw new DeployError(exitCode, problem);
+}
+
+function missingFile(path: string): Problem {
+  return {
+    message: `The kubeconfig ${path} does not exist.`,
+    next: 'Correct --kubeconfig, or leave it out to use KUBECONFIG or ~/.kube/config.',
+    where: '--kubeconfig',
+  };
+}
+
+function noKubeconfig(paths: readonly string[], { env, root = '/' }: KubeconfigLocation): Problem {
+  const found = serverKubeconfigs.map((path) => join(root, path)).find((path) => existsSync(path));
+  const general =
+    "Get one from a cluster admin or your provider's command line, and name it with --kubeconfig or KUBECONFIG.";
+  const forSudo =
+    'sudo looks in the home directory of root. Run this without sudo, or name your file with --kubeconfig.';
+  return {
+    message: 'There is no kubeconfig, so there is no cluster to talk to.',
+    why: `Looked for ${paths.join(', ')}.`,
+    next: found
+      ? `This machine runs a cluster; use its kubeconfig: --kubeconfig ${found}`
+      : env.SUDO_USER
+        ? forSudo
+        : general,
+  };
+}

@@ -1,0 +1,65 @@
+import type { Problem } from '../../base/errors.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { paths } from '../api/paths.ts';
+import type { ReadApi } from '../types.ts';
+import { describeHeld, findHeldObjects } from './finalizers.ts';
+import { ownerOf, sourceOf } from './object-owner.ts';
+import { apiService, namespace as namespaceObject } from './objects.ts';
+
+/** What keeps a namespace from being deleted, each with the way on. */
+export async function findNamespaceHolders(
+  api: ReadApi,
+  target: CommandTarget,
+  signal?: AbortSignal,
+): Promise<Problem[]> {
+  const [services, objects] = await Promise.all([
+    findDeadApis(api, target, signal),
+    findHeldObjects(api, target.namespace, signal),
+  ]);
+  return [...services, ...objects.map((object) => describeHeld(object, target))];
+}
+
+/**
+ * Kubernetes deletes a namespace only if it can list every kind in it. An add-on that was removed
+ * without its APIService prevents that for all namespaces.
+ */
+async function findDeadApis(
+  api: ReadApi,
+  target: CommandTarget,
+  signal: AbortSignal | undefined,
+): Promise<Problem[]> {
+  const found = await api.get(paths.namespace(target.namespace), namespaceObject, signal);
+  const said = found.ok
+    ? found.value.status.conditions.find(
+        ({ type, status }) => type === 'NamespaceDeletionDiscoveryFailure' && status === 'True',
+      )?.message
+    : undefined;
+  const names = [...(said ?? '').matchAll(/([a-z0-9-]+(?:\.[a-z0-9-]+)+)\/(v\d\w*)/g)].map(
+    ([, group, version]) => `${version}.${group}`,
+  );
+  return Promise.all([...new Set(names)].map((name) => describeDeadApi(api, target, name, signal)));
+}
+
+async function describeDeadApi(
+  api: ReadApi,
+  target: CommandTarget,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<Problem> {
+  const read = await api.get(paths.apiService(name), apiService, signal);
+  const { metadata, spec, status } = read.ok ? read.value : {};
+  const service = spec?.service && `Service ${spec.service.namespace}/${spec.service.name}`;
+  const owner = metadata && ownerOf(metadata)?.name;
+  const reason = status?.conditions.find(({ type }) => type === 'Available')?.message;
+  const command = kubectlCommand({ ...target, namespace: '' }, 'delete', 'apiservice', name);
+  return {
+    message: `APIService ${name} does not answer. Until it does, no namespace of this cluster can be deleted.`,
+    ...(reason && { why: reason }),
+    next: [
+      `Bring back ${service ?? 'the add-on that serves it'}.`,
+      owner
+        ? `Or, if it was removed for good, remove the APIService ${sourceOf(owner)}: ${owner} keeps it.`
+        : `Or, if it was removed for good, remove its registration, for which you need to be a cluster admin:\n${command}`,
+    ].join(' '),
+  };
+}

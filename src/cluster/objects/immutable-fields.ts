@@ -1,0 +1,139 @@
+import { isDeepStrictEqual } from 'node:util';
+import { parseQuantity } from '../../values/quantity.ts';
+import type { WorkloadKind } from './manifest.ts';
+import type { PersistentVolumeClaim, Workload } from './objects.ts';
+import { claimNames } from './stateful-set-claims.ts';
+
+/** An immutable field that differs between the live object and the manifest. */
+export interface ImmutableDifference {
+  readonly object: string;
+  readonly field: string;
+  readonly live: string;
+  readonly wanted: string;
+  /** For a claim template: the PVCs created from it. */
+  readonly claims?: readonly string[];
+}
+
+/**
+ * Whether we can change this field by replacing the StatefulSet while its pods and PVCs stay. For a
+ * larger size, we grow the PVCs; after a rollback, they stay larger than the template.
+ */
+export function isReplaceable({ object, field }: ImmutableDifference): boolean {
+  if (!object.startsWith('StatefulSet ')) return false;
+  if (field === 'spec.podManagementPolicy') return true;
+  return field.endsWith(sizeField);
+}
+
+export const sizeField = '.spec.resources.requests.storage';
+
+/**
+ * The API server allows changes only of these fields of a StatefulSet: replicas, ordinals,
+ * template, updateStrategy, revisionHistoryLimit, persistentVolumeClaimRetentionPolicy and
+ * minReadySeconds (pkg/apis/apps/validation). In a Deployment, only the selector is immutable.
+ * Kubernetes 1.31 still refuses revisionHistoryLimit; the dry run of XV-102 finds that.
+ */
+export function workloadDifferences(
+  kind: WorkloadKind,
+  live: Workload,
+  wanted: Workload,
+): ImmutableDifference[] {
+  const object = `${kind} ${wanted.metadata.name}`;
+  const compare = (field: string, one: unknown, other: unknown): ImmutableDifference[] =>
+    isDeepStrictEqual(one, other)
+      ? []
+      : [{ object, field, live: describe(one), wanted: describe(other) }];
+  const selector = compare(
+    'spec.selector.matchLabels',
+    { ...live.spec.selector?.matchLabels },
+    { ...wanted.spec.selector?.matchLabels },
+  );
+  if (kind === 'Deployment') return selector;
+  return [
+    ...selector,
+    ...compare('spec.serviceName', live.spec.serviceName ?? '', wanted.spec.serviceName ?? ''),
+    ...compare(
+      'spec.podManagementPolicy',
+      live.spec.podManagementPolicy ?? 'OrderedReady',
+      wanted.spec.podManagementPolicy ?? 'OrderedReady',
+    ),
+    ...templateDifferences(object, live, wanted),
+  ];
+}
+
+function templateDifferences(
+  object: string,
+  live: Workload,
+  wanted: Workload,
+): ImmutableDifference[] {
+  const before = live.spec.volumeClaimTemplates ?? [];
+  const after = wanted.spec.volumeClaimTemplates ?? [];
+  const names = [...new Set([...before, ...after].map(({ metadata }) => metadata.name))];
+  return names.flatMap((name) => {
+    const one = before.find(({ metadata }) => metadata.name === name);
+    const other = after.find(({ metadata }) => metadata.name === name);
+    const field = `spec.volumeClaimTemplates[${name}]`;
+    if (!one || !other)
+      return [
+        { object, field, live: one ? 'present' : 'absent', wanted: other ? 'present' : 'absent' },
+      ];
+    return templateFields.flatMap(({ path, read, isSame }) => {
+      const [value, next] = [read(one), read(other)];
+      if (isSame?.(value, next) ?? isDeepStrictEqual(value, next)) return [];
+      return [
+        {
+          ...{ object, field: `${field}.${path}`, live: describe(value), wanted: describe(next) },
+          claims: claimNames(name, live.metadata.name, live.spec.replicas ?? 1),
+        },
+      ];
+    });
+  });
+}
+
+const sameQuantity = (one: unknown, other: unknown) =>
+  parseQuantity(String(one)) === parseQuantity(String(other));
+
+/** Immutable fields of a claim template. */
+const templateFields: readonly {
+  readonly path: string;
+  readonly read: (claim: PersistentVolumeClaim) => unknown;
+  readonly isSame?: (one: unknown, other: unknown) => boolean;
+}[] = [
+  {
+    path: 'spec.resources.requests.storage',
+    read: ({ spec }) => spec.resources.requests.storage ?? '',
+    isSame: sameQuantity,
+  },
+  { path: 'spec.storageClassName', read: ({ spec }) => spec.storageClassName ?? undefined },
+  { path: 'spec.accessModes', read: ({ spec }) => [...spec.accessModes].sort() },
+  { path: 'metadata.labels', read: ({ metadata }) => ({ ...metadata.labels }) },
+  { path: 'metadata.annotations', read: ({ metadata }) => ({ ...metadata.annotations }) },
+];
+
+/** A PVC may only grow. Fields that the manifest does not set stay as they are. */
+export function claimDifferences(
+  live: PersistentVolumeClaim,
+  wanted: PersistentVolumeClaim,
+): ImmutableDifference[] {
+  const object = `PersistentVolumeClaim ${wanted.metadata.name}`;
+  const [size, next] = [live, wanted].map(({ spec }) => spec.resources.requests.storage ?? 0);
+  const shrinks = parseQuantity(next ?? 0) < parseQuantity(size ?? 0);
+  const difference = (field: string, one: unknown, other: unknown) => [
+    { object, field, live: describe(one), wanted: describe(other) },
+  ];
+  const className = wanted.spec.storageClassName ?? undefined;
+  const modes = [...wanted.spec.accessModes].sort();
+  return [
+    ...(shrinks ? difference('spec.resources.requests.storage', size, next) : []),
+    ...(className !== undefined && className !== live.spec.storageClassName
+      ? difference('spec.storageClassName', live.spec.storageClassName, className)
+      : []),
+    ...(isDeepStrictEqual([...live.spec.accessModes].sort(), modes)
+      ? []
+      : difference('spec.accessModes', live.spec.accessModes, modes)),
+  ];
+}
+
+function describe(value: unknown): string {
+  if (value === undefined || value === null || value === '') return 'not set';
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}

@@ -1,0 +1,162 @@
+import * as z from 'zod/mini';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { readYaml } from '../../values/yaml.ts';
+import {
+  type PersistentVolumeClaim,
+  persistentVolumeClaim,
+  type Workload,
+  workload,
+} from './objects.ts';
+import { mapOf, text } from './parts.ts';
+
+const manifestObject = z.looseObject({
+  apiVersion: z.string(),
+  kind: z.string(),
+  metadata: z.looseObject({
+    name: text,
+    namespace: z.optional(z.string()),
+    labels: mapOf(z.string()),
+    annotations: mapOf(z.string()),
+  }),
+});
+
+/** An object of a manifest: helm's output, or its record. */
+export type ManifestObject = z.infer<typeof manifestObject>;
+
+/** `Kind/name`, which identifies an object within a release. */
+export const keyOf = ({ kind, metadata }: Pick<ManifestObject, 'kind' | 'metadata'>): string =>
+  `${kind}/${metadata.name}`;
+
+/** helm's output or its record: the text, and its objects, parsed when they are first asked for. */
+export class Manifest {
+  readonly text: string;
+  #objects: readonly ManifestObject[] | undefined;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  get objects(): readonly ManifestObject[] {
+    this.#objects ??= parseManifest(this.text);
+    return this.#objects;
+  }
+}
+
+/**
+ * Parses the output of `helm template` or a stored manifest. Skips documents that are no object,
+ * such as comments, and unpacks a `List`.
+ */
+export function parseManifest(text: string): ManifestObject[] {
+  return readYaml(text).flatMap(toObjects);
+}
+
+function toObjects(data: unknown): ManifestObject[] {
+  if (typeof data !== 'object' || data === null) return [];
+  if ('items' in data && Array.isArray(data.items) && 'kind' in data)
+    if (String(data.kind).endsWith('List')) return data.items.flatMap(toObjects);
+  const parsed = z.safeParse(manifestObject, data);
+  return parsed.success ? [parsed.data] : [];
+}
+
+export type WorkloadKind = 'StatefulSet' | 'Deployment';
+
+/** A workload in a manifest. */
+export interface ManifestWorkload {
+  readonly kind: WorkloadKind;
+  readonly name: string;
+  readonly object: Workload;
+}
+
+/** The workloads that run XERV, the main one first: a canary beside it has a longer name. */
+export function workloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return parseWorkloads(objects.filter((object) => !bundledServerOf(object)));
+}
+
+/** XERV's workloads, then that of a bundled Redis or NATS. */
+export function allWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return [...workloadsOf(objects), ...parseWorkloads(objects.filter(bundledServerOf))];
+}
+
+function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return objects
+    .flatMap((object): ManifestWorkload[] => {
+      if (object.kind !== 'StatefulSet' && object.kind !== 'Deployment') return [];
+      const parsed = z.safeParse(workload, object);
+      if (!parsed.success) return [];
+      return [{ kind: object.kind, name: object.metadata.name, object: parsed.data }];
+    })
+    .sort((one, other) => one.name.length - other.name.length);
+}
+
+export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeClaim[] {
+  return objects.flatMap((object) => {
+    if (object.kind !== 'PersistentVolumeClaim') return [];
+    const parsed = z.safeParse(persistentVolumeClaim, object);
+    return parsed.success ? [parsed.data] : [];
+  });
+}
+
+/** PVCs that the pods mount by name but the manifest does not create: they belong to the user. */
+export function foreignClaimNames(objects: readonly ManifestObject[]): string[] {
+  const own = new Set(claimsOf(objects).map((claim) => claim.metadata.name));
+  const mounted = workloadsOf(objects).flatMap(({ object }) =>
+    (object.spec.template?.spec.volumes ?? []).flatMap(
+      (volume) => volume.persistentVolumeClaim?.claimName ?? [],
+    ),
+  );
+  return [...new Set(mounted)].filter((name) => !own.has(name));
+}
+
+/**
+ * Whether `helm uninstall` keeps an object. helm reads the annotation in the stored manifest, not
+ * in the live object (pkg/action/resource_policy.go in helm 3 and 4).
+ */
+export function isKeptByHelm(annotations: Readonly<Record<string, string>> | null | undefined) {
+  return annotations?.[resourcePolicyAnnotation]?.trim().toLowerCase() === 'keep';
+}
+
+export const resourcePolicyAnnotation = 'helm.sh/resource-policy';
+
+/**
+ * Labels that identify a release's pods and PVCs: the selector of its workload, or by default the
+ * chart's name and the release.
+ */
+export function identityLabels(
+  release: string,
+  manifest: readonly ManifestObject[] | undefined,
+): Readonly<Record<string, string>> {
+  const selector = workloadsOf(manifest ?? [])[0]?.object.spec.selector?.matchLabels;
+  return selector && Object.keys(selector).length > 0
+    ? selector
+    : { 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': release };
+}
+
+/** Whether helm should leave the object: the chart keeps it, or it is a PVC. */
+export function isKeptOnUninstall({ metadata, ...object }: ManifestObject): boolean {
+  // We handle all PVCs ourselves, also those that the chart does not protect.
+  return isKeptByHelm(metadata.annotations) || object.kind === 'PersistentVolumeClaim';
+}
+
+/** The helm hooks that an object is for; empty for normal objects. */
+export function hooksOf({ metadata }: ManifestObject): readonly string[] {
+  const hooks = metadata.annotations['helm.sh/hook'] ?? '';
+  return hooks
+    .split(',')
+    .map((hook) => hook.trim())
+    .filter((hook) => hook !== '');
+}
+
+/** Whether the object is part of the release (`helm get manifest`), and no hook. */
+export function isPartOfRelease(object: ManifestObject): boolean {
+  return hooksOf(object).length === 0;
+}
+
+/** The dispatch backend in the pods' environment variables. */
+export function backendOf(objects: readonly ManifestObject[]): string | undefined {
+  return (
+    workloadsOf(objects)
+      .flatMap(({ object }) => object.spec.template?.spec.containers ?? [])
+      .flatMap(({ env }) => env)
+      .find(({ name }) => name === 'XERV_DISPATCH_BACKEND')?.value ?? undefined
+  );
+}

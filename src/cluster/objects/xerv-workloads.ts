@@ -1,0 +1,45 @@
+import * as z from 'zod/mini';
+import type { ApiResult, ObjectMetadata } from '../types.ts';
+import { listOf, mapOf, optionalText, text } from './parts.ts';
+
+export const chartLabel = 'helm.sh/chart';
+export const releaseLabel = 'app.kubernetes.io/instance';
+export const xervContainer = 'xerv';
+
+const count = z._default(z.number(), 0);
+const container = z.object({
+  name: text,
+  image: text,
+  env: listOf(z.object({ name: text, value: optionalText })),
+});
+
+/** Only a few fields of a workload: `list` parses hundreds. */
+export const briefWorkload = z.object({
+  metadata: z.object({ name: text, namespace: text, labels: mapOf(z.string()) }),
+  spec: z.object({
+    replicas: count,
+    selector: z.object({ matchLabels: mapOf(z.string()) }),
+    template: z.object({ spec: z.object({ containers: listOf(container) }) }),
+  }),
+  status: z.object({ replicas: count, readyReplicas: count, updatedReplicas: count }),
+});
+export type BriefWorkload = z.infer<typeof briefWorkload>;
+
+/** Goes by the chart's label, because values can change the name's. */
+export function isOfXervChart({ labels }: Pick<ObjectMetadata, 'labels'>): boolean {
+  return /^xerv-v?\d/.test(labels?.[chartLabel] ?? '');
+}
+
+/** Lists StatefulSets and Deployments: of a namespace, or of all. */
+export async function listWorkloads<T>(
+  namespace: string | undefined,
+  read: (collection: string) => Promise<ApiResult<T[]>>,
+): Promise<ApiResult<T[]>> {
+  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  const [sets, deployments] = await Promise.all([
+    read(`/apis/apps/v1${scope}/statefulsets`),
+    read(`/apis/apps/v1${scope}/deployments`),
+  ]);
+  if (!sets.ok) return sets;
+  return deployments.ok ? { ok: true, value: [...sets.value, ...deployments.value] } : deployments;
+}

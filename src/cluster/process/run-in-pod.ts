@@ -1,0 +1,56 @@
+import type { ClusterAccess, Exec } from '../types.ts';
+import { kubectlAccessArguments } from './access-arguments.ts';
+import { childEnvironment, type Environment } from './child-environment.ts';
+
+/** A command for a running container. */
+interface PodCommand {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly command: readonly string[];
+  /** For its standard input. */
+  readonly input?: string | undefined;
+}
+
+/** The exit code of a command in a container, or why it did not run there. */
+export type PodCommandResult =
+  | { readonly ran: true; readonly exitCode: number; readonly stdout: string }
+  | { readonly ran: false; readonly why: string };
+
+export type RunInPod = (command: PodCommand, signal?: AbortSignal) => Promise<PodCommandResult>;
+
+interface RunInPodDependencies {
+  readonly kubectl: string;
+  readonly exec: Exec;
+  readonly env: Environment;
+  readonly access: ClusterAccess;
+}
+
+/** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
+export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
+  return async ({ namespace, pod, container, command, input }, signal) => {
+    const { exitCode, stdout, stderr, timedOut, cancelled, startFailure } = await exec(
+      kubectl,
+      [
+        ...['exec', pod, `--namespace=${namespace}`, `--container=${container}`],
+        ...kubectlAccessArguments(access),
+        ...(input === undefined ? [] : ['--stdin']),
+        ...['--', ...command],
+      ],
+      {
+        env: childEnvironment(env, access, 'short'),
+        timeoutMilliseconds: access.requestTimeoutMilliseconds,
+        ...(input !== undefined && { input }),
+        ...(signal && { signal }),
+      },
+    );
+    if (exitCode === 0) return { ran: true, exitCode, stdout };
+    // kubectl itself fails with exit code 1, too.
+    const [, code] = /^command terminated with exit code (\d+)$/m.exec(stderr) ?? [];
+    if (code !== undefined) return { ran: true, exitCode: Number(code), stdout };
+    if (/\(Forbidden\)/.test(stderr))
+      return { ran: false, why: 'you may not run commands in its pods' };
+    if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };
+    return { ran: false, why: startFailure?.message ?? stderr.trim() };
+  };
+}

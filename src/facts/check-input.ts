@@ -1,0 +1,52 @@
+import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import type { Release } from '../cluster/types.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
+import type { Values } from '../values/schema/index.ts';
+import type { PlannedSecret } from '../values/secrets.ts';
+import type { Tree } from '../values/tree.ts';
+
+/** `unknown`: the user may not read namespaces. */
+export type NamespaceState = 'present' | 'absent' | 'terminating' | 'unknown';
+
+/** The default namespace of the kubeconfig context. */
+export interface ContextNamespace {
+  readonly namespace: string;
+  /** The user's command, changed to that namespace. */
+  readonly command: string;
+  /** Whether the user named no other namespace, so that the release may be looked for here. */
+  readonly isLikely: boolean;
+}
+
+/** Whether manual changes become values of the release, or get lost. */
+export type ManualChoice = 'keep' | 'overwrite';
+
+/** What shall run where. Made once for each draft; checks and reads only look at it. */
+export interface Deployment {
+  readonly target: CommandTarget;
+  /** Undefined if it is unknown whether the release exists. A rollback is an upgrade, too. */
+  readonly action: 'install' | 'upgrade' | undefined;
+  readonly isRollback?: boolean;
+  /** Complete: a default that the user removed with null is present here. */
+  readonly values: Values;
+  /** As the templates see them: values removed with null are missing. */
+  readonly effective: Tree;
+  /** Only what the user set, without the chart's defaults. */
+  readonly given: Tree;
+  /** The live release's own values; undefined for an install. */
+  readonly live: Tree | undefined;
+  /** helm's version, such as 4.1.4; empty if unknown. */
+  readonly helm: string;
+  /** Whether helm applies the objects on the server, as helm 4 does. */
+  readonly serverSide?: boolean;
+  /** What the user chose for fields that were changed by hand. */
+  readonly manualChanges?: ManualChoice | undefined;
+  /** Empty if helm could not render, or has not yet. */
+  readonly objects: readonly ManifestObject[];
+  readonly namespaceState?: NamespaceState;
+  /** Set if the context's namespace is not the target's. */
+  readonly contextNamespace?: ContextNamespace | undefined;
+  /** helm's newest record, also of a release that was uninstalled with --keep-history. */
+  readonly record?: Release | undefined;
+  /** The Secrets that we create before helm runs. */
+  readonly plannedSecrets?: readonly PlannedSecret[];
+}

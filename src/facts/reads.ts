@@ -1,0 +1,232 @@
+import { setMaxListeners } from 'node:events';
+import * as z from 'zod/mini';
+import type { ApiFailure, ApiResult, ReadApi } from '../cluster/types.ts';
+import type { Subject } from './read-scope.ts';
+
+/** Why something could not be read. */
+export const unreadReasons = [
+  'forbidden',
+  'timeout',
+  'not-served',
+  'no-cluster',
+  'failed',
+] as const;
+type UnreadReason = (typeof unreadReasons)[number];
+
+/** What was read of the cluster, or why it could not be. A facts file holds one for each {@link Read}. */
+export type Fact<T> =
+  | { readonly state: 'known'; readonly value: T }
+  | {
+      readonly state: 'unknown';
+      readonly reason: UnreadReason;
+      /** The server's message, without secrets. */
+      readonly detail: string;
+    };
+
+export const known = <T>(value: T): Fact<T> => ({ state: 'known', value });
+
+/** One thing that can be read of a cluster. */
+export interface Read<T> {
+  /** Its key in a facts file. */
+  readonly name: string;
+  /** In words, such as "the StorageClasses". */
+  readonly words: string;
+  /** Its form in a facts file. Rejects unknown fields, so that no secret gets into the file. */
+  readonly schema: z.ZodMiniType<T>;
+  /** False for what is about one change: no facts file holds it. */
+  readonly isSaved?: false;
+  /**
+   * Uses {@link unwrap}: the first failed request makes the whole read fail. Absent where the caller
+   * of {@link openCluster} supplies the value.
+   */
+  readonly find?: (context: ReadContext) => Promise<NoInfer<T>>;
+}
+
+export type ValueOf<Of> = Of extends Read<infer T> ? T : never;
+
+export interface ReadContext {
+  /** Its requests end with the command. */
+  readonly api: ReadApi;
+  readonly subject: Subject;
+  /** For what another read has found. */
+  readonly cluster: Cluster;
+}
+
+/** Reads each thing when it is first asked for, and once. */
+export interface Cluster {
+  /**
+   * @param words replace those of the read in "Could not look at …"
+   * @throws Unread, which makes a check unknown
+   */
+  read<T>(what: Read<T>, words?: string): Promise<T>;
+  /** Undefined where it cannot be read. The check can then still warn or fail, but not pass. */
+  ifKnown<T>(what: Read<T>): Promise<T | undefined>;
+  /** Like `ifKnown`, for what no pass relies on, such as the choice of a fix. */
+  hint<T>(what: Read<T>): Promise<T | undefined>;
+  /**
+   * Asks the API server about the objects of one change, which no facts file holds.
+   * @param words for "Could not look at …"
+   * @throws Unread without a cluster, or if `find` unwraps a failed request
+   */
+  ask<T>(words: string, find: (api: ReadApi) => Promise<T>): Promise<T>;
+  /** Never fails: the value, or why there is none. */
+  fact<T>(what: Read<T>): Promise<Fact<T>>;
+}
+
+/** Something of the cluster that could not be read. */
+export class Unread extends Error {
+  readonly reason: UnreadReason;
+  readonly detail: string;
+
+  constructor(reason: UnreadReason, detail: string, words = 'the cluster') {
+    super(`Could not look at ${words}: ${reasonWords[reason]}.`);
+    this.reason = reason;
+    this.detail = detail;
+  }
+}
+
+const reasonWords: Readonly<Record<UnreadReason, string>> = {
+  forbidden: 'you have no permission to look',
+  timeout: 'the cluster did not answer in time',
+  'not-served': 'this cluster does not serve it',
+  'no-cluster': 'no cluster was asked',
+  failed: 'the cluster gave no usable answer',
+};
+
+const all: Read<unknown>[] = [];
+
+/** Every read of the program: what a facts file holds. */
+export const allReads: readonly Read<unknown>[] = all;
+
+/** A read that facts files hold, wherever it is defined. */
+export function defineRead<T>(read: Read<T>): Read<T> {
+  all.push(read as Read<unknown>);
+  return read;
+}
+
+interface OpenOptions {
+  /** Should share reads, because several checks need the same object. */
+  readonly api: ReadApi;
+  readonly subject: Subject;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * A cluster that answers, as it is for one deployment.
+ * @param supplied what only the caller can find out, by the name of the read
+ */
+export function openCluster(
+  { api: shared, subject, signal }: OpenOptions,
+  supplied: Readonly<Record<string, () => Promise<unknown>>> = {},
+): Cluster {
+  const api = endingWith(signal, shared);
+  const cluster = readOnce(async ({ name, find }) => {
+    const context = { api, subject, cluster };
+    const answer = supplied[name] ?? (find && (() => find(context)));
+    return answer ? toFact(answer) : notAsked;
+  }, api);
+  return cluster;
+}
+
+async function toFact<T>(find: () => Promise<T>): Promise<Fact<T>> {
+  try {
+    return known(await find());
+  } catch (error) {
+    if (error instanceof Unread)
+      return { state: 'unknown', reason: error.reason, detail: error.detail };
+    // Not the error's own message: it could quote a Secret.
+    return { state: 'unknown', reason: 'failed', detail: 'the answer has an unexpected format' };
+  }
+}
+
+function unwrapFact<T>(fact: Fact<T>, words: string): T {
+  if (fact.state === 'known') return fact.value;
+  throw new Unread(fact.reason, fact.detail, words);
+}
+
+/** Ends all requests with the signal, so that no read has to pass it on. */
+export function endingWith(signal: AbortSignal, api: ReadApi): ReadApi {
+  // Every request adds a listener. By default, Node warns of a leak at more than ten.
+  const ended = AbortSignal.any([signal]);
+  setMaxListeners(0, ended);
+  return {
+    get: (path, schema) => api.get(path, schema, ended),
+    list: (path, item) => api.list(path, item, ended),
+    page: (path, item, options) => api.page(path, item, options, ended),
+    listMetadata: (path) => api.listMetadata(path, ended),
+    text: (path) => api.text(path, ended),
+    review: (kind, spec, schema) => api.review(kind, spec, schema, ended),
+    dryRun: (request) => api.dryRun(request, ended),
+  };
+}
+
+/** A cluster as a facts file has it. */
+export function savedCluster(facts: Readonly<Record<string, Fact<unknown> | undefined>>): Cluster {
+  return readOnce(async ({ name, schema }) => {
+    const fact = facts[name] ?? notAsked;
+    if (fact.state !== 'known') return fact;
+    const parsed = z.safeParse(schema, fact.value);
+    if (parsed.success) return known(parsed.data);
+    const [issue] = parsed.error.issues;
+    const where = ['facts', name, ...(issue?.path ?? [])].join('.');
+    return { state: 'unknown', reason: 'failed', detail: `${where}: ${issue?.message}` };
+  });
+}
+
+const notAsked: Fact<never> = { state: 'unknown', reason: 'no-cluster', detail: '' };
+
+function readOnce(find: (what: Read<unknown>) => Promise<Fact<unknown>>, api?: ReadApi): Cluster {
+  const facts = new Map<string, Promise<Fact<unknown>>>();
+  const fact = <T>(what: Read<T>): Promise<Fact<T>> => {
+    const found = facts.get(what.name) ?? find(what as Read<unknown>);
+    facts.set(what.name, found);
+    return found as Promise<Fact<T>>;
+  };
+  const ifKnown = async <T>(what: Read<T>): Promise<T | undefined> => {
+    const found = await fact(what);
+    return found.state === 'known' ? found.value : undefined;
+  };
+  return {
+    fact,
+    read: async (what, words = what.words) => unwrapFact(await fact(what), words),
+    ifKnown,
+    hint: ifKnown,
+    ask: async (words, ask) => unwrapFact(api ? await toFact(() => ask(api)) : notAsked, words),
+  };
+}
+
+/**
+ * Returns the value of a successful request. Only for use within a {@link Read} or `ask`.
+ * @throws Unread for a failed request
+ */
+export function unwrap<T>(result: ApiResult<T>): T {
+  if (result.ok) return result.value;
+  throw toUnread(result.failure);
+}
+
+export function toUnread(failure: ApiFailure, words?: string): Unread {
+  return new Unread(reasonOf(failure), failure.message, words);
+}
+
+/** Like {@link unwrap}, but returns undefined for an object or API that does not exist. */
+export function unwrapOptional<T>(result: ApiResult<T>): T | undefined {
+  if (!result.ok && result.failure.kind === 'not-found') return undefined;
+  return unwrap(result);
+}
+
+function reasonOf({ kind }: ApiFailure): UnreadReason {
+  if (kind === 'forbidden' || kind === 'unauthorized') return 'forbidden';
+  if (kind === 'timeout') return 'timeout';
+  return kind === 'not-found' ? 'not-served' : 'failed';
+}
+
+/**
+ * Like Promise.all, but throws the first error in the order of the list, not of time. So the same
+ * cluster always gives the same answer.
+ */
+export async function awaitAll<T extends readonly unknown[]>(
+  promises: Readonly<{ [Index in keyof T]: Promise<T[Index]> }>,
+): Promise<T> {
+  await Promise.allSettled(promises);
+  return (await Promise.all(promises)) as unknown as T;
+}

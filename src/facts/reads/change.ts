@@ -1,0 +1,72 @@
+import * as z from 'zod/mini';
+import type { Problem } from '../../base/errors.ts';
+import { defineRead, type ValueOf } from '../reads.ts';
+import { names } from './common-schemas.ts';
+
+/** Reads about the change itself. The command that makes the change supplies them, and no file holds them. */
+
+/** The API server's answer to each rendered object, sent as a dry run. */
+export const dryRun = defineRead({
+  name: 'dryRun',
+  words: 'what the API server says',
+  isSaved: false,
+  schema: z.array(
+    z.strictObject({
+      /** `Kind/name`. */
+      object: z.string(),
+      outcome: z.enum(['accepted', 'refused', 'unknown', 'skipped']),
+      /** admission, invalid, forbidden, not-served, quota, conflict …; empty if accepted. */
+      reason: z.string(),
+      message: z.string(),
+      warnings: names,
+      /** True if the dry run used another namespace, because the right one does not exist yet. */
+      elsewhere: z.boolean(),
+      /** Set if the object does not exist yet in its own namespace. */
+      isNew: z.optional(z.literal(true)),
+    }),
+  ),
+});
+
+/**
+ * The change's effect on each rendered workload, by `Kind/name`: its current number of pods, and
+ * whether they restart. Leaves out workloads whose effect is unknown.
+ */
+export const rollouts = defineRead({
+  name: 'rollouts',
+  words: 'which pods restart',
+  isSaved: false,
+  schema: z.record(z.string(), z.strictObject({ replicas: z.number(), restarts: z.boolean() })),
+});
+
+/** Fields that somebody changed since helm set them, and that the change would set again. */
+export const manualChanges = defineRead({
+  name: 'manualChanges',
+  words: 'what was changed by hand',
+  isSaved: false,
+  schema: z.array(
+    z.strictObject({
+      /** `Kind/name`. */
+      object: z.string(),
+      /** Such as `spec.template.spec.containers[xerv].image`. */
+      path: z.string(),
+      /** Who set it, as Kubernetes names them, such as `kubectl-set`. */
+      by: names,
+      /** The value that the release gave it; absent if it gave none. */
+      release: z.optional(z.json()),
+      /** Absent if the field was removed. */
+      live: z.optional(z.json()),
+    }),
+  ),
+});
+export type ManualChange = ValueOf<typeof manualChanges>[number];
+
+/** What stands in helm's way in its record of the release. */
+export const releaseRecord = defineRead({
+  name: 'releaseRecord',
+  words: 'helm’s record',
+  isSaved: false,
+  schema: z.custom<{
+    readonly failures: readonly Problem[];
+    readonly warnings?: readonly Problem[];
+  }>(),
+});

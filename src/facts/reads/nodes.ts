@@ -1,0 +1,189 @@
+import * as z from 'zod/mini';
+import { inParallel } from '../../base/in-parallel.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { type Node as NodeObject, node as nodeObject } from '../../cluster/objects/objects.ts';
+import { objectMetadata } from '../../cluster/objects/parts.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import type { Subject } from '../read-scope.ts';
+import { defineRead, type ReadContext, unwrap } from '../reads.ts';
+import { type OurPods, repelledBy, repelledByOwn } from '../scheduling/anti-affinity.ts';
+import { mayRunOn, type Node, type NodeResources, nodeFact } from '../scheduling/nodes.ts';
+import { placePods } from '../scheduling/place.ts';
+import { amountsOf, nodeResources, podSpec, sumOf } from '../scheduling/pods.ts';
+import type { ScheduledWorkload } from '../scheduling/workloads.ts';
+import { claims, placesByClaim } from './claims.ts';
+import { readNamespaceMetadata } from './namespace.ts';
+import { readNodePage } from './node-page.ts';
+import { findNodeSource } from './node-source.ts';
+
+const schema = z.strictObject({
+  /** Number of nodes in the cluster. */
+  total: z.number(),
+  /** All nodes, or enough of them to find room for every replica. */
+  seen: z.array(nodeFact),
+  /** True if we know the free room of every node that our pods may use. */
+  complete: z.boolean(),
+  /** What adds nodes when pods do not fit. */
+  source: z.optional(z.string()),
+  /** Release 0.1.0 wrote it. Nothing reads it any more. */
+  neighbours: z.optional(z.unknown()),
+});
+
+/** Limits the search on a full cluster of 5,000 nodes. */
+const maxPages = 10;
+const maxNodesWithPods = 200;
+const parallelNodes = 10;
+
+const zoneLabel = 'topology.kubernetes.io/zone';
+
+const podObject = z.object({ metadata: objectMetadata, spec: podSpec });
+type Pod = z.infer<typeof podObject>;
+
+/**
+ * Reads nodes page by page, and the free room of those that our pods may use. Stops once all
+ * replicas and one more pod fit, so that 5,000 nodes take no longer than 50.
+ */
+export const nodes = defineRead({
+  name: 'nodes',
+  words: 'the nodes',
+  schema,
+  async find(context) {
+    const { api, subject, cluster } = context;
+    const [ownPods, existing, namespace, source] = await Promise.all([
+      findOwnPods(context),
+      subject.pvcNames.length > 0 ? cluster.ifKnown(claims) : undefined,
+      readNamespaceMetadata(api, subject.namespace),
+      findNodeSource(api),
+    ]);
+    const our = { ...subject, namespaceLabels: namespace.ok ? namespace.value.labels : {} };
+    const volumes = placesByClaim(existing);
+    const isCandidate = (node: Node) =>
+      node.ready && !node.unschedulable && subject.workloads.some(({ pod }) => mayRunOn(node, pod));
+    const seen: Node[] = [];
+    let token: string | undefined;
+    let total = 0;
+    let isDone = false;
+    for (let pages = 0; pages < maxPages && !isDone; pages += 1) {
+      const page = await readNodePage(api, nodeObject, token);
+      // The list has expired. Use the nodes that we have.
+      if (!page.ok && token) break;
+      const { items, next, remaining } = unwrap(page);
+      const isWhole = pages === 0 && !next;
+      const nodes = new Map(items.map((item) => [item.metadata.name, toNode(item, ownPods)]));
+      total = seen.length + nodes.size + remaining;
+      const candidates = interleaveZones([...nodes.values()].filter(isCandidate));
+      for (let start = 0; start < candidates.length && !isDone; start += parallelNodes) {
+        const batch = candidates.slice(start, start + parallelNodes);
+        for (const node of await inParallel(batch, parallelNodes, (one) => withRoom(api, one, our)))
+          nodes.set(node.name, node);
+        const known = [...seen, ...nodes.values()].filter(({ free }) => free);
+        const needed = subject.workloads.map((one) => withSurge(one, isWhole));
+        isDone = known.length >= maxNodesWithPods || !placePods(needed, known, { volumes });
+      }
+      seen.push(...nodes.values());
+      token = next;
+      if (!next) break;
+    }
+    return {
+      total,
+      seen,
+      complete: !token && seen.every((node) => node.free !== null || !isCandidate(node)),
+      ...(source ? { source } : {}),
+    };
+  },
+});
+
+/**
+ * Adds one pod for a rolling update. On a small cluster, uses the autoscaler's maximum if it is
+ * higher.
+ */
+const withSurge = (workload: ScheduledWorkload, isWhole: boolean): ScheduledWorkload => ({
+  ...workload,
+  replicas: Math.max(workload.replicas + 1, isWhole ? workload.maxReplicas : 0),
+});
+
+/** Puts nodes with our own pods first, then alternates between the zones. */
+function interleaveZones(nodes: readonly Node[]): readonly Node[] {
+  const counts = new Map<string, number>();
+  const ranked = nodes.map((node) => {
+    const zone = node.labels[zoneLabel] ?? '';
+    const rank = counts.get(zone) ?? 0;
+    counts.set(zone, rank + 1);
+    return { node, rank: node.ownPods.length > 0 ? -1 : rank };
+  });
+  return ranked.sort((one, other) => one.rank - other.rank).map(({ node }) => node);
+}
+
+function toNode(
+  { metadata, spec, status }: NodeObject,
+  ownPods: ReadonlyMap<string, readonly string[]>,
+): Node {
+  const allocatable = amountsOf(status.allocatable);
+  const { cpu = 0, memory = 0, pods = 0, 'ephemeral-storage': disk = 0 } = allocatable;
+  return {
+    name: metadata.name,
+    labels: metadata.labels,
+    ready: status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True'),
+    unschedulable: spec.unschedulable ?? false,
+    taints: spec.taints.map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
+    allocatable: { cpu, memory, pods, 'ephemeral-storage': disk },
+    free: null,
+    runtime: status.nodeInfo.containerRuntimeVersion,
+    ownPods: [...(ownPods.get(metadata.name) ?? [])],
+    ownRoom: null,
+  };
+}
+
+/** Returns the names of our pods by node; empty if the user may not list pods. */
+async function findOwnPods({ api, subject }: ReadContext) {
+  const byNode = new Map<string, string[]>();
+  if (Object.keys(subject.selector).length === 0) return byNode;
+  const path = `${paths.pods(subject.namespace)}${labelQuery(subject.selector)}`;
+  const pods = await api.list(path, podObject);
+  for (const { metadata, spec } of pods.ok ? pods.value : [])
+    if (spec.nodeName)
+      byNode.set(spec.nodeName, [...(byNode.get(spec.nodeName) ?? []), metadata.name]);
+  return byNode;
+}
+
+/** Adds the free room to a node. Returns it unchanged if the user may not list its pods. */
+async function withRoom(api: ReadApi, node: Node, our: Subject & OurPods): Promise<Node> {
+  const fields = `spec.nodeName=${node.name},status.phase!=Succeeded,status.phase!=Failed`;
+  // With resourceVersion=0 the API server answers from its cache.
+  const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;
+  const found = await api.list(`/api/v1/pods${query}`, podObject);
+  if (!found.ok) return node;
+  const used = roomOf(found.value);
+  const { cpu, memory, pods, 'ephemeral-storage': disk = 0 } = node.allocatable;
+  const repelling = found.value.flatMap((pod) => repelledBy(pod, our));
+  // A bundled server is placed again like XERV's pods, so its room must not count twice.
+  const isOwn = ({ metadata }: Pick<Pod, 'metadata'>) =>
+    node.ownPods.includes(metadata.name) ||
+    (bundledServerOf({ metadata }) &&
+      metadata.labels['app.kubernetes.io/instance'] === our.release);
+  const ownRepelling = found.value.flatMap((pod) => repelledByOwn(pod, our));
+  return {
+    ...node,
+    free: {
+      cpu: cpu - used.cpu,
+      memory: memory - used.memory,
+      pods: pods - used.pods,
+      'ephemeral-storage': disk - (used['ephemeral-storage'] ?? 0),
+    },
+    ownRoom: roomOf(
+      found.value.filter(
+        ({ metadata }) => metadata.namespace === our.namespace && isOwn({ metadata }),
+      ),
+    ),
+    ...(repelling.length > 0 ? { repelling } : {}),
+    ...(ownRepelling.length > 0 ? { ownRepelling } : {}),
+  };
+}
+
+function roomOf(pods: readonly Pod[]): NodeResources {
+  const [cpu = 0, memory = 0, disk = 0] = nodeResources.map((resource) =>
+    pods.reduce((sum, { spec }) => sum + sumOf(spec, 'requests', resource), 0),
+  );
+  return { cpu, memory, pods: pods.length, 'ephemeral-storage': disk };
+}

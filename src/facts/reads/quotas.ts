@@ -1,0 +1,44 @@
+import * as z from 'zod/mini';
+import { paths } from '../../cluster/api/paths.ts';
+import { resourceQuota } from '../../cluster/objects/objects.ts';
+import { defineRead, unwrap } from '../reads.ts';
+import { labels, names } from './common-schemas.ts';
+
+const schema = z.array(
+  z.strictObject({
+    name: z.string(),
+    /** Quantities as text. */
+    hard: labels,
+    used: labels,
+    /** The quota counts objects that match all scopes; without scopes, every object. */
+    scopes: z.array(z.strictObject({ scope: z.string(), operator: z.string(), values: names })),
+  }),
+);
+
+export const quotas = defineRead({
+  name: 'quotas',
+  words: 'the quotas',
+  schema,
+  async find({ api, subject }) {
+    const path = paths.quotas(subject.namespace);
+    return unwrap(await api.list(path, resourceQuota)).map(({ metadata, spec, status }) => ({
+      name: metadata.name,
+      hard: asText(spec.hard),
+      used: asText(status.used),
+      scopes: [
+        ...spec.scopes.map((scope) => ({ scope, operator: 'Exists', values: [] })),
+        ...(spec.scopeSelector?.matchExpressions ?? []).map(({ scopeName, ...rest }) => ({
+          scope: scopeName,
+          ...rest,
+        })),
+      ],
+    }));
+  },
+});
+
+/** Converts quantities to text. Some are plain numbers. */
+export function asText(
+  quantities: Readonly<Record<string, string | number>>,
+): Record<string, string> {
+  return Object.fromEntries(Object.entries(quantities).map(([key, value]) => [key, String(value)]));
+}

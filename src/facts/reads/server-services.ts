@@ -1,0 +1,45 @@
+import { defaultPort, type ServerName } from '../../base/servers.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { type Service, service } from '../../cluster/objects/objects.ts';
+import { type Cluster, Unread } from '../reads.ts';
+import { knownServices } from './known-services.ts';
+
+/**
+ * The Services that look like this server, as `host:port`: those of the namespace first, then those with
+ * its name or the labels of a common chart. They are only offers, so what cannot be read is left out.
+ */
+export async function findServerHosts(
+  cluster: Cluster,
+  server: ServerName,
+  namespace: string,
+): Promise<readonly string[]> {
+  const lists = [
+    paths.services(namespace),
+    `/api/v1/services?fieldSelector=metadata.name%3D${server}`,
+  ];
+  const answers = await cluster
+    .ask('the Services', (api) => Promise.all(lists.map((path) => api.list(path, service))))
+    .catch((error) => {
+      if (error instanceof Unread) return [];
+      throw error;
+    });
+  const labelled = (await cluster.hint(knownServices)) ?? [];
+  const found = [
+    ...answers
+      .flatMap((answer) => (answer.ok ? answer.value : []))
+      .flatMap((one) => asServer(one, server)),
+    ...labelled.filter(({ kind }) => kind === server),
+  ];
+  return [...new Set(found.map((one) => `${one.name}.${one.namespace}.svc:${one.port}`))];
+}
+
+function asServer({ metadata: { name, namespace, labels }, spec }: Service, server: ServerName) {
+  // A bundled server belongs to its release, and goes away with it.
+  const isBundled = labels['helm.sh/chart']?.startsWith('xerv-');
+  if (isBundled || /-(headless|replicas?|metrics|sentinel)$/.test(name)) return [];
+  const usual = defaultPort(server);
+  const port =
+    spec.ports.find((one) => one.port === usual || one.name === server)?.port ??
+    (name === server ? (spec.ports[0]?.port ?? usual) : undefined);
+  return port === undefined ? [] : [{ name, namespace, port }];
+}

@@ -1,0 +1,100 @@
+import * as z from 'zod/mini';
+import type { ServerName } from '../../base/servers.ts';
+import {
+  allWorkloadsOf,
+  type ManifestObject,
+  type ManifestWorkload,
+  type WorkloadKind,
+} from '../../cluster/objects/manifest.ts';
+import type { Workload } from '../../cluster/objects/objects.ts';
+import { optionalNumber, text } from '../../cluster/objects/parts.ts';
+import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { type Labels, type PodSpec, podSpec } from './pods.ts';
+
+/** A Deployment or StatefulSet, as far as it decides where pods run. All its pods are alike. */
+export interface ScheduledWorkload {
+  readonly kind: WorkloadKind;
+  readonly name: string;
+  /** Set if it runs a bundled Redis or NATS instead of XERV. */
+  readonly server?: ServerName | undefined;
+  /**
+   * With an autoscaler its minimum, but at least 1: a workload scaled to zero must be able to
+   * start.
+   */
+  readonly replicas: number;
+  /** The autoscaler's maximum, or `replicas` without an autoscaler. */
+  readonly maxReplicas: number;
+  /** Whether an update of this many pods starts a new one before it stops an old one. */
+  readonly startsFirst: (replicas: number) => boolean;
+  readonly selector: Labels;
+  /** Labels of the pods. */
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly pod: PodSpec;
+  /** Names of the PVCs that the pod with this ordinal mounts. */
+  readonly pvcNames: (ordinal: number) => readonly string[];
+}
+
+const scaler = z.object({
+  spec: z.object({
+    scaleTargetRef: z.object({ name: text }),
+    minReplicas: optionalNumber,
+    maxReplicas: optionalNumber,
+    minReplicaCount: optionalNumber,
+    maxReplicaCount: optionalNumber,
+  }),
+});
+
+/** The rendered workloads, the main one first. */
+export function scheduledWorkloads(
+  objects: readonly ManifestObject[],
+): readonly ScheduledWorkload[] {
+  const scalers = objects.flatMap((object) => z.safeParse(scaler, object).data?.spec ?? []);
+  return allWorkloadsOf(objects).flatMap((one) => {
+    const pod = z.safeParse(podSpec, one.object.spec.template?.spec).data;
+    const scaled = scalers.find(({ scaleTargetRef }) => scaleTargetRef.name === one.name);
+    return pod ? [toScheduled(one, pod, scaled)] : [];
+  });
+}
+
+function toScheduled(
+  { kind, name, object: { metadata, spec } }: ManifestWorkload,
+  pod: PodSpec,
+  scaled: z.infer<typeof scaler>['spec'] | undefined,
+): ScheduledWorkload {
+  const { template, volumeClaimTemplates } = spec;
+  const replicas =
+    spec.replicas ?? Math.max(1, scaled?.minReplicas ?? scaled?.minReplicaCount ?? 1);
+  const mounted = (template?.spec.volumes ?? []).flatMap(
+    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName || [],
+  );
+  return {
+    kind,
+    name,
+    server: bundledServerOf({ metadata }),
+    replicas,
+    maxReplicas: Math.max(replicas, scaled?.maxReplicas ?? scaled?.maxReplicaCount ?? 0),
+    startsFirst: (count) => kind === 'Deployment' && count > 0 && startsFirst(spec.strategy, count),
+    selector: spec.selector?.matchLabels ?? {},
+    labels: template?.metadata.labels ?? {},
+    annotations: template?.metadata.annotations ?? {},
+    pod,
+    pvcNames: (ordinal) => [
+      ...mounted,
+      ...(volumeClaimTemplates ?? []).map((one) => claimName(one.metadata.name, name, ordinal)),
+    ],
+  };
+}
+
+/**
+ * Source:
+ * https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-update-deployment
+ */
+function startsFirst(strategy: Workload['spec']['strategy'], replicas: number): boolean {
+  const { type, rollingUpdate } = strategy ?? {};
+  const surge = Number.parseFloat(String(rollingUpdate?.maxSurge ?? '25%'));
+  const written = String(rollingUpdate?.maxUnavailable ?? '25%');
+  const share = written.endsWith('%') ? replicas / 100 : 1;
+  return type !== 'Recreate' && surge > 0 && Math.floor(Number.parseFloat(written) * share) === 0;
+}

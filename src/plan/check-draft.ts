@@ -1,0 +1,216 @@
+import type { Problem } from '../base/errors.ts';
+import { collect } from '../base/refuse.ts';
+import { catalogue } from '../checks/catalogue.ts';
+import { runChecks } from '../checks/run.ts';
+import type { Check, Finding } from '../checks/types.ts';
+import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
+import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
+import type { CommandContext } from '../command-context.ts';
+import type { Deployment } from '../facts/check-input.ts';
+import { subjectOf } from '../facts/read-scope.ts';
+import { releaseFact } from '../facts/reads/release.ts';
+import { type Cluster, openCluster, Unread } from '../facts/reads.ts';
+import type { ChangePlan, Chart } from '../release/types.ts';
+import type { Tree } from '../values/tree.ts';
+import { findManualChanges } from './compare/find-manual-changes.ts';
+import { findRollouts } from './compare/rollouts.ts';
+import type { Draft } from './draft.ts';
+import { dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
+import { typedValuesFor } from './input/chart.ts';
+import { recordProblems } from './record-problems.ts';
+import { renderValues } from './render.ts';
+import { isSetAnew } from './values/manual-values.ts';
+
+/** The findings for a draft, and the cluster behind them. */
+export interface Judgement {
+  readonly findings: readonly Finding[];
+  readonly cluster: Cluster;
+  /** Undefined if the chart refuses the values; `problems` say why. */
+  readonly manifest: Manifest | undefined;
+  readonly problems: readonly Problem[];
+  /** The API server's answer to the dry run of each object. */
+  readonly tried: readonly ObjectDryRun[];
+  /** Whether helm will apply the objects on the server. */
+  readonly serverSide: boolean;
+}
+
+export interface JudgeOptions {
+  /** Whether the API server tries the objects in a dry run; without it, checks that need its answer are unknown. */
+  readonly dryRun?: boolean;
+  /** Runs these instead of all. */
+  readonly checks?: readonly Check[];
+  /** The stored revision that a rollback restores. Without it, the draft is rendered. */
+  readonly revision?: StoredRelease;
+}
+
+/**
+ * Renders the values, reads the cluster and runs every check that applies.
+ * @param action `upgrade` needs an installed release
+ */
+export async function judge(
+  context: CommandContext,
+  draft: Draft,
+  action: ChangePlan['action'],
+  { dryRun = true, checks: chosen, revision }: JudgeOptions = {},
+): Promise<Judgement> {
+  const { signal } = context;
+  const problems: Problem[] = [];
+  const manifest =
+    revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
+  const objects = manifest?.objects ?? [];
+  const serverSide = usesServerSideApply(draft.session.helmVersion, revision ?? draft.live);
+  const input = { ...toDeployment(draft, objects, action), serverSide };
+  const tried = manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
+  const cluster = openCluster(
+    {
+      api: draft.api,
+      subject: subjectOf(input),
+      signal,
+    },
+    {
+      ...releaseReaders(draft, action, objects, signal),
+      ...(tried && dryRunReaders(draft, { objects, tried, serverSide, signal })),
+    },
+  );
+  const findings = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
+  signal.throwIfAborted();
+  return {
+    findings,
+    cluster,
+    manifest,
+    problems,
+    tried: (await tried?.()) ?? [],
+    serverSide,
+  };
+}
+
+/**
+ * The manifest of a draft, for this cluster.
+ * @throws DeployError (2) with helm's message if the chart refuses the values
+ */
+export async function renderDraft(
+  { session, chart, served, live, values }: Draft,
+  signal: AbortSignal,
+): Promise<Manifest> {
+  const { release, namespace } = session.target;
+  const text = await renderValues(session.helm, values, {
+    ...served,
+    chart,
+    release,
+    namespace,
+    isUpgrade: live !== undefined,
+    signal,
+  });
+  return new Manifest(text);
+}
+
+function releaseOf({ problems, history }: Draft['state']) {
+  const [unread] = problems;
+  if (unread) throw new Unread('failed', unread.message);
+  return releaseFact(history);
+}
+
+type Supplied = Readonly<Record<string, () => Promise<unknown>>>;
+
+/** What helm's record says. */
+function releaseReaders(
+  { session, api, state, chartName }: Draft,
+  action: ChangePlan['action'],
+  objects: readonly ManifestObject[],
+  signal: AbortSignal,
+): Supplied {
+  const { target } = session;
+  return {
+    release: async () => releaseOf(state),
+    releaseRecord: () =>
+      recordProblems({ ...session, api }, { target, action, state, chartName, objects }, signal),
+  };
+}
+
+type DryRun = () => Promise<readonly ObjectDryRun[]>;
+
+/** Asks the API server when the first check needs its answer. */
+function dryRunOnce(
+  { session, api, state, live }: Draft,
+  objects: readonly ManifestObject[],
+  serverSide: boolean,
+  signal: AbortSignal,
+): DryRun {
+  const { namespace, release } = session.target;
+  const former = live?.manifest.objects ?? [];
+  const input = { namespace, release, objects, state: state.namespace, serverSide, former };
+  let answers: ReturnType<DryRun> | undefined;
+  return () => {
+    answers ??= dryRunObjects(api, input, signal);
+    return answers;
+  };
+}
+
+interface DryRunOptions {
+  readonly objects: readonly ManifestObject[];
+  readonly tried: DryRun;
+  readonly serverSide: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** What comes from a dry run of the objects. */
+function dryRunReaders(
+  draft: Draft,
+  { objects, tried, serverSide, signal }: DryRunOptions,
+): Supplied {
+  const { session, api, live } = draft;
+  const { namespace } = session.target;
+  const former = live?.manifest.objects ?? [];
+  return {
+    dryRun: async () => (await tried()).map(({ entry }) => entry),
+    rollouts: async () => {
+      const input = { namespace, wanted: objects, former, serverSide, tried: tried() };
+      return findRollouts(api, input, signal);
+    },
+    manualChanges: async () => {
+      const isDeployed = live?.status === 'deployed';
+      const input = { namespace, wanted: objects, former, serverSide, isDeployed, tried: tried() };
+      const found = await findManualChanges(api, input, signal);
+      return found.filter((change) => !isSetAnew(change, draft));
+    },
+  };
+}
+
+/**
+ * helm 4 applies on the server, but keeps the method of an existing release (`--server-side=auto`).
+ * @param release the live one or, for a rollback, the revision to restore; undefined for an install
+ */
+export function usesServerSideApply(
+  { major }: HelmVersion,
+  release: Pick<StoredRelease, 'applyMethod'> | undefined,
+): boolean {
+  return major >= 4 && (release === undefined || release.applyMethod === 'ssa');
+}
+
+/** For another chart, only checks that do not read our values make sense. */
+export function checksFor({ bundled }: Chart): readonly Check[] {
+  return bundled ? catalogue : catalogue.filter(({ anyChart }) => anyChart);
+}
+
+function toDeployment(
+  { session, state, secrets, effective, values, live, chart, manualChanges }: Draft,
+  objects: readonly ManifestObject[],
+  action: ChangePlan['action'],
+): Deployment {
+  return {
+    target: session.target,
+    action: live ? 'upgrade' : 'install',
+    isRollback: action === 'rollback',
+    values: typedValuesFor(chart, effective),
+    effective,
+    given: values,
+    live: live?.values as Tree | undefined,
+    helm: session.helmVersion.version,
+    manualChanges,
+    objects,
+    namespaceState: state.namespace,
+    contextNamespace: session.contextNamespace,
+    record: state.history?.newest,
+    plannedSecrets: secrets,
+  };
+}

@@ -1,0 +1,262 @@
+import { watchPods } from '../apply/follow-rollout.ts';
+import { removeSupersededSecrets } from '../apply/secrets.ts';
+import { changePodsFirst, podsToChangeFirst } from '../apply/steps/change-pods-first.ts';
+import { awaitVolumes, growVolumes } from '../apply/steps/grow-volumes.ts';
+import {
+  allowKeda,
+  autoscalersForKeda,
+  enterReplicas,
+  findHandOvers,
+  handOverReplicas,
+  startFirstPods,
+} from '../apply/steps/hand-over-replicas.ts';
+import { type PipelineInput, pipelineSteps } from '../apply/steps/keep-pipelines.ts';
+import {
+  allowRecreate,
+  createNamespace,
+  keepClaims,
+  keptObjects,
+  makeSecrets,
+  recordKeptObjects,
+  removeCopiedRecord,
+  takeOverObjects,
+} from '../apply/steps/prepare.ts';
+import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
+import { runHelm } from '../apply/steps/run-helm.ts';
+import { findMemberChange, scaleMembers } from '../apply/steps/scale-members.ts';
+import type { Change, Step } from '../apply/steps/step.ts';
+import { writeValues } from '../apply/steps/write-values.ts';
+import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
+import type { Pod, Workload } from '../cluster/objects/objects.ts';
+import { type PlannedObject, tally } from '../release/preview.ts';
+import type { StoppingPods } from './compare/stopping-pods.ts';
+import type { ObjectDryRun } from './dry-run/dry-run.ts';
+
+export interface StepsInput {
+  readonly plan: Change['plan'];
+  /** Reads a live workload by `Kind/name`. */
+  readonly live: (object: string) => Workload | undefined;
+  readonly objects: readonly PlannedObject[];
+  readonly tried: readonly ObjectDryRun[];
+  /** PVCs whose volumes are smaller than the change wants. */
+  readonly small: readonly { readonly name: string; readonly wanted: string }[];
+  readonly pipelines: PipelineInput;
+  /** How many Secrets we have already created for the release. */
+  readonly ownSecrets: number;
+  /** Whether objects or values change. If not, helm has nothing to do. */
+  readonly isChange: boolean;
+  readonly stops: StoppingPods;
+  /** What must still hold for the steps that apply objects or stop pods. */
+  readonly precondition: NonNullable<Step['precondition']>;
+}
+
+/** The steps of a change in their order, each with its reason. */
+export function chooseSteps(input: StepsInput): Step[] {
+  const { plan, objects, small, ownSecrets, stops, precondition } = input;
+  const pipelines = pipelineSteps(plan.target, input.pipelines);
+  const { target, createNamespace: isNew, claimsToKeep, live, copy, valuesFile } = plan;
+  const wanted = plan.manifest.objects;
+  const former = live?.manifest.objects ?? [];
+  const secrets = plan.secrets.filter(({ exists }) => !exists).map(({ name }) => name);
+  const kept = plan.action === 'rollback' ? keptObjects(live, objects) : [];
+  const namesOf = (need: ObjectDryRun['needs']) =>
+    input.tried
+      .filter(({ needs }) => needs === need)
+      .map(({ entry }) => entry.object.split('/')[1]);
+  const [growing, replaced] = [namesOf('growth'), namesOf('replacement')];
+  const members = findMemberChange(wanted, (name) => input.live(`StatefulSet/${name}`));
+  const handOvers = findHandOvers(former, wanted).filter(({ kind, name, to }) => {
+    const replicas = input.live(`${kind}/${name}`)?.spec.replicas;
+    // Kubernetes defaults to 1, so 1 needs no step.
+    return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);
+  });
+  const forKeda = autoscalersForKeda(former, wanted);
+  const isStopped = handOvers.length === 0 && startsFromZero(input);
+  const first = podsToChangeFirst(input);
+  const helm = `helm ${plan.action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
+  const addMembers = members !== undefined && {
+    step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
+    why: 'several at once can cost the majority, and XERV with it',
+    meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
+    writes: true,
+    stops: podNames(stops.surplus),
+    run: scaleMembers,
+    isGuided: true as const,
+  };
+  const steps: (Step | false)[] = [
+    valuesFile !== undefined && {
+      step: `write the values to ${valuesFile.shown}`,
+      why: 'first, so that the install can be repeated whatever happens next',
+      writes: false,
+      run: writeValues,
+    },
+    ...pipelines.before,
+    isNew && {
+      step: `create namespace ${target.namespace}`,
+      why: 'everything else goes into it; helm never deletes it',
+      writes: true,
+      run: createNamespace,
+    },
+    plan.takesOver === true && {
+      step: 'take over the objects that no helm release manages',
+      why: 'before helm, which refuses objects that are not its own',
+      writes: true,
+      run: takeOverObjects,
+    },
+    claimsToKeep.length > 0 && {
+      step: `mark ${claimsToKeep.join(', ')} to be kept`,
+      why: 'before helm, which would delete the PVCs and their data',
+      writes: true,
+      run: keepClaims,
+    },
+    switchesToRecreate(objects) && {
+      step: 'set the live Deployment to Recreate',
+      why: 'before helm 4, whose apply leaves rolling-update settings that conflict with it',
+      writes: true,
+      run: allowRecreate,
+    },
+    secrets.length > 0 && {
+      step: `create Secret ${secrets.join(', ')}`,
+      why: 'before the pods that read it',
+      writes: true,
+      run: makeSecrets,
+    },
+    kept.length > 0 && {
+      step: `enter ${kept.join(', ')} into helm’s record`,
+      why: 'before helm, whose rollback fails on objects that an upgrade kept',
+      writes: true,
+      run: (change) => recordKeptObjects(change, kept),
+    },
+    plan.action === 'rollback' &&
+      plan.lacksReplicas === true && {
+        step: `enter the number of pods into helm’s record of revision ${plan.revision}`,
+        why: 'a later change left it to an autoscaler and took it out',
+        writes: true,
+        run: enterReplicas,
+      },
+    first === undefined && addMembers,
+    forKeda.length > 0 && {
+      step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
+      why: 'KEDA refuses a workload that another autoscaler controls',
+      writes: true,
+      run: allowKeda,
+      isGuided: true,
+    },
+    growing.length > 0 && {
+      step: `grow PVC ${growing.join(', ')}${small[0] ? ` to ${small[0].wanted}` : ''}`,
+      why: 'before the StatefulSet, which never changes the size of its PVCs',
+      meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
+      writes: true,
+      run: growVolumes,
+      isGuided: true,
+    },
+    replaced.length > 0 && {
+      step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
+      why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
+      meanwhile: 'a pod that fails meanwhile comes back when helm is done',
+      writes: true,
+      run: replaceStatefulSets,
+      isGuided: true,
+    },
+    handOvers.length > 0 && {
+      step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
+      why: 'otherwise helm would reduce the number to 1, or fail',
+      writes: true,
+      run: handOverReplicas,
+      isGuided: true,
+    },
+    copy !== undefined && {
+      step: 'remove helm’s record, which was copied from another namespace',
+      why: 'before helm, which would change the release there',
+      writes: true,
+      run: removeCopiedRecord,
+    },
+    first !== undefined && {
+      step: `${helm}, still with ${first} replicas (${tally(objects)})`,
+      why: 'new pods join by the new rules only when the running ones have them, too',
+      writes: true,
+      stops: podNames(stops.outdated),
+      run: (change) => changePodsFirst(change, first),
+      isGuided: true,
+    },
+    first !== undefined && {
+      step: `watch these ${first} pods for up to ${describeSeconds(plan.timeoutSeconds)}`,
+      why: 'others join only when all are ready',
+      writes: false,
+      run: (change) => watchPods(change, { isLast: false }),
+    },
+    first !== undefined && addMembers,
+    input.isChange && {
+      step: first === undefined ? `${helm} (${tally(objects)})` : `${helm} with all replicas`,
+      why: `makes revision ${(live?.revision ?? 0) + (first === undefined ? 1 : 2)}`,
+      writes: true,
+      stops:
+        first === undefined ? podNames([...stops.outdated, ...(members ? [] : stops.surplus)]) : [],
+      precondition,
+      run: runHelm,
+    },
+    isStopped && {
+      step: 'start the first pod',
+      why: 'KEDA has stopped all, and a HorizontalPodAutoscaler starts none',
+      writes: true,
+      run: startFirstPods,
+      isGuided: true,
+    },
+    watchStep(plan.timeoutSeconds),
+    small.length > 0 && {
+      step: `wait until the volumes of PVC ${small.map(({ name }) => name).join(', ')} have grown`,
+      why: 'the driver grows them in the background',
+      meanwhile: 'one pod at a time restarts, where the driver needs that',
+      writes: true,
+      stops: podNames(stops.growing),
+      precondition,
+      run: awaitVolumes,
+      isGuided: true,
+    },
+    ...pipelines.after,
+    input.isChange &&
+      live !== undefined &&
+      ownSecrets + secrets.length > 1 && {
+        step: 'delete Secrets of this program that no revision uses',
+        why: 'last, so that a rollback still has what it needs',
+        writes: true,
+        run: removeSupersededSecrets,
+      },
+  ];
+  return steps.filter((step) => step !== false);
+}
+
+export const watchStep = (seconds: number): Step => ({
+  step: `watch the pods for up to ${describeSeconds(seconds)}`,
+  why: 'only ready pods show that it worked',
+  writes: false,
+  run: watchPods,
+});
+
+const podNames = (pods: readonly Pod[]): string[] => [
+  ...new Set(pods.map(({ metadata }) => metadata.name)),
+];
+
+/** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
+function startsFromZero({ plan, live }: StepsInput): boolean {
+  const wanted = plan.manifest.objects;
+  const has = (objects: readonly ManifestObject[], one: string) =>
+    objects.some(({ kind }) => kind === one);
+  return (
+    has(plan.live?.manifest.objects ?? [], 'ScaledObject') &&
+    has(wanted, 'HorizontalPodAutoscaler') &&
+    workloadsOf(wanted).some(({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0)
+  );
+}
+
+function switchesToRecreate(objects: readonly PlannedObject[]): boolean {
+  return objects.some(
+    ({ object, changes }) =>
+      object.startsWith('Deployment/') &&
+      changes.some(({ path, after }) => path === 'spec.strategy.type' && after === 'Recreate'),
+  );
+}
+
+function describeSeconds(seconds: number): string {
+  return seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
+}

@@ -1,0 +1,118 @@
+import { listOurSecrets } from '../../apply/secrets.ts';
+import type { Change, Step } from '../../apply/steps/step.ts';
+import { shownSteps } from '../../apply/steps/step.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { findForgotten, findNewPipeline } from '../../release/pipelines/forgotten.ts';
+import { readStash } from '../../release/pipelines/stash.ts';
+import type { XervAccess } from '../../release/pods/request-xerv.ts';
+import type { PlannedObject, Preview } from '../../release/preview.ts';
+import { unfinishedChange } from '../../release/record/unfinished-change.ts';
+import type { ChangePlan } from '../../release/types.ts';
+import { templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { readReleaseClaims } from '../../release/volumes/claims.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import { chooseSteps } from '../choose-steps.ts';
+import type { ObjectDryRun } from '../dry-run/dry-run.ts';
+import { planData } from './data.ts';
+import { estimateDisruption } from './disruption.ts';
+import { keepReplicas, type LiveObject, planObjects } from './objects.ts';
+import { readLiveObjects, workloadOf } from './read-live.ts';
+import { podsToStop, readWorkloadChanges } from './stopping-pods.ts';
+import { findChangeSinceReview } from './unchanged-since.ts';
+
+export interface CompareInput {
+  readonly plan: Change['plan'];
+  readonly tried: readonly ObjectDryRun[];
+  readonly serverSide: boolean;
+  /** Whether the release's values change. */
+  readonly changesValues: boolean;
+}
+
+/**
+ * Compares the new manifest with the live objects. Writes nothing.
+ * @returns the preview, the steps and the live objects
+ */
+export async function compareWithLive(
+  access: XervAccess,
+  { plan, serverSide, ...input }: CompareInput,
+  signal?: AbortSignal,
+): Promise<{
+  readonly preview: Preview;
+  readonly steps: readonly Step[];
+  readonly live: ReadonlyMap<string, LiveObject>;
+}> {
+  const { api } = access;
+  const { action, target, claimsToKeep } = plan;
+  const wanted = plan.manifest.objects;
+  const former: readonly ManifestObject[] = plan.live?.manifest.objects ?? [];
+  const [live, claims, secrets, stashed] = await Promise.all([
+    readLiveObjects(api, target.namespace, [...former, ...wanted], signal),
+    readReleaseClaims(api, target, plan.live ? former : wanted, signal),
+    listOurSecrets(api, target, signal),
+    readStash(api, target, signal),
+  ]);
+  const held = keepReplicas({ wanted, tried: input.tried, former, live });
+  const { tried } = held;
+  const compared = { ...held, claimsToKeep, serverSide };
+  const objects = planObjects(compared);
+  const sizes = new Map(templateClaims(wanted));
+  const small = (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
+    const wanted = sizes.get(name);
+    return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
+  });
+  const isChange =
+    input.changesValues || !isSame(plan.live, objects) || isUnfinished(plan.live, live);
+  const workloads = await readWorkloadChanges(api, target.namespace, compared, signal);
+  const disruption = isChange ? estimateDisruption(objects, workloads) : [];
+  const stops = podsToStop(workloads, small, isChange);
+  const mayStop = small.length > 0 || disruption.some(({ restarts }) => restarts > 0);
+  const isBlind = mayStop && workloads.some(({ pods }) => !pods);
+  const pods = isBlind ? undefined : [...new Set(Object.values(stops).flat())];
+  const forgotten = await findForgotten(access, { target, wanted, pods }, signal);
+  const steps = chooseSteps({
+    plan,
+    live: (object) => workloadOf(live.get(object)),
+    objects,
+    tried,
+    small,
+    pipelines: { forgotten, stashed, pods: pods ?? [] },
+    ownSecrets: secrets.ok ? secrets.value.length : 0,
+    isChange,
+    stops,
+    precondition: async (deps) =>
+      (await findChangeSinceReview(deps.api, target.namespace, [...former, ...wanted], live)) ??
+      (await findNewPipeline(deps, target.namespace, pods ?? [], forgotten)),
+  });
+  return {
+    live,
+    steps,
+    preview: {
+      action,
+      target,
+      objects,
+      data: planData({
+        wanted,
+        former,
+        claims: claims.ok ? claims.value : undefined,
+        claimsToKeep,
+      }),
+      disruption,
+      ...(forgotten && { forgotten }),
+      steps: shownSteps(steps),
+    },
+  };
+}
+
+/** Whether nothing changes. A failed release always needs a new revision. */
+function isSame(live: ChangePlan['live'], objects: readonly PlannedObject[]): boolean {
+  const same = objects.every(({ action }) => action === 'unchanged' || action === 'kept');
+  return live?.status === 'deployed' && same;
+}
+
+/** A new revision ends an unfinished change, also if the user wants to stay where it stopped. */
+function isUnfinished(release: ChangePlan['live'], live: ReadonlyMap<string, LiveObject>): boolean {
+  const [main] = workloadsOf(release?.manifest.objects ?? []);
+  if (!release || !main) return false;
+  const running = workloadOf(live.get(`${main.kind}/${main.name}`));
+  return Object.keys(unfinishedChange(running, release.revision)).length > 0;
+}

@@ -1,0 +1,54 @@
+import * as z from 'zod/mini';
+import { managedObject } from '../../cluster/objects/objects.ts';
+import { getChild, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { identities } from './fields.ts';
+
+/** A segment of a path in a plan: a key, or the name of a list entry. */
+type Segment = { readonly key: string } | { readonly entry: string };
+
+/** Splits a path such as `spec.template.spec.containers[xerv].image`. */
+export function segmentsOf(path: string): readonly Segment[] {
+  return [...path.matchAll(/\[([^\]]*)\]|"([^"]*)"|([\w-]+)/g)].map(
+    ([, entry, quoted, key = '']) => (entry === undefined ? { key: quoted ?? key } : { entry }),
+  );
+}
+
+/** Reads the field of an object; undefined if it has none. */
+export function readField(object: Tree, path: string): Node | undefined {
+  return segmentsOf(path).reduce<Node | undefined>((node, segment) => {
+    if ('key' in segment) return getChild(node, segment.key);
+    if (!isList(node)) return undefined;
+    return node.find(
+      (one) => isTree(one) && identities.some((read) => String(read(one)) === segment.entry),
+    );
+  }, object);
+}
+
+const fieldSet = z.record(z.string(), z.unknown());
+
+/** Who set a field of a live object, or a field below it. */
+export function managersOf(object: Tree, path: string): readonly string[] {
+  const { data } = z.safeParse(managedObject, object);
+  const segments = segmentsOf(path);
+  return (data?.metadata.managedFields ?? [])
+    .filter(({ fieldsV1 = {} }) => owns(fieldsV1, segments))
+    .map(({ manager = '' }) => manager);
+}
+
+/** The format: https://pkg.go.dev/sigs.k8s.io/structured-merge-diff/v6/fieldpath */
+function owns(fields: unknown, [segment, ...rest]: readonly Segment[]): boolean {
+  const { data = {} } = z.safeParse(fieldSet, fields);
+  const names = Object.keys(data);
+  // The owner of a whole list or map owns everything in it.
+  if (segment === undefined || names.length === 0) return true;
+  const name =
+    'key' in segment
+      ? names.find((one) => one === `f:${segment.key}`)
+      : names.find((one) => one.startsWith('k:') && hasValue(one.slice(2), segment.entry));
+  return name !== undefined && owns(data[name], rest);
+}
+
+function hasValue(keys: string, entry: string): boolean {
+  const { data = {} } = z.safeParse(fieldSet, JSON.parse(keys));
+  return Object.values(data).some((value) => String(value) === entry);
+}

@@ -1,0 +1,76 @@
+import { fieldManager, isController } from '../../apply/field-manager.ts';
+import { keyOf } from '../../cluster/objects/manifest.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { ManualChange } from '../../facts/reads/change.ts';
+import { Unread } from '../../facts/reads.ts';
+import type { FieldChange } from '../../release/preview.ts';
+import { restartedAt } from '../../release/rollout/pod-template.ts';
+import { isTree, type Tree } from '../../values/tree.ts';
+import { hasValue } from './apply-locally.ts';
+import { managersOf, readField } from './field-path.ts';
+import { keepReplicas, type ObjectsInput, planObjects } from './objects.ts';
+import { readLiveObjects } from './read-live.ts';
+
+export interface ManualChangesInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
+  readonly namespace: string;
+  /** The API server's dry-run results. */
+  readonly tried: Promise<ObjectsInput['tried']>;
+  /** Whether helm has applied all of the former objects. */
+  readonly isDeployed: boolean;
+}
+
+/**
+ * Finds the manual changes that a change of the release would take back. helm 4 refuses to, and
+ * helm 3 does it without a word. A field that gets the value that it has is not among them.
+ */
+export async function findManualChanges(
+  api: ReadApi,
+  input: ManualChangesInput,
+  signal?: AbortSignal,
+): Promise<ManualChange[]> {
+  const { namespace, wanted, former, serverSide, isDeployed } = input;
+  const before = new Map(former.map((object) => [keyOf(object), object as unknown as Tree]));
+  const [live, tried] = await Promise.all([
+    readLiveObjects(
+      api,
+      namespace,
+      wanted.filter((object) => before.has(keyOf(object))),
+      signal,
+    ),
+    input.tried,
+  ]);
+  for (const object of live.values())
+    if (object.state === 'unknown') throw new Unread('failed', object.why);
+  const kept = keepReplicas({ wanted, tried, former, live });
+  const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
+  return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
+    const [object, given] = [live.get(name), before.get(name)];
+    if (action !== 'changed' || object?.state !== 'present' || !given) return [];
+    return changes
+      .filter((change) => !isRestart(change))
+      .map(({ path }) => ({
+        object: name,
+        path,
+        by: managersOf(object.object, path).filter((manager) => !isProgram(manager)),
+        release: readField(given, path),
+        live: readField(object.object, path),
+      }))
+      .filter(({ by, release, live: now }) => {
+        if (hasValue(now, release)) return false;
+        // Nobody owns a field that was removed, nor replicas that were scaled to zero.
+        return now === undefined || (now === 0 && release !== undefined)
+          ? isDeployed
+          : by.length > 0;
+      }) as ManualChange[];
+  });
+}
+
+/** `kubectl rollout restart` changes the pod template, but no setting that could be lost. */
+function isRestart({ path, before }: FieldChange): boolean {
+  const keys = path.endsWith('.annotations') && isTree(before) ? Object.keys(before) : [path];
+  return keys.every((key) => key.includes(restartedAt));
+}
+
+/** helm 3 takes the name of its file, which may be `helm3`. */
+const isProgram = (manager: string): boolean =>
+  manager.includes('helm') || manager === fieldManager || isController(manager);

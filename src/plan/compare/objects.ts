@@ -1,0 +1,146 @@
+import { findHandOvers } from '../../apply/steps/hand-over-replicas.ts';
+import {
+  isKeptByHelm,
+  isPartOfRelease,
+  keyOf,
+  type ManifestObject,
+} from '../../cluster/objects/manifest.ts';
+import { objectActions, type PlannedObject } from '../../release/preview.ts';
+import { deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
+import type { ObjectDryRun } from '../dry-run/dry-run.ts';
+import { dropRemoved } from '../dry-run/helm-3-merge.ts';
+import { applyLocally } from './apply-locally.ts';
+import { compareObjects } from './fields.ts';
+
+/** The live object of a name. */
+export type LiveObject =
+  | { readonly state: 'present'; readonly object: Tree }
+  | { readonly state: 'absent' }
+  | { readonly state: 'unknown'; readonly why: string };
+
+export interface ObjectsInput {
+  readonly wanted: readonly ManifestObject[];
+  /** The API server's dry-run results. */
+  readonly tried: readonly ObjectDryRun[];
+  /** Objects in the live release's manifest. */
+  readonly former: readonly ManifestObject[];
+  /** Keyed by `Kind/name`. */
+  readonly live: ReadonlyMap<string, LiveObject>;
+  /** PVCs that are kept although the new manifest lacks them. */
+  readonly claimsToKeep: readonly string[];
+  /**
+   * Whether helm uses server-side apply, which removes fields that only the former manifest had.
+   */
+  readonly serverSide: boolean;
+}
+
+/** What happens to every object of the release, removals first. */
+export function planObjects(input: ObjectsInput): PlannedObject[] {
+  const wanted = input.wanted.filter(isPartOfRelease);
+  const names = new Set(wanted.map(keyOf));
+  const gone = input.former.filter(
+    (object) => isPartOfRelease(object) && !names.has(keyOf(object)),
+  );
+  const planned = [
+    ...gone.flatMap((object) => planRemoval(object, input)),
+    ...wanted.map((object) => planObject(object, input)),
+  ];
+  return planned.sort(
+    (one, other) => objectActions.indexOf(one.action) - objectActions.indexOf(other.action),
+  );
+}
+
+function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject[] {
+  const key = keyOf(object);
+  const live = input.live.get(key);
+  const keep = { object: key, action: 'kept' as const, changes: [] };
+  if (live?.state === 'absent') return [];
+  if (object.kind === 'PersistentVolumeClaim' && input.claimsToKeep.includes(object.metadata.name))
+    return [{ ...keep, because: 'no longer used; kept with its data' }];
+  // On an upgrade, helm reads the live object's annotation (pkg/kube/client.go, Update).
+  if (live?.state === 'present' && isKeptByHelm(annotationsOf(live.object)))
+    return [{ ...keep, because: 'no longer used; marked to be kept' }];
+  return [{ object: key, action: 'removed', changes: [] }];
+}
+
+function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
+  const { annotations } = (metadata ?? {}) as { annotations?: Readonly<Record<string, string>> };
+  return annotations ?? {};
+}
+
+function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject {
+  const object = keyOf(source);
+  const live = input.live.get(object);
+  const tried = input.tried.find((one) => one.source === source || one.entry.object === object);
+  if (live?.state === 'absent') return { object, action: 'created', changes: [] };
+  if (live?.state !== 'present')
+    return { object, action: 'unknown', changes: [], because: live?.why ?? 'not looked at' };
+  const changes = compareObjects(live.object, objectAfter(object, input) ?? {});
+  const planned = {
+    object,
+    action: changes.length > 0 ? 'changed' : 'unchanged',
+    changes,
+  } as const;
+  if (tried?.stored)
+    return tried.needs === 'replacement'
+      ? { ...planned, because: 'created again for its immutable fields; its PVCs stay' }
+      : planned;
+  if (tried?.entry.reason === 'immutable')
+    return {
+      ...planned,
+      action: 'replaced',
+      because: 'an immutable field would change: it has to be replaced (XV-903)',
+    };
+  const because = 'an estimate: the API server gave no dry run of it';
+  if (!input.former.some((one) => keyOf(one) === object))
+    return { ...planned, action: 'unknown', because };
+  return changes.length > 0 ? { ...planned, because } : planned;
+}
+
+/**
+ * An object as it will be after the change; undefined if the change removes it.
+ * @param key `Kind/name`
+ */
+export function objectAfter(key: string, input: ObjectsInput): Tree | undefined {
+  const [wanted, former] = [input.wanted, input.former].map(
+    (objects) => objects.find((one) => keyOf(one) === key) as Tree | undefined,
+  );
+  if (!wanted) return undefined;
+  const live = input.live.get(key);
+  const tried = input.tried.find(({ entry }) => entry.object === key);
+  const stored = tried?.stored as Tree | undefined;
+  if (live?.state !== 'present') return stored ?? wanted;
+  if (stored && (input.serverSide || tried?.needs === 'replacement')) return stored;
+  const applied = stored ?? applyLocally(live.object, wanted);
+  return former ? dropRemoved(applied, former, wanted) : applied;
+}
+
+const replicas = ['spec', 'replicas'];
+
+/**
+ * If an autoscaler takes over a workload, a step keeps its number of replicas. So the plan must not
+ * show the change that helm alone would make.
+ */
+export function keepReplicas<T extends Pick<ObjectsInput, 'wanted' | 'tried' | 'former' | 'live'>>(
+  input: T,
+): T {
+  const kept = findHandOvers(input.former, input.wanted)
+    .filter(({ to }) => to === 'autoscaler')
+    .map(({ kind, name }) => `${kind}/${name}`);
+  if (kept.length === 0) return input;
+  const withLive = (one: ObjectDryRun): ObjectDryRun => {
+    const live = one.source && liveReplicas(input.live.get(keyOf(one.source)));
+    if (!one.stored || live === undefined || !kept.includes(one.entry.object)) return one;
+    return { ...one, stored: setNode(one.stored as Tree, replicas, live) };
+  };
+  const without = (object: ManifestObject): ManifestObject =>
+    kept.includes(keyOf(object))
+      ? (deleteNode(object as unknown as Tree, replicas) as unknown as ManifestObject)
+      : object;
+  return { ...input, tried: input.tried.map(withLive), former: input.former.map(without) };
+}
+
+function liveReplicas(live: LiveObject | undefined): number | undefined {
+  const count = live?.state === 'present' ? getNode(live.object, replicas) : undefined;
+  return typeof count === 'number' ? count : undefined;
+}

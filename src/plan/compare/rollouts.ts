@@ -1,0 +1,66 @@
+import * as z from 'zod/mini';
+import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { workload } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { rollouts } from '../../facts/reads/change.ts';
+import type { ValueOf } from '../../facts/reads.ts';
+import { changesPods } from '../../release/preview.ts';
+import type { ObjectDryRun } from '../dry-run/dry-run.ts';
+import { type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
+import { readLiveObjects } from './read-live.ts';
+
+type Rollouts = ValueOf<typeof rollouts>;
+
+export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
+  readonly namespace: string;
+  /** The API server's dry-run results. */
+  readonly tried: Promise<ObjectsInput['tried']>;
+}
+
+/**
+ * Finds out for each workload whether its pods restart, by the same rules as the plan. Writes
+ * nothing.
+ */
+export async function findRollouts(
+  api: ReadApi,
+  { namespace, wanted, former, serverSide, tried }: RolloutsInput,
+  signal?: AbortSignal,
+): Promise<Rollouts> {
+  const workloads = wanted.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
+  const [live, answers] = await Promise.all([
+    readLiveObjects(api, namespace, workloads, signal),
+    tried,
+  ]);
+  return rolloutsOf(workloads, { former, live, serverSide, tried: answers });
+}
+
+function rolloutsOf(
+  workloads: readonly ManifestObject[],
+  {
+    former,
+    ...input
+  }: Pick<ObjectsInput, 'former' | 'live' | 'serverSide'> & {
+    readonly tried: readonly ObjectDryRun[];
+  },
+): Rollouts {
+  const names = new Set(workloads.map(keyOf));
+  const planned = planObjects({
+    ...input,
+    wanted: workloads,
+    former: former.filter((object) => names.has(keyOf(object))),
+    claimsToKeep: [],
+  });
+  return Object.fromEntries(
+    planned
+      .filter(({ action }) => ['created', 'changed', 'unchanged'].includes(action))
+      .map((one) => {
+        const replicas = replicasOf(input.live.get(one.object));
+        return [one.object, { replicas, restarts: changesPods(one) }];
+      }),
+  );
+}
+
+function replicasOf(live: LiveObject | undefined): number {
+  if (live?.state !== 'present') return 0;
+  return z.safeParse(workload, live.object).data?.spec.replicas ?? 1;
+}

@@ -1,0 +1,137 @@
+import * as z from 'zod/mini';
+import { paths } from '../../cluster/api/paths.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { ordinalOfPod, readRunningPods } from '../../release/pods/running-pods.ts';
+import { claimsOfPod } from '../../release/rollout/pod-state.ts';
+import { areEqual, deleteNode, getNode, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { type ObjectsInput, objectAfter } from './objects.ts';
+
+/** What a change does to one workload and to the pods that it has now. */
+export interface WorkloadChange {
+  /** `Kind/name`. */
+  readonly object: string;
+  readonly before: Tree | undefined;
+  /** As the server would store it; undefined if it is removed. */
+  readonly after: Tree | undefined;
+  /** Undefined if they cannot be read. */
+  readonly pods: readonly Pod[] | undefined;
+  /** Pods that may stop for good. */
+  readonly surplus: readonly Pod[];
+  /** Pods that restart because they were made from another template. */
+  readonly outdated: readonly Pod[];
+}
+
+/** Compares each pod that runs with the workload that the change applies. */
+export function readWorkloadChanges(
+  api: ReadApi,
+  namespace: string,
+  input: ObjectsInput,
+  signal?: AbortSignal,
+): Promise<WorkloadChange[]> {
+  const all = allWorkloadsOf([...input.wanted, ...input.former]);
+  const workloads = new Map(all.map((one) => [`${one.kind}/${one.name}`, one]));
+  return Promise.all(
+    [...workloads].map(async ([object, workload]): Promise<WorkloadChange> => {
+      const live = input.live.get(object);
+      const before = live?.state === 'present' ? live.object : undefined;
+      const stored = objectAfter(object, input);
+      const after = stored && withinMaximum(stored, input.wanted);
+      const read = await readRunningPods(api, namespace, workload, signal);
+      const pods = read ?? (live?.state === 'absent' ? [] : undefined);
+      const change = { object, before, after, pods };
+      if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [] };
+      const templates = await Promise.all(
+        pods.map((pod) => readTemplate(api, namespace, pod, before, signal)),
+      );
+      const wanted = comparable(getNode(after, templatePath));
+      return {
+        ...change,
+        surplus: pods.filter((pod) => isSurplus(pod, before, after)),
+        outdated: pods.filter(
+          (pod, index) => isRolled(pod, after) && !areEqual(comparable(templates[index]), wanted),
+        ),
+      };
+    }),
+  );
+}
+
+/** The pods that a change may stop, by the reason. */
+export type StoppingPods = Readonly<Record<'surplus' | 'outdated' | 'growing', readonly Pod[]>>;
+
+/** @param small PVCs that grow: some drivers need their pods to restart */
+export function podsToStop(
+  workloads: readonly WorkloadChange[],
+  small: readonly { readonly name: string }[],
+  runsHelm: boolean,
+): StoppingPods {
+  const changed = runsHelm ? workloads : [];
+  return {
+    surplus: changed.flatMap(({ surplus }) => surplus),
+    outdated: changed.flatMap(({ outdated }) => outdated),
+    growing: workloads
+      .flatMap(({ pods = [] }) => pods)
+      .filter((pod) => small.some(({ name }) => claimsOfPod(pod).includes(name))),
+  };
+}
+
+const templatePath = ['spec', 'template'];
+
+const replicasOf = (workload: Tree | undefined) =>
+  Number(getNode(workload, ['spec', 'replicas']) ?? 1);
+
+/** An autoscaler stops the pods beyond its maximum at once. */
+function withinMaximum(workload: Tree, wanted: readonly ManifestObject[]): Tree {
+  const name = getNode(workload, ['metadata', 'name']);
+  const scaler = wanted.find((one) => getNode(one, ['spec', 'scaleTargetRef', 'name']) === name);
+  const most =
+    getNode(scaler, ['spec', 'maxReplicas']) ?? getNode(scaler, ['spec', 'maxReplicaCount']);
+  if (typeof most !== 'number' || most >= replicasOf(workload)) return workload;
+  return { ...workload, spec: { ...(workload.spec as Tree), replicas: most } };
+}
+
+/** A StatefulSet stops its highest pods. Of a Deployment, it may be any. */
+function isSurplus(pod: Pod, before: Tree | undefined, after: Tree): boolean {
+  return after.kind === 'StatefulSet'
+    ? ordinalOfPod(pod) >= replicasOf(after)
+    : replicasOf(after) < replicasOf(before);
+}
+
+/** Whether the controller replaces this pod when its template is not the newest. */
+function isRolled(pod: Pod, after: Tree): boolean {
+  if (after.kind !== 'StatefulSet') return true;
+  const strategy = getNode(after, ['spec', 'updateStrategy']);
+  const partition = Number(getNode(strategy, ['rollingUpdate', 'partition']) ?? 0);
+  return getNode(strategy, ['type']) !== 'OnDelete' && ordinalOfPod(pod) >= partition;
+}
+
+/** The template that a pod was made from; that of its workload, if nothing else is known. */
+async function readTemplate(
+  api: ReadApi,
+  namespace: string,
+  { metadata: { labels, ownerReferences } }: Pod,
+  workload: Tree | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Node | undefined> {
+  const newest = getNode(workload, templatePath);
+  const revision = labels['controller-revision-hash'];
+  if (revision && revision === getNode(workload, ['status', 'updateRevision'])) return newest;
+  const path = revision
+    ? `${paths.controllerRevisions(namespace)}/${revision}`
+    : `${paths.replicaSets(namespace)}/${ownerReferences[0]?.name}`;
+  const read = await api.get(path, z.unknown(), signal);
+  if (!read.ok) return newest;
+  return getNode(read.value, revision ? ['data', ...templatePath] : templatePath);
+}
+
+/** Without what controllers add to their copy of a template. */
+function comparable(template: Node | undefined): Node | undefined {
+  if (!isTree(template)) return undefined;
+  const added = [
+    ['$patch'],
+    ['metadata', 'creationTimestamp'],
+    ['metadata', 'labels', 'pod-template-hash'],
+  ];
+  return added.reduce<Tree>(deleteNode, template);
+}

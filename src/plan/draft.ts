@@ -1,0 +1,242 @@
+import { planSecrets } from '../apply/secrets.ts';
+import { bundledChartVersion, bundledServerVersion, isNewerChart } from '../base/bundled-chart.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
+import type {
+  ChartMetadata,
+  HelmReader,
+  ReadApi,
+  Release,
+  StoredRelease,
+} from '../cluster/types.ts';
+import type { CommandContext } from '../command-context.ts';
+import type { ManualChoice } from '../facts/check-input.ts';
+import type { TargetState } from '../release/record/target-state.ts';
+import type { Chart } from '../release/types.ts';
+import { chartDefaults as bundledDefaults } from '../values/chart-values.ts';
+import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { coalesce } from '../values/merge.ts';
+import { parseDocument } from '../values/parse-document.ts';
+import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
+import type { Tree } from '../values/tree.ts';
+import { validateLayers } from '../values/validate.ts';
+import { findUnusedPipeline } from './input/pipeline-input.ts';
+import { readSets } from './input/sets.ts';
+import type { ValuesInput } from './input/values-input.ts';
+import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
+import type { Session } from './session.ts';
+import { planBundledPassword } from './values/bundled-password.ts';
+import { giveKedaAccess } from './values/keda-access.ts';
+import { type LiveValueOverrides, readLiveValueOverrides } from './values/live-values.ts';
+
+/** The values for this cluster before rendering, and the release that they would change. */
+export interface Draft {
+  readonly session: Session;
+  /** Reads the cluster as it was when the draft was made. */
+  readonly api: ReadApi;
+  readonly manualChanges?: ManualChoice | undefined;
+  readonly chart: Chart;
+  readonly chartName: string;
+  readonly chartVersion: string;
+  /** XERV's version where the values name none. */
+  readonly appVersion: string;
+  readonly state: TargetState;
+  readonly served: Capabilities;
+  /** The release as it is now; undefined where there is none. */
+  readonly live: StoredRelease | undefined;
+  /** A record copied from another namespace, which the user agreed to replace: see `TargetState`. */
+  readonly copy?: StoredRelease | undefined;
+  readonly layers: Layers;
+  /** The values for helm: all layers, without secrets. */
+  readonly values: Tree;
+  readonly chartDefaults: Tree;
+  /** The values with the chart's defaults, as the templates see them. */
+  readonly effective: Tree;
+  readonly secrets: readonly PlannedSecret[];
+  readonly taken: ExtractedSecrets['taken'];
+  readonly overrides: LiveValueOverrides;
+}
+
+export interface DraftInput {
+  readonly chart: Chart;
+  readonly input: Pick<ValuesInput, 'layers'>;
+  /** What happens to manual changes that this would overwrite; undefined refuses it. */
+  readonly manualChanges?: ManualChoice | undefined;
+  /** Values that keep manual changes. Flags of this invocation are stronger. */
+  readonly kept?: Tree;
+  /** Layers stronger than --set: the wizard's answers, fixes. Passwords in them are taken out. */
+  readonly above?: readonly Layer[];
+  /** Secrets that the values name already and that are still to be created: those of a saved plan. */
+  readonly secrets?: readonly PlannedSecret[];
+  /** Whether the given values go on top of the live ones. */
+  readonly startsFromLive: boolean;
+  /** Whether to continue without helm's record if it is unreadable; for checks only. */
+  readonly withoutRecord?: boolean;
+  /** For drafts that share what they read. By default, each draft reads the cluster anew. */
+  readonly liveState?: LiveState;
+}
+
+/**
+ * Combines the layers with the live release.
+ * @throws DeployError with every problem: exit code 3 if the cluster does not answer, 2 if the values are
+ *   wrong
+ */
+export async function makeDraft(
+  context: CommandContext,
+  session: Session,
+  given: DraftInput,
+): Promise<Draft> {
+  const { chart, input, kept, above = [], secrets: pending = [], startsFromLive } = given;
+  const { signal } = context;
+  const [{ state: read, served, api: all }, described] = await Promise.all([
+    given.liveState ?? readLiveState(session, signal),
+    describeChart(session.helm, chart, signal),
+  ]);
+  const isAgreed = context.flags.text('confirm') === session.target.release;
+  const copy = isAgreed && read.copy?.chartName === described.name ? read.copy : undefined;
+  const state = copy ? { ...read, problems: [] } : read;
+  if (!given.withoutRecord) refuseProblems(exitCodes.unfit, state.problems);
+  const live = liveRelease(state.history?.newest);
+  const base = live ?? copy;
+  const api = state.namespace === 'absent' ? withoutNamespace(all, session.target.namespace) : all;
+
+  const problems: Problem[] = [];
+  const liveLayer: Layer[] =
+    base && startsFromLive
+      ? [{ origin: { kind: 'live', revision: base.revision }, values: base.values as Tree }]
+      : [];
+  const below = withKept([...liveLayer, ...input.layers], kept, live);
+  const set = await readSets(context, below, problems);
+  const wanted = [...set, ...above];
+  const chartDefaults = described.defaults;
+  problems.push(...findUnusedPipeline(wanted, chartDefaults));
+  const now = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
+  const overrides = await readLiveValueOverrides(api, live, now, signal);
+  const layers = withOverrides(wanted, overrides.values, chart, live);
+  const { taken, secrets: moved } = await moveSecrets(api, session, layers, live, signal);
+  const drafted = { layers: taken.layers, secrets: moved };
+  const { layers: complete, secrets } = chart.bundled
+    ? await giveKedaAccess(api, session.target, drafted, chartDefaults, signal)
+    : drafted;
+  const values = userValues(complete);
+  if (chart.bundled && problems.length === 0) {
+    const invalid = validateLayers(complete);
+    if (invalid.length > 0 && live && isNewerChart(live.chartVersion, described.version))
+      refuseProblems(exitCodes.unfit, [tooOldFor(live, described.version, invalid)]);
+    problems.push(...invalid);
+  }
+  refuseProblems(exitCodes.usage, problems);
+  const effective = coalesce(chartDefaults, values);
+  const generated = await planBundledPassword(api, session.target, effective, signal);
+  return {
+    session,
+    api,
+    manualChanges: given.manualChanges,
+    chart,
+    chartName: described.name,
+    chartVersion: described.version,
+    appVersion: described.appVersion,
+    state,
+    served,
+    live,
+    copy,
+    layers: complete,
+    values,
+    chartDefaults,
+    effective,
+    secrets: [...secrets, ...pending, ...generated],
+    taken: taken.taken,
+    overrides,
+  };
+}
+
+/** Values of a newer chart are not the user's mistake. */
+function tooOldFor(live: Release, version: string, invalid: readonly Problem[]): Problem {
+  const paths = invalid.flatMap(({ where }) => where ?? []);
+  return {
+    message: `Release ${live.name} has chart ${live.chartVersion}, which is newer than chart ${version} of this program.`,
+    why: `This program cannot use all of its values: ${paths.join(', ')}.`,
+    next: 'Use the newest version: npx create-xerv-deploy@latest',
+  };
+}
+
+const isGivenNow = ({ origin }: Layer) => origin.kind !== 'live';
+
+/** With `helm uninstall --keep-history`, the record stays but nothing is installed. */
+function liveRelease<R extends Release>(newest: R | undefined): R | undefined {
+  return newest?.status === 'uninstalled' ? undefined : newest;
+}
+
+/** Below the flags of this invocation, and above everything else. */
+function withKept(layers: Layers, values: Tree | undefined, live: Release | undefined): Layers {
+  if (!values || !live) return layers;
+  const firstFlag = layers.findIndex(({ origin }) => origin.kind === 'flag');
+  const index = firstFlag === -1 ? layers.length : firstFlag;
+  const kept: Layer = { origin: { kind: 'live', revision: live.revision }, values };
+  return [...layers.slice(0, index), kept, ...layers.slice(index)];
+}
+
+function withOverrides(
+  layers: Layers,
+  values: Tree,
+  chart: Chart,
+  live: Release | undefined,
+): Layers {
+  if (Object.keys(values).length === 0 || !chart.bundled) return layers;
+  return [...layers, { origin: { kind: 'live', revision: live?.revision ?? 0 }, values }];
+}
+
+/** Moves passwords and the pipeline to Secrets, whose names depend on those in the cluster. */
+async function moveSecrets(
+  api: ReadApi,
+  { target }: Session,
+  layers: Layers,
+  live: Release | undefined,
+  signal: AbortSignal,
+) {
+  const first = extractSecrets(layers, (backend) => backend);
+  const liveValues = live?.values as Tree | undefined;
+  const secrets = await planSecrets(api, target, first.pending, liveValues, signal);
+  const taken = extractSecrets(
+    layers,
+    (backend) => secrets.find(({ pending }) => pending.backend === backend)?.name ?? backend,
+  );
+  return { taken, secrets };
+}
+
+/**
+ * Name, versions and defaults of a chart.
+ * @throws DeployError (2) where helm cannot read it
+ */
+export async function describeChart(
+  helm: HelmReader,
+  chart: Chart,
+  signal: AbortSignal,
+): Promise<ChartMetadata & { readonly defaults: Tree }> {
+  // The program knows its own chart: no need to ask helm.
+  if (chart.bundled)
+    return {
+      name: 'xerv',
+      version: bundledChartVersion,
+      appVersion: bundledServerVersion,
+      defaults: bundledDefaults,
+    };
+  const [metadata, defaults] = await Promise.all([
+    helm.showChart(chart, { signal }),
+    helm.showValues(chart, { signal }),
+  ]);
+  if (metadata.ok && defaults.ok) {
+    const parsed = parseDocument(defaults.value, "the chart's values.yaml");
+    return { ...metadata.value, defaults: parsed.ok ? parsed.document.toTree() : {} };
+  }
+  const failed = [metadata, defaults].find((shown) => !shown.ok);
+  const { message = '', detail, next } = failed && !failed.ok ? failed.failure : {};
+  throw new DeployError(exitCodes.usage, {
+    message,
+    where: '--chart',
+    ...(detail === undefined ? {} : { why: detail }),
+    ...(next === undefined ? {} : { next }),
+  });
+}

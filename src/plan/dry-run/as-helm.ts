@@ -1,0 +1,27 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ReleaseName } from '../../release/target.ts';
+
+/**
+ * Adds the labels and annotations that helm adds (pkg/action/validate.go, setMetadataVisitor, in
+ * helm 3 and 4). Without them, a dry run of server-side apply would remove them.
+ */
+export function withHelmMetadata(
+  object: ManifestObject,
+  { namespace, release }: ReleaseName,
+  namespaced: boolean,
+): ManifestObject {
+  const { metadata } = object;
+  return {
+    ...object,
+    metadata: {
+      ...metadata,
+      ...(namespaced ? { namespace: metadata.namespace ?? namespace } : {}),
+      labels: { ...metadata.labels, 'app.kubernetes.io/managed-by': 'Helm' },
+      annotations: {
+        ...metadata.annotations,
+        'meta.helm.sh/release-name': release,
+        'meta.helm.sh/release-namespace': namespace,
+      },
+    },
+  };
+}

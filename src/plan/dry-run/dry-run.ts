@@ -1,0 +1,326 @@
+import { isController } from '../../apply/field-manager.ts';
+import { autoscalersForKeda, findHandOvers } from '../../apply/steps/hand-over-replicas.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { resourcePath } from '../../cluster/api/resources.ts';
+import { shareReads } from '../../cluster/api/share-reads.ts';
+import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { anyObject } from '../../cluster/objects/objects.ts';
+import { mayTakeOver } from '../../cluster/objects/owner.ts';
+import type { DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
+import type { dryRun } from '../../facts/reads/change.ts';
+import type { ValueOf } from '../../facts/reads.ts';
+import type { TargetState } from '../../release/record/target-state.ts';
+import { crdName, readKind } from '../../release/status/read-kind.ts';
+import type { ReleaseName } from '../../release/target.ts';
+import { redact } from '../../values/mask.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
+import { withHelmMetadata } from './as-helm.ts';
+import { type Classified, classify } from './classify.ts';
+import { dryRunGrowth } from './growth.ts';
+import { mergePatchOf } from './helm-3-merge.ts';
+import { podOfTemplate } from './pod.ts';
+import { dryRunReplacement, withFreshTemplate } from './replacement.ts';
+
+type DryRunEntry = ValueOf<typeof dryRun>[number];
+
+/** The API server's answer for one object. */
+export interface ObjectDryRun {
+  readonly entry: DryRunEntry;
+  /** The rendered object; undefined for the Namespace and for pods that we build from templates. */
+  readonly source: ManifestObject | undefined;
+  /** The object as the server would store it; only if accepted in its own namespace. */
+  readonly stored?: Readonly<Record<string, unknown>>;
+  /** The extra step that makes the change possible, if the server refuses helm's own change. */
+  readonly needs?: 'replacement' | 'growth';
+  /** Set if helm must take over fields that others have set. */
+  readonly isContested?: true;
+}
+
+export interface DryRunInput extends ReleaseName {
+  readonly objects: readonly ManifestObject[];
+  readonly state: TargetState['namespace'];
+  /** Whether helm uses server-side apply, which is refused fields of others unless it forces it. */
+  readonly serverSide: boolean;
+  /** Objects in the live release's manifest. */
+  readonly former: readonly ManifestObject[];
+}
+
+/** Namespace for dry runs while the release's own does not exist yet. Every cluster has it. */
+const fallbackNamespace = 'default';
+/** helm's field manager name, in helm 3 and 4. */
+const helmManager = 'helm';
+
+/**
+ * Sends every object of the release, and a pod of each template, to the API server as a dry run.
+ * Nothing is stored. Uses server-side apply for helm 3, too: a forced apply leads to the same object
+ * and the same admission without a computed patch. (helm 3 alone accepts a list with a duplicate
+ * key, but that is an error of the chart anyway.) One difference remains: an apply keeps fields that
+ * helm 3 wrote before, and these can contradict the new ones. So an object that the server finds
+ * invalid is sent once more as the patch that helm 3 would send.
+ */
+export async function dryRunObjects(
+  api: ReadApi,
+  input: DryRunInput,
+  signal?: AbortSignal,
+): Promise<readonly ObjectDryRun[]> {
+  const lookups = shareReads(api);
+  const objects = input.objects.filter((object) => !hooksOf(object).some(isTestHook));
+  const accounts = objects
+    .filter(({ kind }) => kind === 'ServiceAccount')
+    .map(({ metadata }) => metadata.name);
+  const tried = await Promise.all([
+    ...(input.state === 'absent' ? [dryRunNamespace(api, input, signal)] : []),
+    ...objects.flatMap((object) => [
+      dryRunObject(api, lookups, input, object, signal),
+      dryRunPod(api, input, object, accounts, signal),
+    ]),
+  ]);
+  const growth = await dryRunGrowth(lookups, input.namespace, objects, signal);
+  return [
+    ...tried.filter((one) => one !== undefined),
+    ...growth.map(({ claim, ...one }) => ({
+      ...toResult(`PersistentVolumeClaim/${claim}`, undefined, one, false),
+      needs: 'growth' as const,
+    })),
+  ];
+}
+
+const isTestHook = (hook: string) => hook === 'test' || hook === 'test-success';
+
+async function dryRunNamespace(
+  api: ReadApi,
+  { namespace }: Pick<DryRunInput, 'namespace'>,
+  signal: AbortSignal | undefined,
+): Promise<ObjectDryRun> {
+  const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
+  const tried = await api.dryRun(
+    { method: 'create', path: '/api/v1/namespaces', object, fieldManager: helmManager },
+    signal,
+  );
+  return toResult(`Namespace/${namespace}`, undefined, tried, false);
+}
+
+async function dryRunObject(
+  api: ReadApi,
+  lookups: ReadApi,
+  input: Omit<DryRunInput, 'objects'>,
+  object: ManifestObject,
+  signal: AbortSignal | undefined,
+): Promise<ObjectDryRun> {
+  const kind = await readKind(lookups, object, signal);
+  const name = `${object.kind}/${object.metadata.name}`;
+  if (kind.state === 'unknown') return notSent(name, object, 'unknown', 'failed', kind.why);
+  if (kind.state === 'not-served') {
+    const crd = crdName(object);
+    const missing = `The cluster does not serve ${object.kind} of ${object.apiVersion}`;
+    const words = crd ? `${missing}: CustomResourceDefinition ${crd} is not there.` : `${missing}.`;
+    return notSent(name, object, 'refused', 'not-served', words);
+  }
+  const { resource } = kind;
+  const sent = withHelmMetadata(object, input, resource.namespaced);
+  const moved = input.state === 'absent' && resource.namespaced;
+  const body = moved ? toOtherNamespace(sent) : sent;
+  const hook = hooksOf(object).length > 0;
+  const { apiVersion, metadata } = body;
+  const asked: DryRunRequest = {
+    method: hook ? 'create' : 'apply',
+    path: resourcePath(
+      apiVersion,
+      resource,
+      metadata.namespace ?? input.namespace,
+      hook ? undefined : metadata.name,
+    ),
+    object: body,
+    fieldManager: helmManager,
+    force: !input.serverSide,
+  };
+  const first = await dryRunAfterSteps(api, asked, object, input, signal);
+  const isContested =
+    input.serverSide &&
+    isRefusedFor(first, 'conflict') &&
+    (isFree(first, object, input) || (await willBeTakenOver(api, asked.path, input)));
+  const request = isContested ? { ...asked, force: true } : asked;
+  const tried = isContested ? await dryRunAfterSteps(api, request, object, input, signal) : first;
+  const answered = (answer: DryRunAnswer): ObjectDryRun => ({
+    ...toResult(name, object, withOwnName(answer, metadata.name, object.metadata.name), moved),
+    ...(isContested && { isContested }),
+  });
+  if (object.kind === 'StatefulSet' && isRefusedFor(tried, 'immutable')) {
+    const replaced = await dryRunReplacement(api, request, signal);
+    if (replaced) return { ...answered(replaced), needs: 'replacement' };
+  }
+  const former = input.former.find(
+    (one) => one.kind === object.kind && one.metadata.name === metadata.name,
+  );
+  const isThere = tried.result.ok && !isNewObject(tried.result.value);
+  if (input.serverSide && isThere && !former && (await willBeTakenOver(api, asked.path, input)))
+    return answered(await withFreshTemplate(api, request, tried, signal));
+  if (!input.serverSide && former === undefined && isRefusedFor(tried, 'forbidden')) {
+    // helm 3 creates without a patch, for which a role may lack the permission.
+    const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);
+    const created = await api.dryRun({ ...request, method: 'create', path }, signal);
+    return answered(isRefusedFor(created, 'exists') ? tried : created);
+  }
+  if (input.serverSide || former === undefined || !isRefusedFor(tried, 'invalid'))
+    return answered(tried);
+  const before = withHelmMetadata(former, input, resource.namespaced);
+  const patch = mergePatchOf(before as unknown as Tree, body as unknown as Tree);
+  const again = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
+  return answered(again);
+}
+
+/** Ignores the errors that the steps before helm will fix when another autoscaler takes over. */
+async function dryRunAfterSteps(
+  api: ReadApi,
+  request: DryRunRequest,
+  object: ManifestObject,
+  { former }: Pick<DryRunInput, 'former'>,
+  signal: AbortSignal | undefined,
+): Promise<DryRunAnswer> {
+  const tried = await api.dryRun(request, signal);
+  if (tried.result.ok) return tried;
+  const { message } = tried.result.failure;
+  // KEDA's webhook found the live HorizontalPodAutoscaler.
+  const isKedaAllowed = autoscalersForKeda(former, [object]).length > 0;
+  if (isKedaAllowed && /already managed by the hpa/.test(message))
+    return { result: { ok: true, value: request.object as Tree }, warnings: tried.warnings };
+  return tried;
+}
+
+/**
+ * Whether the server refuses only fields that helm may take over: those that people set, about which
+ * XV-907 asks, and the number of replicas that a step hands over. A controller would set its fields
+ * again.
+ */
+function isFree(
+  { result }: DryRunAnswer,
+  object: ManifestObject,
+  { former }: Pick<DryRunInput, 'former'>,
+): boolean {
+  if (result.ok) return false;
+  const isFreed = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
+  // Such as: conflict with "kubectl-set" using apps/v1: .spec.replicas
+  const [, ...conflicts] = result.failure.message.split(/conflicts? with (?=")/);
+  const mayBeSet = (conflict: string) => {
+    const [, manager = ''] = /^"([^"]*)"/.exec(conflict) ?? [];
+    const fields = conflict.match(/(?<=\s)\.\S+/g) ?? [];
+    return (
+      !isController(manager) || (isFreed && fields.every((field) => field === '.spec.replicas'))
+    );
+  };
+  return conflicts.length > 0 && conflicts.every(mayBeSet);
+}
+
+/** Whether a step before helm makes the object part of the release. */
+async function willBeTakenOver(api: ReadApi, path: string, target: ReleaseName): Promise<boolean> {
+  const found = await api.get(path, anyObject);
+  return found.ok && mayTakeOver(found.value.metadata, target);
+}
+
+function isRefusedFor({ result }: DryRunAnswer, reason: Classified['reason']): boolean {
+  return !result.ok && classify(result.failure).reason === reason;
+}
+
+/**
+ * Moves an object to a namespace that exists. It gets a new name there, because its own may be
+ * taken.
+ */
+function toOtherNamespace(object: ManifestObject): ManifestObject {
+  const suffix = Math.floor(Math.random() * 2 ** 32).toString(36);
+  const name = `${object.metadata.name.slice(0, 40)}-${suffix}`;
+  return { ...object, metadata: { ...object.metadata, name, namespace: fallbackNamespace } };
+}
+
+/** The user never gave the name that an object has in the other namespace. */
+function withOwnName({ result, warnings }: DryRunAnswer, sent: string, own: string): DryRunAnswer {
+  const restore = (text: string) => text.replaceAll(sent, () => own);
+  return {
+    result: result.ok
+      ? result
+      : { ok: false, failure: { ...result.failure, message: restore(result.failure.message) } },
+    warnings: warnings.map(restore),
+  };
+}
+
+async function dryRunPod(
+  api: ReadApi,
+  input: Omit<DryRunInput, 'objects'>,
+  source: ManifestObject,
+  /** Names of ServiceAccounts that the release will create. */
+  missing: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<ObjectDryRun | undefined> {
+  const moved = input.state === 'absent';
+  const namespace = moved ? fallbackNamespace : (source.metadata.namespace ?? input.namespace);
+  const pod = podOfTemplate(source, namespace, missing);
+  if (!pod) return undefined;
+  const tried = await api.dryRun(
+    {
+      method: 'create',
+      path: paths.pods(namespace),
+      object: pod.object,
+      fieldManager: helmManager,
+    },
+    signal,
+  );
+  const judged = toResult(`Pod/${source.metadata.name}-*`, undefined, tried, moved);
+  const { outcome, message } = judged.entry;
+  // The pod was sent with another ServiceAccount than it will have.
+  if (pod.hasOtherAccount && outcome === 'refused' && /account/i.test(message))
+    return { ...judged, entry: { ...judged.entry, outcome: 'unknown' } };
+  // The controller creates the pods, so the user needs no permission for it.
+  if (judged.entry.reason !== 'forbidden') return judged;
+  return { ...judged, entry: { ...judged.entry, outcome: 'unknown' } };
+}
+
+function notSent(
+  object: string,
+  source: ManifestObject,
+  outcome: 'refused' | 'unknown',
+  reason: string,
+  message: string,
+): ObjectDryRun {
+  return { source, entry: { object, outcome, reason, message, warnings: [], elsewhere: false } };
+}
+
+function toResult(
+  object: string,
+  source: ManifestObject | undefined,
+  { result, warnings }: DryRunAnswer,
+  moved: boolean,
+): ObjectDryRun {
+  const relevant = warnings
+    // The Pod Security level of the other namespace does not apply.
+    .filter((text) => !(moved && text.includes('PodSecurity')))
+    .map((text) => redact(text, []));
+  const entry = { object, warnings: relevant, elsewhere: moved };
+  if (result.ok)
+    return {
+      source,
+      entry: {
+        ...entry,
+        outcome: 'accepted',
+        reason: '',
+        message: '',
+        ...(!moved && source && isNewObject(result.value) ? { isNew: true } : {}),
+      },
+      ...(moved ? {} : { stored: result.value }),
+    };
+  const { outcome, reason } = classify(result.failure);
+  const message = redact(result.failure.message, []);
+  // Nor do other rules of that namespace.
+  const skipped = moved && !namespaceIndependent.has(reason);
+  return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, reason, message } };
+}
+
+/** Whether the object is new: only stored objects have a resourceVersion. */
+function isNewObject(answer: Readonly<Record<string, unknown>>): boolean {
+  return !getNode(answer, ['metadata', 'resourceVersion']);
+}
+
+/** Errors that do not depend on the namespace. */
+const namespaceIndependent: ReadonlySet<string> = new Set([
+  'invalid',
+  'unknown-field',
+  'not-served',
+]);

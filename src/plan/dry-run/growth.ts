@@ -1,0 +1,92 @@
+import { fieldManager } from '../../apply/field-manager.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { persistentVolumeClaim, resourceQuota } from '../../cluster/objects/objects.ts';
+import type { DryRunAnswer, ReadApi } from '../../cluster/types.ts';
+import { templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { isSmaller, parseQuantity } from '../../values/quantity.ts';
+
+/** A PVC that should grow, and the API server's answer. */
+export interface GrowthResult extends DryRunAnswer {
+  readonly claim: string;
+}
+
+interface Growth {
+  readonly claim: string;
+  readonly size: string;
+  /** Additional bytes that count against the quota. */
+  readonly more: number;
+  readonly storageClass: string;
+}
+
+/** Checks with a dry run whether the PVCs of StatefulSets may grow to the size in the manifest. */
+export async function dryRunGrowth(
+  api: ReadApi,
+  namespace: string,
+  objects: readonly ManifestObject[],
+  signal?: AbortSignal,
+): Promise<GrowthResult[]> {
+  const found = await Promise.all(
+    templateClaims(objects).map(async ([claim, size]): Promise<Growth[]> => {
+      const path = `${paths.claims(namespace)}/${claim}`;
+      const live = await optional(api.get(path, persistentVolumeClaim, signal));
+      if (!live.ok || !live.value) return [];
+      const { resources, storageClassName } = live.value.spec;
+      const now = String(resources.requests.storage ?? '');
+      if (!isSmaller(now, size)) return [];
+      const more = parseQuantity(size) - parseQuantity(now);
+      return [{ claim, size, more, storageClass: storageClassName ?? '' }];
+    }),
+  );
+  const growing = found.flat();
+  if (growing.length === 0) return [];
+  const [tried, exceeded] = await Promise.all([
+    Promise.all(
+      growing.map(async ({ claim, size }) => {
+        const path = `${paths.claims(namespace)}/${claim}`;
+        const object = { spec: { resources: { requests: { storage: size } } } };
+        return {
+          claim,
+          ...(await api.dryRun({ method: 'merge', path, object, fieldManager }, signal)),
+        };
+      }),
+    ),
+    exceededQuotas(api, namespace, growing, signal),
+  ]);
+  return [...tried, ...exceeded];
+}
+
+/** Each PVC alone may fit into the quota, but not all together. */
+async function exceededQuotas(
+  api: ReadApi,
+  namespace: string,
+  growing: readonly Growth[],
+  signal?: AbortSignal,
+): Promise<GrowthResult[]> {
+  const quotas = await api.list(paths.quotas(namespace), resourceQuota, signal);
+  if (!quotas.ok) return [];
+  const wanted = new Map<string, number>();
+  for (const { more, storageClass } of growing)
+    for (const prefix of ['', `${storageClass}.storageclass.storage.k8s.io/`]) {
+      const resource = `${prefix}requests.storage`;
+      wanted.set(resource, (wanted.get(resource) ?? 0) + more);
+    }
+  return quotas.value.flatMap(({ metadata, status: { hard, used } }) =>
+    [...wanted].flatMap(([resource, more]): GrowthResult[] => {
+      const limit = hard[resource];
+      if (limit === undefined) return [];
+      const left = parseQuantity(limit) - parseQuantity(used[resource] ?? 0);
+      if (more <= left) return [];
+      const names = growing.map(({ claim }) => claim).join(', ');
+      const message = `persistentvolumeclaims "${names}" is forbidden: exceeded quota: ${metadata.name}, together they need ${more} more bytes of ${resource}, and ${left} are left`;
+      return [
+        {
+          claim: names,
+          result: { ok: false, failure: { kind: 'forbidden', message } },
+          warnings: [],
+        },
+      ];
+    }),
+  );
+}

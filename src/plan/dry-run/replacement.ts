@@ -1,0 +1,98 @@
+import * as z from 'zod/mini';
+import { fieldManager } from '../../apply/field-manager.ts';
+import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
+import { workload } from '../../cluster/objects/objects.ts';
+import type { ApiFailure, DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
+import { getNode, isList, type Node, setNode, type Tree } from '../../values/tree.ts';
+import { classify } from './classify.ts';
+
+/**
+ * Checks whether replacing a StatefulSet makes a refused change possible: whether the server
+ * accepts the other fields of the change, and the deletion and creation for the immutable ones.
+ * Only the server knows which fields are immutable, because the list differs between versions.
+ * @param request the refused apply
+ * @returns the object as it would be stored, or the error; undefined if a replacement would not
+ *   help
+ */
+export async function dryRunReplacement(
+  api: ReadApi,
+  request: DryRunRequest,
+  signal?: AbortSignal,
+): Promise<DryRunAnswer | undefined> {
+  const read = await api.get(request.path, z.record(z.string(), z.unknown()), signal);
+  if (!read.ok) return undefined;
+  const [live, wanted] = [read.value as Tree, request.object as Tree];
+  const differences = workloadDifferences(
+    'StatefulSet',
+    z.parse(workload, live),
+    z.parse(workload, wanted),
+  );
+  if (!differences.some(isReplaceable)) return undefined;
+  const [changed, removed, created] = await Promise.all([
+    api.dryRun({ ...request, object: withReplaceable(wanted, live) }, signal),
+    api.dryRun({ ...request, method: 'delete', fieldManager }, signal),
+    api.dryRun(creationRequest(request, wanted), signal),
+  ]);
+  if (!changed.result.ok) return undefined;
+  const refused = [removed, created].find(
+    ({ result }) => !result.ok && !isQuotaFailure(result.failure),
+  );
+  if (refused) return refused;
+  // helm creates it from the chart alone, so nothing stays that others have added.
+  const fresh = created.result.ok ? (created.result.value as Tree) : wanted;
+  const value = setNode(fresh, ['metadata', 'name'], nameOf(live) ?? '');
+  return { ...changed, result: { ok: true, value } };
+}
+
+/**
+ * Corrects the dry run of a workload that helm 4 takes over. A step makes helm the owner of all that
+ * people have set, so its pod template becomes that of a new workload.
+ */
+export async function withFreshTemplate(
+  api: ReadApi,
+  request: DryRunRequest,
+  tried: DryRunAnswer,
+  signal?: AbortSignal,
+): Promise<DryRunAnswer> {
+  const [wanted, path] = [request.object as Tree, ['spec', 'template']];
+  if (!tried.result.ok || !getNode(wanted, path)) return tried;
+  const { result } = await api.dryRun(creationRequest(request, wanted), signal);
+  const template = getNode(result.ok ? result.value : wanted, path) ?? {};
+  return {
+    ...tried,
+    result: { ok: true, value: setNode(tried.result.value as Tree, path, template) },
+  };
+}
+
+/** Quota errors do not count: the old StatefulSet is deleted before the new one is created. */
+const isQuotaFailure = (failure: ApiFailure): boolean => classify(failure).reason === 'quota';
+
+/** Creates it under another name, because the old object still exists. */
+function creationRequest(request: DryRunRequest, wanted: Tree): DryRunRequest {
+  const [, collection = '', name = ''] = /^(.*)\/([^/]+)$/.exec(request.path) ?? [];
+  const object = setNode(wanted, ['metadata', 'name'], `${name.slice(0, 40)}-new`);
+  return { ...request, method: 'create', path: collection, object };
+}
+
+/** Copies the fields that only a replacement can change from another StatefulSet. */
+function withReplaceable(set: Tree, other: Tree): Tree {
+  const policy = getNode(other, ['spec', 'podManagementPolicy']) ?? 'OrderedReady';
+  const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
+  const sized = setNode(set, ['spec', 'podManagementPolicy'], policy);
+  if (!isList(templates)) return sized;
+  const sizes = templatesOf(other);
+  const changed = templates.map((template) => {
+    const size = getNode(sizes.get(nameOf(template)), sizePath);
+    return size === undefined ? template : setNode(template as Tree, sizePath, size);
+  });
+  return setNode(sized, ['spec', 'volumeClaimTemplates'], changed);
+}
+
+const sizePath = ['spec', 'resources', 'requests', 'storage'];
+
+const nameOf = (template: Node) => getNode(template, ['metadata', 'name']);
+
+function templatesOf(set: Tree): ReadonlyMap<Node | undefined, Node> {
+  const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
+  return new Map((isList(templates) ? templates : []).map((one) => [nameOf(one), one]));
+}

@@ -1,0 +1,39 @@
+import type { Problem } from '../base/errors.ts';
+import { describeRemedy } from '../checks/describe-remedy.ts';
+import type { Finding } from '../checks/types.ts';
+
+/**
+ * Failed checks as problems that stop a change.
+ * @param takesValues whether the command has flags for the values that fix them
+ */
+export function findingProblems(findings: readonly Finding[], takesValues = true): Problem[] {
+  return findings
+    .filter(({ status }) => status === 'fail')
+    .map(({ check, message, evidence = [], remedies = [] }) => {
+      const usable = remedies.filter(({ changes, flags }) => takesValues || !(changes || flags));
+      return {
+        message,
+        where: check,
+        ...(evidence.length > 0 ? { why: evidence.join('\n') } : {}),
+        ...(usable.length > 0
+          ? { next: usable.flatMap((one) => describeRemedy(one)).join('\n') }
+          : {}),
+      };
+    });
+}
+
+/** Warnings, unknown results and skipped checks, which the user should know before agreeing. */
+export function describeFindings(findings: readonly Finding[]): string[] {
+  return findings.flatMap(({ status, check, message, skippedBecause }) => {
+    if (skippedBecause !== undefined) return [`${check} skipped (${skippedBecause}): ${message}`];
+    return status === 'warn' || status === 'unknown' ? [`${check}: ${message}`] : [];
+  });
+}
+
+/** A description of the skipped checks for helm's record; undefined without any. */
+export function recordSkips(findings: readonly Finding[]): string | undefined {
+  const skipped = findings.flatMap(({ check, skippedBecause }) =>
+    skippedBecause === undefined ? [] : [`${check} (${skippedBecause})`],
+  );
+  return skipped.length === 0 ? undefined : `Skipped checks: ${[...new Set(skipped)].join(', ')}`;
+}

@@ -1,0 +1,40 @@
+import type { Problem } from '../../base/errors.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { ManualChoice } from '../../facts/check-input.ts';
+import type { Chart } from '../../release/types.ts';
+import type { Layers } from '../../values/layers.ts';
+import { validateLayers } from '../../values/validate.ts';
+import { readManualChoice } from '../values/manual-changes.ts';
+import type { OwnedFile } from '../values-file/values-owner.ts';
+import { chartOf } from './chart.ts';
+import { readSets, withCorrectedSets } from './sets.ts';
+import { readSkips, type Skips } from './skips.ts';
+import { readValuesInput, type ValuesInput } from './values-input.ts';
+
+/** What the user asked for, from flags and files. Needs no cluster. */
+export interface Request {
+  readonly chart: Chart;
+  readonly skips: Skips;
+  readonly manualChanges: ManualChoice | undefined;
+  readonly input: ValuesInput;
+  readonly files: readonly OwnedFile[];
+  /** The layers of `input`, and those of --set on top. */
+  readonly layers: Layers;
+}
+
+/**
+ * Reads chart, values and skipped checks of an invocation, and validates the values.
+ * @param problems receives all problems
+ */
+export async function readRequest(context: CommandContext, problems: Problem[]): Promise<Request> {
+  const chart = chartOf(context, problems);
+  const skips = readSkips(context, problems);
+  const { files, ...input } = await readValuesInput(context, problems);
+  const canCorrect = chart.bundled && problems.length === 0;
+  // An upgrade applies --set again on top of the live values.
+  const layers = await readSets(context, input.layers, problems);
+  if (chart.bundled && problems.length === 0) problems.push(...validateLayers(layers));
+  if (canCorrect) problems.push(...withCorrectedSets(context, input.layers, problems.splice(0)));
+  const manualChanges = readManualChoice(context.flags);
+  return { chart, skips, manualChanges, input, files, layers };
+}

@@ -1,0 +1,64 @@
+import type { Problem } from '../../base/errors.ts';
+import { parseDuration } from '../../cli/duration.ts';
+import type { FlagValues } from '../../cli/flag-values.ts';
+import { commandTarget, typedCommand } from '../../cli/own-command.ts';
+import type { Invocation } from '../../cli/parse.ts';
+import { correctName, explainBadName, type NameKind } from '../../values/target-names.ts';
+
+export const defaultNamespace = 'xerv';
+const defaultRequestTimeout = '15s';
+
+/** Namespace, release and time limits from the flags. */
+export interface TargetFlags {
+  readonly namespace: string;
+  readonly release: string;
+  readonly requestTimeoutMilliseconds: number;
+  /** Undefined: the plan computes it. */
+  readonly timeoutSeconds: number | undefined;
+  readonly problems: readonly Problem[];
+}
+
+/** @param invocation for the corrected command after an invalid name */
+export function readTargetFlags(flags: FlagValues, invocation?: Invocation): TargetFlags {
+  const namespace = flags.text('namespace') ?? defaultNamespace;
+  const release = flags.text('release') ?? 'xerv';
+  const problems = findBadNames({ namespace, release }, invocation);
+  const duration = (flag: string, fallback?: string) => {
+    const text = flags.text(flag) ?? fallback;
+    if (text === undefined) return undefined;
+    const milliseconds = parseDuration(text);
+    if (milliseconds === undefined)
+      problems.push({
+        message: `--${flag} cannot be "${text}"`,
+        next: 'Give a duration such as 90s or 10m',
+      });
+    return milliseconds;
+  };
+  const requestTimeoutMilliseconds = duration('request-timeout', defaultRequestTimeout) ?? 0;
+  const timeout = duration('timeout');
+  return {
+    namespace,
+    release,
+    requestTimeoutMilliseconds,
+    timeoutSeconds: timeout === undefined ? undefined : Math.ceil(timeout / 1000),
+    problems,
+  };
+}
+
+function findBadNames(
+  names: Readonly<Record<NameKind, string>>,
+  invocation: Invocation | undefined,
+): Problem[] {
+  const corrected = { ...names };
+  const problems: Problem[] = [];
+  for (const kind of ['namespace', 'release'] as const) {
+    const why = explainBadName(kind, names[kind]);
+    if (why === undefined) continue;
+    problems.push({ message: `--${kind} cannot be "${names[kind]}"`, why, where: `--${kind}` });
+    corrected[kind] = correctName(kind, names[kind]);
+  }
+  const last = problems.at(-1);
+  if (!last || !invocation || Object.values(corrected).includes('')) return problems;
+  const command = typedCommand(commandTarget(invocation, corrected));
+  return problems.with(-1, { ...last, next: `With a valid name: ${command}` });
+}

@@ -1,0 +1,182 @@
+import type { Problem } from '../../base/errors.ts';
+import { collect } from '../../base/refuse.ts';
+import { serverNames, servers } from '../../base/servers.ts';
+import { commandTarget, typedCommand } from '../../cli/own-command.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { readTextFile } from '../../files/read-text.ts';
+import { questions } from '../../questions/catalogue.ts';
+import { flagOf } from '../../questions/question.ts';
+import { onCluster } from '../../shell/cluster-commands.ts';
+import { chain, mapCalls } from '../../shell/command.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import type { ValuesDocument } from '../../values/document.ts';
+import { parseHeader } from '../../values/header.ts';
+import { type Layer, type Layers, userValues } from '../../values/layers.ts';
+import { coalesce } from '../../values/merge.ts';
+import type { PresetFile } from '../../values/presets.ts';
+import type { Values } from '../../values/schema/index.ts';
+import { parseValuesFile, type Shell } from '../../values/values-file.ts';
+import type { OwnedFile } from '../values-file/values-owner.ts';
+import { readPipelineFlags } from './pipeline-input.ts';
+import { readPreset, readPresets, unknownPreset } from './preset-files.ts';
+
+/** The values of an invocation, without `--set` and its variants. */
+export interface ValuesInput {
+  /** From the weakest to the strongest: presets, files, question flags, the pipeline. */
+  readonly layers: readonly Layer[];
+  readonly presets: readonly PresetFile[];
+  /** The strongest file, on which the written values file is based. */
+  readonly topmostFile: { readonly path: string; readonly document: ValuesDocument } | undefined;
+  readonly warnings: readonly Problem[];
+}
+
+/**
+ * Reads presets, values files, question flags and the pipeline.
+ * @param problems receives all problems
+ */
+export async function readValuesInput(
+  context: CommandContext,
+  problems: Problem[],
+): Promise<ValuesInput & { readonly files: readonly OwnedFile[] }> {
+  const [presets, files] = await Promise.all([
+    readNamedPresets(context, problems),
+    readFiles(context, problems),
+  ]);
+  const layers: Layers = [
+    ...presets.map(({ name, values }): Layer => ({ origin: { kind: 'preset', name }, values })),
+    ...files.map(
+      ({ path, document }): Layer => ({
+        origin: { kind: 'file', path },
+        values: document.toTree(),
+      }),
+    ),
+    ...readQuestionFlags(context, problems),
+    ...(await readPipelineFlags(context, problems)),
+  ];
+  problems.push(...findConflicts(context, layers));
+  return {
+    presets,
+    layers,
+    files,
+    topmostFile: files.at(-1),
+    warnings: files.flatMap(({ warnings }) => warnings),
+  };
+}
+
+/** Says what is odd about the files, for commands without a review. */
+export function sayWarnings({ say }: CommandContext, { warnings }: ValuesInput): void {
+  for (const { message } of warnings) say(`Warning: ${message}\n`);
+}
+
+async function readNamedPresets(
+  { flags, packageRoot }: CommandContext,
+  problems: Problem[],
+): Promise<readonly PresetFile[]> {
+  const names = flags.list('preset');
+  const presets = await Promise.all(names.map((name) => readPreset(packageRoot, name)));
+  const missing = names.filter((_, index) => presets[index] === undefined);
+  if (missing.length > 0) {
+    const known = (await readPresets(packageRoot)).map(({ name }) => name);
+    problems.push(...missing.map((name) => unknownPreset(name, known)));
+  }
+  return presets.filter((preset) => preset !== undefined);
+}
+
+async function readFiles(context: CommandContext, problems: Problem[]) {
+  const paths = context.flags.list('values');
+  if (paths.filter((path) => path === '-').length > 1)
+    problems.push({ message: 'Standard input can be read only once.', where: '--values -' });
+  if (paths.length === 0) return [];
+  const bundled = context.flags.text('chart') === undefined;
+  const read = await Promise.all(
+    paths.map(async (path) => {
+      const text = await collect(() => readTextFile(path, { stdin: context.stdin }), problems);
+      if (text === undefined) return undefined;
+      const name = path === '-' ? 'standard input' : path;
+      const parsed = parseValuesFile(text, name, bundled, shellFor(context, path));
+      if (parsed.ok)
+        return {
+          path,
+          owner: parseHeader(text),
+          document: parsed.document,
+          warnings: parsed.warnings,
+        };
+      problems.push(...parsed.problems);
+      return undefined;
+    }),
+  );
+  return read.filter((file) => file !== undefined);
+}
+
+/** How the typed command reads a file through another program. */
+function shellFor({ invocation, env }: CommandContext, path: string): Shell {
+  const given = invocation.flags.list('values');
+  const values = given.map((one) => (one === path ? '-' : one));
+  const target = commandTarget(invocation);
+  const command = typedCommand(target, { values });
+  // Standard input can be read only once.
+  const isFree = path === '-' || !given.includes('-');
+  return {
+    file: path === '-' ? 'FILE' : path,
+    through: (line) =>
+      isFree
+        ? chain(onCluster(target, line), '|', command)
+        : mapCalls(onCluster(target, line), (call) => ({ ...call, output: 'FILE' })),
+    environment: env,
+  };
+}
+
+/**
+ * Decides between the bundled server and an address: an argument wins over a variable.
+ * @returns the flags to ignore
+ */
+function findOverruled({ flags, invocation }: CommandContext, problems: Problem[]): string[] {
+  return serverNames.flatMap((server) => {
+    const bundled = `${server}-bundled`;
+    if (flags.answer(bundled) !== 'true') return [];
+    return [`${server}-url`, `${server}-secret`]
+      .filter((address) => flags.answer(address))
+      .flatMap((address) => {
+        const variables = [bundled, address].filter((flag) => invocation.fromEnvironment.has(flag));
+        if (variables.length !== 1)
+          problems.push({
+            message: `--${bundled} runs a new ${servers[server].product}, but --${address} names yours.`,
+            next: 'Leave out one of them.',
+            where: `--${bundled}`,
+          });
+        return variables;
+      });
+  });
+}
+
+function readQuestionFlags(context: CommandContext, problems: Problem[]): readonly Layer[] {
+  const { flags } = context;
+  const overruled = findOverruled(context, problems);
+  return questions.flatMap((question): Layer[] => {
+    const text = flags.answer(question.flag);
+    if (text === undefined || overruled.includes(question.flag)) return [];
+    const flag = flagOf(question, text);
+    const answer = question.write(text);
+    if (answer.ok) {
+      const { values, replaces } = answer;
+      return [{ origin: { kind: 'flag', flag }, values, ...(replaces && { replaces }) }];
+    }
+    problems.push({ ...answer.problem, where: flag });
+    return [];
+  });
+}
+
+/** Question flags that other given values would override. */
+function findConflicts({ flags }: CommandContext, layers: Layers): readonly Problem[] {
+  const given = questions.flatMap(({ flag, conflict }) => {
+    const answer = conflict && flags.answer(flag);
+    return conflict && answer !== undefined ? [{ flag, answer, conflict }] : [];
+  });
+  if (given.length === 0) return [];
+  // As the templates see them.
+  const values: unknown = coalesce(chartDefaults, userValues(layers));
+  return given.flatMap(({ flag, answer, conflict }) => {
+    const problem = conflict(answer, values as Values);
+    return problem ? [{ ...problem, where: `--${flag}` }] : [];
+  });
+}

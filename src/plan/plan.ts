@@ -1,0 +1,295 @@
+import { runHelm } from '../apply/steps/run-helm.ts';
+import type { SteppedPlan } from '../apply/steps/step.ts';
+import { isNewerChart } from '../base/bundled-chart.ts';
+import type { Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { servers } from '../base/servers.ts';
+import { limitsNote } from '../base/xerv-features.ts';
+import type { Finding } from '../checks/types.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import { Manifest } from '../cluster/objects/manifest.ts';
+import type { CommandContext } from '../command-context.ts';
+import { reviewRows, type SectionSummary } from '../questions/describe.ts';
+import { changesPods, type Preview } from '../release/preview.ts';
+import { describeFailure } from '../release/record/describe-state.ts';
+import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  ranBefore,
+  readRevisions,
+  stateOf,
+} from '../release/record/working-revisions.ts';
+import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
+import { findOutdated } from '../release/start-inputs/outdated.ts';
+import type { ApplyPlan } from '../release/types.ts';
+import { notesBetween, versionOf } from '../release/upgrade-notes.ts';
+import { claimsToProtect } from '../release/volumes/claims.ts';
+import { type Difference, diffTrees } from '../values/diff.ts';
+import { coalesce, mergeTrees } from '../values/merge.ts';
+import type { Values } from '../values/schema/index.ts';
+import type { ExtractedSecrets } from '../values/secrets.ts';
+import type { Tree } from '../values/tree.ts';
+import { type Judgement, judge } from './check-draft.ts';
+import { compareWithLive } from './compare/compare.ts';
+import type { LiveObject } from './compare/objects.ts';
+import type { Draft, DraftInput } from './draft.ts';
+import { recordSkips } from './finding-problems.ts';
+import { typedValuesFor } from './input/chart.ts';
+import { type Skips, skipFindings } from './input/skips.ts';
+import type { ValuesInput } from './input/values-input.ts';
+import { ownedProblems } from './owned-release.ts';
+import type { Session } from './session.ts';
+import { describeTotals } from './totals.ts';
+import { makeKeepingDraft } from './values/manual-changes.ts';
+import { findNoEffect } from './values/no-effect.ts';
+import { otherValues } from './values/other-values.ts';
+import { findCompleteFiles } from './values-file/edit-files.ts';
+import { planValuesFile } from './values-file/values-file.ts';
+
+/** The values to plan, and what else to find out. */
+export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState'> {
+  readonly input: ValuesInput;
+  readonly skips: Skips;
+  /** `upgrade` refuses if nothing is installed; undefined chooses by what is installed. */
+  readonly action: ApplyPlan['action'] | undefined;
+  /** Whether the change also writes a values file. */
+  readonly writesValuesFile: boolean;
+  /** Whether to look for values that change no object: up to eight more renderings. */
+  readonly findsNoEffect: boolean;
+}
+
+/**
+ * An install, upgrade or rollback with all that is known before the consent. The user reviews exactly
+ * this. A failed check forbids it: see `findingProblems`.
+ */
+export type Plan = SteppedPlan & {
+  readonly session: Session;
+  readonly preview: Preview;
+  /** The user's choices by section; empty for another chart. */
+  readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
+  /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
+  readonly otherValues: readonly string[];
+  /** What all pods and volumes request, beside what is free. */
+  readonly totals?: readonly string[];
+  /** What XERV cannot do yet; only before a first install. */
+  readonly limits?: string;
+  /** What changed behind its name after the pods started. Also among the notices. */
+  readonly outdated?: readonly string[];
+  /** With skipped failures marked. */
+  readonly findings: readonly Finding[];
+  /** Differences from the live values, without secrets. */
+  readonly changes: readonly Difference[];
+  /** Other warnings before the consent. */
+  readonly notices: readonly string[];
+};
+
+/** The plan of an install or upgrade, which can also be saved. */
+export interface DraftPlan extends Extract<Plan, ApplyPlan> {
+  readonly draft: Draft;
+  /** The live objects that the plan was compared with, by `Kind/name`. */
+  readonly liveObjects: ReadonlyMap<string, LiveObject>;
+  /** Changed values that affect no object; empty unless `findsNoEffect`. */
+  readonly noEffect: readonly string[];
+}
+
+/**
+ * Makes the plan for `plan`, `install`, `upgrade` and the wizard's review: renders for this cluster, runs
+ * the checks, and compares the result with the live objects. Writes nothing and leaves the session open.
+ * Failed checks are in `findings`, not thrown.
+ * @throws DeployError with every problem: 2 if the values or a file are wrong, 3 if the cluster does not
+ *   answer
+ */
+export async function makePlan(
+  context: CommandContext,
+  session: Session,
+  input: PlanInput,
+): Promise<DraftPlan> {
+  const draft = await makeKeepingDraft(context, session, input);
+  const { target } = session;
+  const { live, copy, values } = draft;
+  const before = (live ?? copy)?.values as Tree | undefined;
+  const action = live ? 'upgrade' : 'install';
+  const problems: Problem[] = [];
+  const complete = await findCompleteFiles(context, draft, input.input);
+  const [judgement, others, written] = await Promise.all([
+    judge(context, draft, input.action ?? action),
+    live || isTargetTyped(context) ? [] : describeOtherInstalls(draft.api, target, context.signal),
+    input.writesValuesFile
+      ? planValuesFile(context, target, input.input, values, problems, { live: before, complete })
+      : undefined,
+  ]);
+  refuseProblems(exitCodes.usage, [...judgement.problems, ...problems]);
+  const findings = skipFindings(judgement.findings, input.skips);
+  const plan = toApplyPlan(draft, judgement, findings, written?.file);
+  const changes = diffTrees(before ?? {}, values);
+  const [compared, noEffect, revisions] = await Promise.all([
+    compareWithLive(
+      { ...session, api: draft.api },
+      {
+        plan,
+        tried: judgement.tried,
+        serverSide: judgement.serverSide,
+        changesValues: changes.length > 0,
+      },
+      context.signal,
+    ),
+    input.findsNoEffect ? findNoEffect(context, draft, plan.manifest.objects) : [],
+    live && draft.state.history && readRevisions(session, draft.state.history, context.signal),
+  ]);
+  context.signal.throwIfAborted();
+  refuseProblems(
+    exitCodes.unfit,
+    await ownedProblems(draft.api, target, live, compared.steps, context.signal),
+  );
+  const keepsPods = live && !compared.preview.objects.some(changesPods);
+  const outdated = keepsPods
+    ? await findOutdated(draft.api, target, live, context.signal)
+    : undefined;
+  const fallback = revisions && lastWorkingRevision(revisions);
+  const makesRevision = compared.steps.some(({ run }) => run === runHelm);
+  return {
+    session,
+    draft,
+    ...plan,
+    steps: compared.steps,
+    editFiles: written?.editFiles ?? [],
+    ranBefore: fallback,
+    forgotten: compared.preview.forgotten,
+    preview: {
+      ...compared.preview,
+      upgradeNotes: notesOf(draft, plan.manifest),
+      ...(fallback !== undefined &&
+        (makesRevision || fallback !== live?.revision) && {
+          wayBack: ownCommand(target, 'rollback', String(fallback)),
+        }),
+    },
+    liveObjects: compared.live,
+    choices: choicesOf(draft),
+    otherValues: otherValues(draft),
+    ...(outdated?.isOutdated && { outdated: outdated.notices }),
+    totals: await describeTotals(plan.manifest.objects, judgement.cluster),
+    ...(!live &&
+      draft.chart.bundled && {
+        limits: limitsNote(typedValuesFor(draft.chart, draft.effective)),
+      }),
+    findings,
+    noEffect,
+    changes,
+    notices: [
+      ...others,
+      ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
+      ...describeOlderChart(draft),
+      ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
+      ...draft.overrides.notices,
+      ...input.input.warnings.map(({ message }) => message),
+      ...describeTaken(draft.taken),
+      ...(written?.notices ?? []),
+    ],
+  };
+}
+
+/** Whoever types a namespace or a release wants one more install, and needs no warning of the others. */
+function isTargetTyped({ invocation: { flags, fromEnvironment } }: CommandContext): boolean {
+  return ['namespace', 'release'].some(
+    (name) => flags.text(name) !== undefined && !fromEnvironment.has(name),
+  );
+}
+
+/** @param stays values that the change leaves as they are in the cluster, whatever it asks for */
+export function choicesOf(
+  { chart, chartDefaults, appVersion, effective, live }: Draft,
+  stays: Tree = {},
+): Plan['choices'] {
+  if (!chart.bundled) return [];
+  const read = (values: Tree, version: string) =>
+    withTag(typedValuesFor(chart, mergeTrees(values, stays)), version);
+  return reviewRows(
+    read(effective, appVersion),
+    live && read(coalesce(chartDefaults, live.values as Tree), live.appVersion),
+  );
+}
+
+/** Without a tag the chart uses its own version of XERV, which another revision may not have. */
+function withTag(values: Values, version: string): Values {
+  const { image } = values;
+  return image.tag || image.digest ? values : { ...values, image: { ...image, tag: version } };
+}
+
+function toApplyPlan(
+  { session, chart, values, secrets, live, copy, state }: Draft,
+  { manifest = new Manifest(''), tried }: Judgement,
+  findings: readonly Finding[],
+  valuesFile: ApplyPlan['valuesFile'],
+): ApplyPlan {
+  const { objects } = manifest;
+  const description = recordSkips(findings);
+  return {
+    action: live ? 'upgrade' : 'install',
+    target: session.target,
+    chart,
+    values,
+    createNamespace: state.namespace === 'absent',
+    secrets,
+    live,
+    copy,
+    manifest,
+    claimsToKeep: claimsToProtect(live, objects),
+    forceConflicts: tried.some(({ isContested }) => isContested),
+    takesOver: findings.some(({ check, status }) => check === 'XV-906' && status === 'warn'),
+    closedWays: Object.fromEntries(
+      findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
+    ),
+    timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
+    ...(description === undefined ? {} : { description }),
+    valuesFile,
+  };
+}
+
+/** The notes on what a newer chart or server changes for the live release. */
+function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: Manifest) {
+  if (!live || chartName !== live.chartName) return [];
+  return notesBetween(versionOf(live), { chartVersion, values, objects });
+}
+
+/** For another chart a notice is enough, since the user chose it. For ours, XV-904 needs consent. */
+function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
+  if (chart.bundled || !live || !isNewerChart(live.chartVersion, chartVersion)) return [];
+  return [
+    `This takes the release back from chart ${live.chartVersion} to ${chartVersion}. An older XERV may not read the data of a newer one.`,
+  ];
+}
+
+/** Warns of a live revision that has not run: its values may be the reason. */
+function describeBase(
+  revisions: Revisions,
+  target: Session['target'],
+  startsFromLive: boolean,
+  makesRevision: boolean,
+): string[] {
+  const { newest: live, isUnfinished } = revisions;
+  if (stateOf(revisions, live.revision) !== 'failed') {
+    if (!isUnfinished || !makesRevision) return [];
+    const keeps = startsFromLive ? ' and starts from its values' : '';
+    return [
+      `The rollout of revision ${live.revision} is not finished. This change replaces it${keeps}.`,
+    ];
+  }
+  if (!startsFromLive) return [describeFailure(revisions)];
+  const ran = ranBefore(revisions);
+  const start = `Revision ${live.revision} failed. This starts from its values`;
+  if (ran === undefined) return [`${start}.`];
+  const back = ownCommand(target, 'rollback', String(ran));
+  return [
+    `${start}, not those of revision ${ran}, which ran before. To start from that one, roll back: ${back}`,
+  ];
+}
+
+function describeTaken(taken: ExtractedSecrets['taken']): string[] {
+  return taken.map(({ backend, origin }) =>
+    origin.kind === 'live'
+      ? `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`
+      : `The ${servers[backend].product} URL has a password: it goes into a Secret, not into the values.`,
+  );
+}

@@ -1,0 +1,155 @@
+import { pipelineSteps } from '../apply/steps/keep-pipelines.ts';
+import { restartWorkload, rollsByItself } from '../apply/steps/restart-pods.ts';
+import { type Step, shownSteps } from '../apply/steps/step.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { refuseProblems } from '../base/refuse.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import type { CommandContext } from '../command-context.ts';
+import { findForgotten, findNewPipeline } from '../release/pipelines/forgotten.ts';
+import { readStash } from '../release/pipelines/stash.ts';
+import type { Disruption } from '../release/preview.ts';
+import { findOtherReleases } from '../release/record/find-other-releases.ts';
+import {
+  isInstalled,
+  nothingInstalled,
+  releaseStateProblems,
+} from '../release/record/release-state.ts';
+import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
+import { readSnapshot, releaseShape } from '../release/rollout/read-snapshot.ts';
+import { isCurrentPod, isPodReady, type WorkloadSnapshot } from '../release/rollout/snapshot.ts';
+import { findOutdated } from '../release/start-inputs/outdated.ts';
+import type { Target } from '../release/target.ts';
+import { kubectlCommand } from '../shell/cluster-commands.ts';
+import { watchStep } from './choose-steps.ts';
+import { describeRolling } from './compare/disruption.ts';
+import { readLiveState } from './live-state.ts';
+import type { Plan } from './plan.ts';
+import type { Session } from './session.ts';
+
+/**
+ * Plans a restart of the pods as they are: it makes no revision, and keeps manual changes. Writes nothing.
+ * @throws DeployError (3) if new pods cannot start
+ */
+export async function makeRestartPlan({ signal }: CommandContext, session: Session): Promise<Plan> {
+  const { api, target } = session;
+  const { namespace } = target;
+  const { live, workloads } = await readRelease(session, signal);
+  const { manifest } = live;
+  const outdated = await findOutdated(api, target, live, signal, workloads);
+  // A bundled server loses its data, so it restarts only for a new password.
+  const chosen = workloads.filter(
+    (one) => one.replicas > 0 && (!one.server || outdated.affected.includes(one)),
+  );
+  refuseProblems(exitCodes.unfit, [
+    ...(chosen.length === 0
+      ? [{ message: 'XERV is scaled to zero: there is no pod to restart.' }]
+      : []),
+    ...chosen.flatMap((one) => workloadProblems(one, target)),
+    ...outdated.missing.map((message) => ({ message })),
+  ]);
+  const pods = chosen.flatMap((one) => one.pods);
+  const [forgotten, stashed] = await Promise.all([
+    findForgotten(session, { target, wanted: manifest.objects, pods }, signal),
+    readStash(api, target, signal),
+  ]);
+  signal.throwIfAborted();
+  const { before, after } = pipelineSteps(target, { forgotten, stashed, pods });
+  const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
+  const restarts = chosen.toReversed().map(
+    (one): Step => ({
+      step: `restart the pods of ${one.kind} ${one.name}`,
+      why: 'pods read Secrets and ConfigMaps only when they start',
+      writes: true,
+      stops: one.pods.map(({ metadata }) => metadata.name),
+      precondition: (deps) => findNewPipeline(deps, namespace, one.pods, forgotten),
+      run: (change) => restartWorkload(change, one),
+    }),
+  );
+  const steps = [...before, ...restarts, watchStep(timeoutSeconds), ...after];
+  const action = 'restart';
+  return {
+    ...{ action, session, target, live, manifest, steps, forgotten, timeoutSeconds },
+    ...{ createNamespace: false, secrets: [], claimsToKeep: [], valuesFile: undefined },
+    ...{ otherValues: [], findings: [], changes: [] },
+    choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
+    notices: chosen.flatMap(describeRisks),
+    preview: {
+      ...{ action, target, objects: [], data: [], ...(forgotten && { forgotten }) },
+      disruption: chosen.map(disruptionOf),
+      steps: shownSteps(steps),
+    },
+  };
+}
+
+async function readRelease(session: Session, signal: AbortSignal) {
+  const { api, access, target } = session;
+  const { history, problems } = (await readLiveState(session, signal)).state;
+  refuseProblems(exitCodes.unfit, problems);
+  if (!isInstalled(history)) {
+    const elsewhere = await findOtherReleases(session, target, signal);
+    throw new DeployError(exitCodes.unfit, nothingInstalled(target, 'restart', elsewhere));
+  }
+  const now = session.now();
+  refuseProblems(
+    exitCodes.unfit,
+    releaseStateProblems({ target, action: 'restart', chartName: 'xerv', history, now }),
+  );
+  const live = history.newest;
+  const read = await readSnapshot(
+    api,
+    target.namespace,
+    releaseShape(live.manifest.objects),
+    signal,
+  );
+  if (!read.ok)
+    throw new DeployError(
+      exitCodes.unfit,
+      describeApiFailure(read.failure, { doing: 'read the pods', access }),
+    );
+  return { live, workloads: read.value.workloads };
+}
+
+function workloadProblems({ kind, name, live }: WorkloadSnapshot, target: Target): Problem[] {
+  if (!live)
+    return [
+      {
+        message: `${kind} ${name} is missing.`,
+        next: `Create it again: ${ownCommand(target, 'upgrade')}`,
+      },
+    ];
+  if (!live.spec.paused) return [];
+  const resume = kubectlCommand(target, 'rollout', 'resume', `deployment/${name}`);
+  return [
+    { message: `${kind} ${name} is paused, so it replaces no pod.`, next: `Resume it: ${resume}` },
+  ];
+}
+
+function disruptionOf(one: WorkloadSnapshot): Disruption {
+  const workload = `${one.kind}/${one.name}`;
+  if (one.live && rollsByItself(one))
+    return describeRolling(workload, one.live, one.replicas, false);
+  return {
+    workload,
+    restarts: one.pods.length,
+    atOnce: 1,
+    message: 'all pods to restart, 1 at a time, highest first',
+  };
+}
+
+function describeRisks(one: WorkloadSnapshot): string[] {
+  const unready = one.pods.filter((pod) => !isPodReady(pod)).map(({ metadata }) => metadata.name);
+  return [
+    ...(one.pods.every((pod) => isCurrentPod(one, pod))
+      ? []
+      : [
+          `The last rollout of ${one.name} is not finished. New pods get its settings, not those of the older pods.`,
+        ]),
+    ...(one.kind === 'StatefulSet' && unready.length > 0
+      ? [
+          `Not ready: ${unready.join(', ')}. While another member restarts, Raft may lose its majority.`,
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,68 @@
+import { type ServerName, serverOf, servers, urlKey } from '../../base/servers.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { backendOf } from '../../cluster/objects/manifest.ts';
+import { secret } from '../../cluster/objects/objects.ts';
+import type { ReadApi, Release } from '../../cluster/types.ts';
+import { isBundled } from '../../values/bundled-server.ts';
+import { connectionPaths } from '../../values/secrets.ts';
+import { getNode } from '../../values/tree.ts';
+
+/** Warns if a rollback makes XERV log in to its backend as it did before a rotation. */
+export async function describeFormerPassword(
+  api: ReadApi,
+  live: Release,
+  goal: Release,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const server = serverOf(backendOf(goal.manifest.objects));
+  if (!server || server !== backendOf(live.manifest.objects)) return [];
+  // A bundled server returns together with its password.
+  if (isBundled(goal.values, server)) return [];
+  const [current, former] = [sourceOf(live, server), sourceOf(goal, server)];
+  if (JSON.stringify(current) === JSON.stringify(former)) return [];
+  const [now, then] = await Promise.all(
+    [current, former].map((one) => readLogin(api, live.namespace, one, signal)),
+  );
+  const isKnown = now !== undefined && then !== undefined;
+  if (isKnown && now === then) return [];
+  const { product } = servers[server];
+  if (then === '') return [`Revision ${goal.revision} connects to ${product} without a password.`];
+  const from = former.name ? `, from Secret ${former.name}` : '';
+  return [
+    `This ${isKnown ? 'returns' : 'may return'} to the previous ${product} password${from}. Make sure that ${product} still accepts it.`,
+  ];
+}
+
+/** Where a revision takes its URL from: a key of a Secret, or the values. */
+interface UrlSource {
+  readonly name: string;
+  readonly key: string;
+  readonly url: string;
+}
+
+function sourceOf({ values }: Release, server: ServerName): UrlSource {
+  const at = connectionPaths(server);
+  return {
+    name: String(getNode(values, at.existingSecret) ?? ''),
+    key: String(getNode(values, ['dispatch', server, 'existingSecretKey']) || urlKey),
+    url: String(getNode(values, at.url) ?? ''),
+  };
+}
+
+/** @returns the URL's user and password; undefined if its Secret cannot be read */
+async function readLogin(
+  api: ReadApi,
+  namespace: string,
+  { name, key, url }: UrlSource,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const loginOf = (text: string) => /\/\/([^/]*)@/.exec(text)?.[1] ?? '';
+  if (!name) return loginOf(url);
+  const read = await api.get(
+    `${paths.secrets(namespace)}/${encodeURIComponent(name)}`,
+    secret,
+    signal,
+  );
+  const encoded = read.ok ? read.value.data[key] : undefined;
+  return encoded === undefined ? undefined : loginOf(Buffer.from(encoded, 'base64').toString());
+}

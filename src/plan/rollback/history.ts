@@ -1,0 +1,100 @@
+import { inParallel } from '../../base/in-parallel.ts';
+import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
+import type { Palette } from '../../plain/palette.ts';
+import { formatTable } from '../../plain/table.ts';
+import { changedChoices } from '../../questions/describe.ts';
+import {
+  type RevisionState,
+  readRevisions,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
+import type { ReleaseReader } from '../../release/types.ts';
+import { typedValues } from '../../values/chart-values.ts';
+import { coalesce } from '../../values/merge.ts';
+import type { Tree } from '../../values/tree.ts';
+import { otherValues } from '../values/other-values.ts';
+
+/** A row of `history`. Null means that its record could not be read. */
+interface HistoryEntry {
+  readonly revision: number;
+  /** RFC 3339. */
+  readonly updated: string | null;
+  readonly state: RevisionState;
+  /** helm's status. */
+  readonly status: string;
+  readonly chartVersion: string | null;
+  readonly change: string | null;
+}
+
+/** How many of helm's records to read at a time. */
+const parallelReads = 5;
+
+/** Describes every revision that helm keeps, oldest first. */
+export async function readHistory(
+  deps: Pick<ReleaseReader, 'api' | 'releases'>,
+  history: ReleaseHistory,
+  signal: AbortSignal,
+): Promise<readonly HistoryEntry[]> {
+  const { namespace, name } = history.newest;
+  const kept = history.revisions.toReversed();
+  const [revisions, records] = await Promise.all([
+    readRevisions(deps, history, signal),
+    inParallel(kept, parallelReads, async ({ revision }) => {
+      const read = await deps.releases.revision({ namespace, name, revision }, signal);
+      return read.ok ? read.value : undefined;
+    }),
+  ]);
+  return kept.map(({ revision, status }, index) => {
+    const record = records[index];
+    return {
+      revision,
+      updated: record?.updated ?? null,
+      state: stateOf(revisions, revision),
+      status,
+      chartVersion: record?.chartVersion ?? null,
+      change: record ? describeRevision(record, records[index - 1]) : null,
+    };
+  });
+}
+
+export function formatHistory(entries: readonly HistoryEntry[], palette: Palette): string {
+  const rows = entries.map(({ revision, updated, state, status, change }) => [
+    String(revision),
+    updated ? formatDate(updated) : '-',
+    /^(?:pending|uninstall)/.test(status) ? status : state,
+    change?.replaceAll(/\s*\n\s*/g, ' ') ?? 'its record could not be read',
+  ]);
+  const hasUnknown = rows.some(([, , state]) => state === 'unknown');
+  const legend = hasUnknown ? '\nunknown: nobody saw its pods become ready.\n' : '';
+  return formatTable(['REVISION', 'DATE', 'STATE', 'CHANGE'], rows, palette) + legend;
+}
+
+/** `23 Dec, 14:07`; of another year without the time. */
+export function formatDate(text: string): string {
+  const date = new Date(text);
+  const isThisYear = date.getFullYear() === new Date().getFullYear();
+  return date.toLocaleString('en-GB', {
+    ...{ day: '2-digit', month: 'short' },
+    ...(isThisYear ? { hour: '2-digit', minute: '2-digit' } : { year: 'numeric' }),
+  });
+}
+
+/** What a revision changed. */
+function describeRevision(record: StoredRelease, before: StoredRelease | undefined): string {
+  const { chartVersion, appVersion, revision, description } = record;
+  const [, restored] = /^Rollback to (\d+)/.exec(description) ?? [];
+  if (restored) return `back to revision ${restored}`;
+  if (!before) return revision === 1 ? 'the first install' : `chart ${chartVersion}`;
+  const chart = { reference: 'xerv', bundled: true };
+  const chartDefaults = record.chartValues as Tree;
+  const [effective, former] = [record, before].map(({ values }) =>
+    coalesce(chartDefaults, values as Tree),
+  ) as [Tree, Tree];
+  const changes = [
+    ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
+    ...(appVersion === before.appVersion ? [] : [`XERV ${appVersion}`]),
+    ...changedChoices(typedValues(effective), typedValues(former)),
+    ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
+  ];
+  return changes.join(', ') || 'the same values';
+}

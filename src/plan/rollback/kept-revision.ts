@@ -1,0 +1,67 @@
+import { rmSync } from 'node:fs';
+import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { DeployError } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { Cleanup } from '../../files/cleanup.ts';
+import type { Chart } from '../../release/types.ts';
+import { mergeTrees } from '../../values/merge.ts';
+import type { Tree } from '../../values/tree.ts';
+import { renderDraft } from '../check-draft.ts';
+import type { Draft } from '../draft.ts';
+import { readManualValues } from '../values/manual-changes.ts';
+
+/** An earlier revision with other values, and the chart to apply them with. */
+export interface KeptRevision extends StoredRelease {
+  readonly chart: Chart;
+}
+
+/**
+ * Adds what was changed by hand to the values of an earlier revision, and renders them with the
+ * chart that made it, which helm keeps in its record.
+ * @param draft the revision, in the form that the checks read
+ * @returns undefined if a rollback would take back nothing
+ * @throws DeployError (3) if the record cannot be read
+ */
+export async function keepInRevision(
+  context: CommandContext,
+  draft: Draft,
+  revision: StoredRelease,
+): Promise<KeptRevision | undefined> {
+  const { session, live } = draft;
+  const kept = await readManualValues(context, draft, 'rollback', revision);
+  if (!kept) return undefined;
+  const read = await session.releases.chart(revision, context.signal);
+  if (!read.ok) {
+    const doing = `read the chart of revision ${revision.revision}`;
+    const problem = describeApiFailure(read.failure, { doing, access: session.access });
+    throw new DeployError(exitCodes.unfit, problem);
+  }
+  const reference = await writeChart(read.value, context.cleanup);
+  const chart = { reference, bundled: false };
+  const values = mergeTrees(revision.values as Tree, kept);
+  const manifest = await renderDraft({ ...draft, chart, values }, context.signal);
+  // An upgrade goes on as the newest revision was applied.
+  const { applyMethod: _, ...rest } = revision;
+  const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
+  return { ...rest, ...method, chart, values, manifest };
+}
+
+/** Writes a chart's files to a folder that lasts as long as this process. */
+async function writeChart(
+  files: Readonly<Record<string, string>>,
+  cleanup: Cleanup,
+): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'xerv-chart-'));
+  cleanup.add(() => rmSync(folder, { recursive: true, force: true }));
+  for (const [name, text] of Object.entries(files)) {
+    const path = join(folder, name);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, text);
+  }
+  return folder;
+}

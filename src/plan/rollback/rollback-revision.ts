@@ -1,0 +1,79 @@
+import { DeployError, type Problem } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
+import { copiedFrom } from '../../release/record/copied-record.ts';
+import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
+import type { Target } from '../../release/target.ts';
+import type { ReleaseReader } from '../../release/types.ts';
+
+/**
+ * Reads the revision to roll back to.
+ * @param wanted by default the last earlier revision that worked
+ * @throws DeployError (3) if there is none
+ */
+export async function readRollbackRevision(
+  { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
+  target: Target,
+  history: ReleaseHistory,
+  wanted: number | undefined,
+  signal?: AbortSignal,
+): Promise<StoredRelease> {
+  const { namespace, release: name } = target;
+  const { newest } = history;
+  const revision = wanted ?? ranBefore(history);
+  if (revision === undefined) throw refuse(noneRan(target, history));
+  if (revision === newest.revision)
+    throw refuse({
+      message: `Release ${name} is at revision ${revision} already.`,
+      next: describeEarlier(history),
+    });
+  const read = await releases.revision({ namespace, name, revision }, signal);
+  if (!read.ok) {
+    const doing = `read revision ${revision} of release ${name}`;
+    throw refuse(describeApiFailure(read.failure, { doing, access }));
+  }
+  if (!read.value)
+    throw refuse({
+      message: `helm keeps no revision ${revision} of release ${name}.`,
+      next: describeEarlier(history),
+    });
+  const origin = copiedFrom(read.value);
+  if (origin !== undefined)
+    throw refuse({
+      message: `Revision ${revision} of release ${name} was copied from namespace ${origin}.`,
+      why: 'A rollback to it would change XERV there, not here.',
+      next: describeEarlier(history),
+    });
+  const { chartName, chartVersion } = read.value;
+  if (chartName !== newest.chartName)
+    throw refuse({
+      message: `Revision ${revision} is of another chart: ${chartName} ${chartVersion}.`,
+      why: 'A rollback to it would replace XERV.',
+      next: describeEarlier(history),
+    });
+  return read.value;
+}
+
+function refuse(problem: Problem): DeployError {
+  return new DeployError(exitCodes.unfit, problem);
+}
+
+function noneRan(target: Target, history: ReleaseHistory): Problem {
+  const [, before] = history.revisions;
+  const message = `No earlier revision of release ${target.release} is known to have run.`;
+  if (!before) return { message, next: describeEarlier(history) };
+  const command = ownCommand(target, 'rollback', String(before.revision));
+  return { message, why: describeEarlier(history), next: `Choose one: ${command}` };
+}
+
+function describeEarlier(history: ReleaseHistory): string {
+  const earlier = history.revisions.slice(1).map(({ revision }) => {
+    const state = stateOf(history, revision);
+    return state === 'unknown' ? `${revision}` : `${revision} (${state})`;
+  });
+  return earlier.length === 0
+    ? 'helm keeps no earlier revision.'
+    : `helm keeps these earlier revisions: ${earlier.join(', ')}.`;
+}

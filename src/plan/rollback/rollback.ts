@@ -1,0 +1,251 @@
+import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
+import { bundledChartVersion, isNewerChart } from '../../base/bundled-chart.ts';
+import { DeployError, type Problem } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { refuseProblems } from '../../base/refuse.ts';
+import { catalogue } from '../../checks/catalogue.ts';
+import { chartVersionCheck } from '../../checks/cluster/versions.ts';
+import type { Check, Finding } from '../../checks/types.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { ManualChoice } from '../../facts/check-input.ts';
+import type { Preview } from '../../release/preview.ts';
+import { isInstalled, isPending, nothingInstalled } from '../../release/record/release-state.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  readRevisions,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
+import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
+import type { RollbackPlan } from '../../release/types.ts';
+import { type ReleaseVersion, serverVersion, versionOf } from '../../release/upgrade-notes.ts';
+import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
+import { claimsToProtect } from '../../release/volumes/claims.ts';
+import { typedValues } from '../../values/chart-values.ts';
+import { diffTrees } from '../../values/diff.ts';
+import { coalesce } from '../../values/merge.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import type { Tree } from '../../values/tree.ts';
+import { judge } from '../check-draft.ts';
+import { compareWithLive } from '../compare/compare.ts';
+import type { Draft } from '../draft.ts';
+import { type Skips, skipFindings } from '../input/skips.ts';
+import { type LiveState, readLiveState } from '../live-state.ts';
+import { ownedProblems } from '../owned-release.ts';
+import { choicesOf, type Plan } from '../plan.ts';
+import type { Session } from '../session.ts';
+import { planBundledPassword } from '../values/bundled-password.ts';
+import { otherValues } from '../values/other-values.ts';
+import { planValuesFile } from '../values-file/values-file.ts';
+import { describeFormerPassword } from './former-password.ts';
+import { keepInRevision } from './kept-revision.ts';
+import { readRollbackRevision } from './rollback-revision.ts';
+
+/**
+ * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
+ * that need consent. `judgeServer` replaces XV-904.
+ */
+const rollbackChecks: readonly Check[] = catalogue.filter(
+  (check) => check.stopsHelm || (check.needsTypedName && check.id !== 'XV-904'),
+);
+
+interface RollbackRequest {
+  /** What happens to manual changes that the rollback would take back; undefined refuses it. */
+  readonly manualChanges?: ManualChoice | undefined;
+  /** Undefined for the last earlier one that ran. */
+  readonly revision: number | undefined;
+  readonly skips: Skips;
+  /** Called once if the plan has to wait for a running helm, for up to a minute. */
+  readonly onWait?: (message: string) => void;
+}
+
+/**
+ * Plans a rollback, for the command and the wizard. Writes nothing.
+ * @throws DeployError: 3 if there is no such revision, 2 if the values file belongs to another release
+ */
+export async function makeRollbackPlan(
+  context: CommandContext,
+  session: Session,
+  { revision, manualChanges, skips, onWait }: RollbackRequest,
+): Promise<Plan> {
+  const { signal } = context;
+  const { target } = session;
+  const { api, state, served } = await readSettled(session, signal, onWait);
+  refuseProblems(exitCodes.unfit, state.problems);
+  if (!isInstalled(state.history))
+    throw new DeployError(exitCodes.unfit, nothingInstalled(target, 'upgrade', []));
+  const history = await readRevisions(session, state.history, signal);
+  const live = history.newest;
+  const stored = await readRollbackRevision(session, target, history, revision, signal);
+  const read = { session, api, state, served, live, manualChanges };
+  const whole = { ...stored, manifest: withReplicas(stored.manifest, replicasOf(stored)) };
+  const kept =
+    manualChanges === 'keep'
+      ? await keepInRevision(context, toDraft(read, whole), whole)
+      : undefined;
+  const goal = kept ?? whole;
+  const secrets = await planBundledPassword(api, target, goal.values as Tree, signal);
+  const draft = { ...toDraft(read, goal), secrets };
+  const { objects } = goal.manifest;
+  const { tried, serverSide, ...judgement } = await judge(context, draft, 'rollback', {
+    checks: rollbackChecks,
+    revision: goal,
+  });
+  const problems: Problem[] = [];
+  const [values, former] = [goal.values as Tree, live.values as Tree];
+  const input = { topmostFile: undefined };
+  const written = await planValuesFile(context, target, input, values, problems, { live: former });
+  refuseProblems(exitCodes.usage, problems);
+  const plan: RollbackPlan = {
+    action: 'rollback',
+    revision: goal.revision,
+    ...(kept && {
+      changed: {
+        chart: kept.chart,
+        values,
+        description: `Rollback to ${goal.revision}, with manual changes`,
+      },
+    }),
+    target,
+    createNamespace: false,
+    secrets,
+    live,
+    ranBefore: lastWorkingRevision(history),
+    manifest: goal.manifest,
+    lacksReplicas: whole.manifest !== stored.manifest && !kept,
+    claimsToKeep: claimsToProtect(live, objects),
+    forceConflicts: tried.some(({ isContested }) => isContested),
+    timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
+    valuesFile: written.file,
+    editFiles: written.editFiles,
+  };
+  const compared = await compareWithLive(
+    { ...session, api },
+    {
+      plan,
+      tried,
+      serverSide,
+      // The user asked for this revision, so restore it even if nothing differs.
+      changesValues: true,
+    },
+    signal,
+  );
+  signal.throwIfAborted();
+  refuseProblems(exitCodes.unfit, await ownedProblems(api, target, live, compared.steps, signal));
+  const ranLive =
+    stateOf(history, live.revision) === 'ran' ||
+    (history.isUnfinished === false && history.serving === undefined);
+  const usesData = compared.preview.data.some(({ fate }) => fate === 'used');
+  return {
+    session,
+    ...plan,
+    steps: compared.steps,
+    forgotten: compared.preview.forgotten,
+    preview: compared.preview,
+    choices: [revisionLine(goal), ...choicesOf(draft, keptSizes(compared.preview, objects))],
+    otherValues: otherValues(draft),
+    findings: [
+      ...skipFindings(judgement.findings, skips),
+      ...(ranLive && usesData ? judgeServer(versionOf(live), { objects }) : []),
+    ],
+    changes: diffTrees(former, values),
+    notices: [
+      ...describeRevision(goal, history),
+      ...(await describeFormerPassword(api, live, goal, signal)),
+      ...written.notices,
+    ],
+  };
+}
+
+/** How long to wait for a helm that outlived the program that started it, in milliseconds. */
+const longestOrphan = 60_000;
+
+/** Reads the release after a recently started helm had time to end. */
+async function readSettled(
+  session: Session,
+  signal: AbortSignal,
+  onWait: RollbackRequest['onWait'],
+): Promise<LiveState> {
+  for (let isFirst = true; ; isFirst = false) {
+    const live = await readLiveState(session, signal);
+    const newest = live.state.history?.newest;
+    const age = session.now() - Date.parse(newest?.updated ?? '');
+    if (!newest || !isPending(newest.status) || !(age < longestOrphan)) return live;
+    if (isFirst) onWait?.(`Release ${newest.name} is ${newest.status}: waiting for helm to end.`);
+    await session.sleep(1000, signal);
+  }
+}
+
+/** A revision in the form that the checks and the review read. */
+function toDraft(
+  read: Pick<Draft, 'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges'>,
+  { chartVersion, appVersion, chartValues, values }: StoredRelease,
+): Draft {
+  return {
+    ...read,
+    chart: { reference: 'xerv', bundled: true },
+    chartName: 'xerv',
+    chartVersion,
+    appVersion,
+    layers: [],
+    values: values as Tree,
+    chartDefaults: chartValues as Tree,
+    effective: coalesce(chartValues as Tree, values as Tree),
+    secrets: [],
+    taken: [],
+    overrides: { values: {}, notices: [] },
+  };
+}
+
+const replicasOf = ({ chartValues, values }: StoredRelease): number =>
+  typedValues(coalesce(chartValues as Tree, values as Tree)).replicaCount;
+
+/** Volumes cannot shrink: they keep the size that they have, whatever the revision says. */
+function keptSizes({ data }: Preview, objects: readonly ManifestObject[]): Tree {
+  const wanted = wantedSizes(objects);
+  const larger = data.filter(({ claim, size }) => isSmaller(wanted.get(claim) ?? size, size));
+  const size = larger[0]?.size;
+  return size === undefined ? {} : { storage: { size }, persistence: { size } };
+}
+
+/** XV-904 for a rollback: an older server may not read the data of a newer one. */
+function judgeServer(
+  live: Pick<ReleaseVersion, 'objects'>,
+  goal: Pick<ReleaseVersion, 'objects'>,
+): Finding[] {
+  const [newer, older] = [serverVersion(live), serverVersion(goal)];
+  if (!newer || !older || !isNewerChart(newer, older)) return [];
+  const { id, category, title } = chartVersionCheck;
+  const message = `XERV ${older} may not read the data that XERV ${newer} has written.`;
+  const remedies = [{ text: 'Back up the volumes first.' }];
+  return [{ check: id, category, title, status: 'warn', message, remedies }];
+}
+
+function revisionLine({ revision, updated, chartVersion }: StoredRelease) {
+  const date = updated.slice(0, 16).replace('T', ' ');
+  return { label: 'Revision', text: `${revision}, of ${date}, with chart ${chartVersion}` };
+}
+
+function describeRevision(goal: StoredRelease, history: Revisions): string[] {
+  const { newest, isUnfinished } = history;
+  const state = stateOf(history, goal.revision);
+  const { revision, chartVersion } = goal;
+  return [
+    ...(state === 'ran'
+      ? []
+      : [`Revision ${revision} ${state === 'failed' ? 'failed' : 'is not known to have run'}.`]),
+    ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
+      ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]
+      : []),
+    ...(isNewerChart(newest.chartVersion, chartVersion)
+      ? [`This takes the release back from chart ${newest.chartVersion} to ${chartVersion}.`]
+      : []),
+    ...(isNewerChart(chartVersion, bundledChartVersion)
+      ? [
+          `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with npx create-xerv-deploy@latest.`,
+        ]
+      : []),
+  ];
+}

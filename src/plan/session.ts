@@ -1,0 +1,173 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import { maskUrl } from '../base/url-credentials.ts';
+import { commandTarget, typedCommand } from '../cli/own-command.ts';
+import { openApi } from '../cluster/api/connection.ts';
+import { createHelm } from '../cluster/helm/helm.ts';
+import { openReleaseStorage } from '../cluster/helm/storage/releases.ts';
+import { readIdentity } from '../cluster/kubeconfig/identity.ts';
+import { resolveAccess } from '../cluster/kubeconfig/kubeconfig.ts';
+import { createExec } from '../cluster/process/exec.ts';
+import { findProgram } from '../cluster/process/find-program.ts';
+import { createRunInPod } from '../cluster/process/run-in-pod.ts';
+import type { HelmResult, HelmVersion } from '../cluster/types.ts';
+import { forbiddenWrites, noteApiWrites, noteHelmWrites, type Writes } from '../cluster/writes.ts';
+import type { CommandContext } from '../command-context.ts';
+import type { Target } from '../release/target.ts';
+import type { ReleaseDependencies, ReleaseReader } from '../release/types.ts';
+import { defaultNamespace, readTargetFlags } from './input/target-flags.ts';
+
+/** An open connection to one cluster, for one release. It only reads; changes need the user's consent. */
+export interface Session extends ReleaseReader {
+  readonly target: Target;
+  readonly timeoutSeconds: number | undefined;
+  readonly helmVersion: HelmVersion;
+  readonly withConsent: (consent: Consent) => ReleaseDependencies;
+  /** For steps that write nothing, and so need no consent. A write through it throws. */
+  readonly withoutConsent: ReleaseDependencies;
+  readonly close: () => Promise<void>;
+}
+
+/**
+ * Connects to the cluster that the flags name, and reads helm's version and the cluster's identity.
+ * @param earlier problems of the invocation, to report together with those found here
+ * @throws DeployError: exit code 2 if the invocation is wrong, 3 if a program is missing or the cluster
+ *   does not answer
+ */
+export async function openSession(
+  context: CommandContext,
+  earlier: readonly Problem[],
+): Promise<Session> {
+  const { flags, invocation, env, signal, cleanup, say } = context;
+  const { targetFlags, helmPath, kubectl, resolved } = await findAccess(context, earlier);
+  const { namespace, release, timeoutSeconds } = targetFlags;
+  const { access } = resolved;
+  const exec = createExec();
+  const onStderrLine = (line: string) => say(`${line}\n`);
+  const api = openApi(access, { kubectl, exec, env, onStderrLine });
+  const forget = cleanup.add(() => void api.close());
+  const close = async () => {
+    forget();
+    await api.close();
+  };
+  try {
+    const helmDependencies = { path: helmPath, exec, access, env, redact: maskUrl };
+    const helm = createHelm(helmDependencies);
+    const given = commandTarget(
+      { ...invocation, flags },
+      { context: resolved.contextName, namespace, release },
+    );
+    // In a pod there is no kubeconfig context that printed commands could name.
+    const named =
+      access.context === undefined ? { ...given, flags: { ...given.flags, context: [] } } : given;
+    const [version, identity] = await Promise.all([
+      helm.version({ signal }),
+      readIdentity(api, { namespace, access, target: named, signal }),
+    ]);
+    signal.throwIfAborted();
+    const target: Target = { ...named, server: access.server ?? 'unknown address', ...identity };
+    const noting = (writes: Writes): ReleaseDependencies => {
+      const noted = noteApiWrites(api, writes);
+      const releases = openReleaseStorage(noted, helmDependencies);
+      return {
+        api: noted,
+        helm: noteHelmWrites(helm, releases, writes),
+        access,
+        releases,
+        writes,
+        runInPod: createRunInPod({ kubectl, exec, env, access }),
+        contextNamespace: otherNamespace(context, target, resolved.namespace),
+        cleanup,
+        now: Date.now,
+        sleep: pause,
+      };
+    };
+    const withoutConsent = noting(forbiddenWrites);
+    return {
+      ...withoutConsent,
+      helmVersion: usableVersion(version),
+      timeoutSeconds,
+      target,
+      withConsent: () => noting(context.writes),
+      withoutConsent,
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/**
+ * Finds helm, kubectl and the credentials.
+ * @throws DeployError with all problems
+ */
+async function findAccess(context: CommandContext, earlier: readonly Problem[]) {
+  const { flags, env, homeDirectory, say } = context;
+  const targetFlags = readTargetFlags(flags, context.invocation);
+  const problems = [...earlier, ...targetFlags.problems];
+  const [helm, kubectl] = [findProgram('helm', env), findProgram('kubectl', env)];
+  const missing = [helm, kubectl].flatMap((program) => (program.found ? [] : [program.problem]));
+  const access = {
+    kubeconfig: flags.text('kubeconfig'),
+    context: flags.text('context'),
+    impersonateUser: flags.text('as'),
+    impersonateGroups: flags.list('as-group'),
+    requestTimeoutMilliseconds: targetFlags.requestTimeoutMilliseconds,
+  };
+  const unfit: Problem[] = [];
+  const resolved = await resolveAccess(access, { env, homeDirectory }).catch((error: unknown) => {
+    if (!(error instanceof DeployError)) throw error;
+    (error.exitCode === exitCodes.usage ? problems : unfit).push(...error.problems);
+    return undefined;
+  });
+  if (problems.length > 0 || !resolved || !helm.found || !kubectl.found)
+    throw new DeployError(problems.length > 0 ? exitCodes.usage : exitCodes.unfit, [
+      ...problems,
+      ...unfit,
+      ...missing,
+    ]);
+  if (resolved.notice) say(`${resolved.notice}\n`);
+  return { targetFlags, helmPath: helm.path, kubectl: kubectl.path, resolved };
+}
+
+/** The namespace of the kubeconfig context, if the command works in another one. */
+function otherNamespace(
+  { invocation }: CommandContext,
+  target: Target,
+  namespace: string | undefined,
+): Session['contextNamespace'] {
+  if (namespace === undefined || namespace === target.namespace) return undefined;
+  return {
+    namespace,
+    command: typedCommand({ ...target, namespace }),
+    isLikely:
+      target.namespace === defaultNamespace && invocation.flags.text('namespace') === undefined,
+  };
+}
+
+function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {
+  if (!result.ok) {
+    const { message, detail, next } = result.failure;
+    throw new DeployError(exitCodes.unfit, { message, why: detail, next });
+  }
+  if (result.value.tooOld)
+    throw new DeployError(exitCodes.unfit, {
+      message: `helm ${result.value.version} is too old: 3.12 or newer is required.`,
+      next: 'Install helm 3.12 or newer: https://helm.sh/docs/intro/install/',
+    });
+  return result.value;
+}
+
+/** Ends early, without an error, when the signal aborts. */
+async function pause(milliseconds: number, signal?: AbortSignal): Promise<void> {
+  await sleep(milliseconds, undefined, signal ? { signal } : {}).catch(() => {});
+}
+
+declare const agreed: unique symbol;
+
+/** Proof that the user agreed to a change: a session opens the cluster for changes only with it. */
+export interface Consent {
+  readonly [agreed]: true;
+}

@@ -1,0 +1,59 @@
+import type { Nodes } from '../checks/pods/room.ts';
+import { amountText, bytesText } from '../checks/shared/amounts.ts';
+import { workloadsWithDefaults } from '../checks/shared/workloads.ts';
+import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import { nodes } from '../facts/reads/nodes.ts';
+import type { Cluster } from '../facts/reads.ts';
+import { mayRunOn } from '../facts/scheduling/nodes.ts';
+import { requestOf } from '../facts/scheduling/place.ts';
+import type { ScheduledWorkload } from '../facts/scheduling/workloads.ts';
+import { wantedSizes } from '../release/volumes/claim-sizes.ts';
+import { parseQuantity } from '../values/quantity.ts';
+
+/** What the release requests in all, and what the nodes have free. The checks have read both. */
+export async function describeTotals(
+  objects: readonly ManifestObject[],
+  cluster: Cluster,
+): Promise<string[]> {
+  const workloads = await workloadsWithDefaults(objects, cluster);
+  const [main] = workloads;
+  if (!main) return [];
+  const [least, most] = [requests(workloads, 'replicas'), requests(workloads, 'maxReplicas')];
+  const storage = sum([...wantedSizes(objects).values()].map((size) => parseQuantity(size)));
+  return [
+    `${least}, ${storage > 0 ? bytesText(storage) : 'no'} storage`,
+    ...(most === least ? [] : [`scaled up: ${most}`]),
+    ...describeFree(await cluster.hint(nodes), main),
+  ];
+}
+
+function requests(workloads: readonly ScheduledWorkload[], count: 'replicas' | 'maxReplicas') {
+  const pods = sum(workloads.map((one) => one[count]));
+  const total = (resource: string) =>
+    sum(workloads.map((one) => one[count] * requestOf(one, resource)));
+  return `${pods} ${pods === 1 ? 'pod' : 'pods'}, ${amounts(total)}`;
+}
+
+/** On a large cluster only some nodes were read. The release's own pods count as free: it replaces them. */
+function describeFree(read: Nodes | undefined, { pod }: ScheduledWorkload): string[] {
+  const usable = (read?.seen ?? []).filter(
+    (node) => node.free && node.ready && !node.unschedulable && mayRunOn(node, pod),
+  );
+  if (usable.length === 0) return [];
+  const total = (resource: 'cpu' | 'memory') =>
+    sum(
+      usable.map(({ free, ownRoom }) =>
+        Math.max(0, (free?.[resource] ?? 0) + (ownRoom?.[resource] ?? 0)),
+      ),
+    );
+  return [`free for it on the nodes: ${read?.complete ? '' : 'at least '}${amounts(total)}`];
+}
+
+function amounts(total: (resource: 'cpu' | 'memory') => number): string {
+  const [cpu, gibibytes] = [total('cpu'), total('memory') / 2 ** 30];
+  const round = (amount: number) => Number(amount.toFixed(amount < 10 ? 2 : 1));
+  const memory = gibibytes < 1 ? bytesText(total('memory')) : `${round(gibibytes)}Gi`;
+  return `${cpu < 1 ? amountText('cpu', cpu) : round(cpu)} CPU, ${memory} memory`;
+}
+
+const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);

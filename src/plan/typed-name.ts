@@ -1,0 +1,77 @@
+import { catalogue } from '../checks/catalogue.ts';
+import { looksLikeProduction } from '../checks/shared/production.ts';
+import type { Finding } from '../checks/types.ts';
+import type { PlannedObject, Preview } from '../release/preview.ts';
+import type { Target } from '../release/target.ts';
+
+/** A word that the user must type to confirm a change. */
+export interface TypedName {
+  readonly word: string;
+  /** What the word is, such as “the release's name”. */
+  readonly what: string;
+  /** Why "y" is not enough, one sentence per reason. */
+  readonly why: string;
+  /**
+   * Whether `--yes` is enough. It is if the only reason is a cluster that looks like production,
+   * because the command already names that cluster. Otherwise `--confirm` must name the release.
+   */
+  readonly yesIsEnough: boolean;
+}
+
+/** The parts of a plan that decide how the user confirms it. */
+export interface PlannedEffects {
+  readonly data: readonly Pick<Preview['data'][number], 'fate'>[];
+  readonly objects: Preview['objects'];
+  readonly forgotten?: Preview['forgotten'] | undefined;
+}
+
+/** An uninstall, as far as its consent depends on it. */
+export function uninstallEffects(
+  { forgotten }: Pick<PlannedEffects, 'forgotten'>,
+  deletesData: boolean,
+): PlannedEffects {
+  return { data: [{ fate: deletesData ? 'deleted' : 'kept' }], objects: [], forgotten };
+}
+
+/**
+ * The word that the user must type; undefined if "y" is enough. It is the context's name if the
+ * cluster looks like production, or else the release's name if data would be deleted or a check
+ * demands it (`needsTypedName`). Every command and the wizard use this rule.
+ * @param preview undefined for a change that does not come from values
+ */
+export function typedNameFor(
+  findings: readonly Finding[],
+  { context, server, namespace, release }: Target,
+  { data, objects, forgotten }: PlannedEffects = { data: [], objects: [] },
+): TypedName | undefined {
+  const isProduction = looksLikeProduction([context, server, namespace]);
+  const grave = [
+    ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),
+    ...new Set(
+      forgotten?.unsaved.map(
+        ({ pipeline }) => `This loses pipeline ${pipeline}, which cannot be saved.`,
+      ),
+    ),
+    ...findings.filter((finding) => needsTypedName(finding, objects)).map(({ message }) => message),
+  ];
+  if (!isProduction && grave.length === 0) return undefined;
+  const why = [...(isProduction ? ['This looks like production.'] : []), ...grave].join(' ');
+  const yesIsEnough = grave.length === 0;
+  return isProduction
+    ? { word: context, what: "the context's name", why, yesIsEnough }
+    : { word: release, what: "the release's name", why, yesIsEnough };
+}
+
+function needsTypedName({ check, status }: Finding, objects: readonly PlannedObject[]): boolean {
+  if (status !== 'warn' && status !== 'fail') return false;
+  const wanted = catalogue.find(({ id }) => id === check)?.needsTypedName;
+  if (!wanted) return false;
+  return wanted === 'always' || objects.some((object) => isChange(object, wanted.changing));
+}
+
+/** Ignores labels: they change with every chart version and affect nobody who uses the object. */
+function isChange({ object, action, changes }: PlannedObject, kinds: readonly string[]): boolean {
+  if (!kinds.includes(object.split('/')[0] ?? '')) return false;
+  if (action === 'unchanged' || action === 'kept') return false;
+  return action !== 'changed' || changes.some(({ path }) => !path.startsWith('metadata.labels'));
+}

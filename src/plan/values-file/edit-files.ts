@@ -1,0 +1,47 @@
+import { realpath, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { CommandContext } from '../../command-context.ts';
+import { userValues } from '../../values/layers.ts';
+import { areEqual } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { ValuesInput } from '../input/values-input.ts';
+
+/** The given files as the user typed them, if `install` makes the same values from them alone. */
+export async function findCompleteFiles(
+  { workingDirectory }: Pick<CommandContext, 'workingDirectory'>,
+  { layers, values, taken }: Pick<Draft, 'layers' | 'values' | 'taken'>,
+  { topmostFile }: Pick<ValuesInput, 'topmostFile'>,
+): Promise<readonly string[]> {
+  const paths = layers.flatMap(({ origin }) => (origin.kind === 'file' ? [origin.path] : []));
+  // The layer of a saved plan names a file too, but no values file.
+  if (paths.at(-1) !== topmostFile?.path || paths.some(isStream)) return [];
+  // A password in a file leads to the same Secret again. That of a pipeline needs its flag.
+  if (taken.some(({ origin }) => origin.kind !== 'file')) return [];
+  const repeated = layers.filter(
+    (layer) =>
+      layer.origin.kind === 'file' || (layer.origin.kind === 'secret' && !layer.values.pipeline),
+  );
+  if (!areEqual(userValues(repeated), values)) return [];
+  const found = await Promise.all(
+    paths.map((path) => stat(resolve(workingDirectory, path)).catch(() => undefined)),
+  );
+  return found.every((one) => one?.isFile()) ? paths : [];
+}
+
+/** Whether a later command cannot read the path again. */
+export function isStream(path: string): boolean {
+  return /^(?:-$|\/dev\/(?!shm\/)|\/proc\/)/.test(path);
+}
+
+/** Whether one of the typed paths leads to the file, also through a link. */
+export async function includesFile(
+  { workingDirectory }: CommandContext,
+  typed: readonly string[],
+  file: string,
+): Promise<boolean> {
+  const paths = [file, ...typed].map((path) => resolve(workingDirectory, path));
+  const [real = '', ...others] = await Promise.all(
+    paths.map((path) => realpath(path).catch(() => path)),
+  );
+  return !isStream(file) && others.includes(real);
+}

@@ -1,0 +1,74 @@
+import { dirname, join } from 'node:path';
+import { type KeptValues, keptClaims, removesPipeline } from '../../apply/uninstall/messages.ts';
+import type { UninstallPlan } from '../../apply/uninstall/plan-uninstall.ts';
+import { environmentVariable } from '../../base/environment-variable.ts';
+import { withFlags } from '../../cli/flag-values.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { shownPath } from '../../files/shown-path.ts';
+import type { Line } from '../../plain/line.ts';
+import type { Target } from '../../release/target.ts';
+import { pipelineSecretPath } from '../../values/pipeline.ts';
+import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
+import { isStream } from './edit-files.ts';
+import { fileText, headerFor, holdsNewPassword, readWritten } from './values-file.ts';
+import { choosePath, describeOther, fileNameWith } from './values-path.ts';
+
+/**
+ * Plans to save the values that fit the data which an uninstall keeps. The usual file stays as it
+ * is: the user may have edited it for the next install.
+ */
+export async function planKeptValues(
+  context: CommandContext,
+  plan: UninstallPlan,
+): Promise<KeptValues> {
+  const { target, release } = plan;
+  if (plan.namespaceEnds || keptClaims(plan).withData.length === 0) return {};
+  if (!release) return { valuesFile: await findKeptValues(context, target) };
+  const [usual, spare] = await readPlaces(context, target);
+  if (!usual || !spare) return {};
+  const stored = release.values as Tree;
+  const values = removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
+  const fits = (file: typeof usual) => !file.isOthers && areEqual(file.document?.toTree(), values);
+  // The wizard prefers the spare file, so that one must not go stale.
+  const file = !spare.isOwn && (!usual.exists || (usual.isOwn && fits(usual))) ? usual : spare;
+  const { path, shown, document } = file;
+  if (fits(file)) return { valuesFile: shown };
+  if (holdsNewPassword(values, [usual.document?.toTree() ?? {}]))
+    return { unsaved: 'The values hold a password, so they are not saved to a file.' };
+  const text = fileText(document, values, headerFor(target, shown));
+  return { valuesFile: shown, toWrite: { path, shown, text } };
+}
+
+/** The lines for the review of an uninstall. */
+export function keptValuesLines({ toWrite, unsaved }: KeptValues): readonly Line[] {
+  if (unsaved) return [{ text: unsaved, sign: 'warning' }];
+  return toWrite ? [{ label: 'Values', text: `saved to ${toWrite.shown} if the data stays` }] : [];
+}
+
+/** The values file of an uninstalled release, as the user sees its path. */
+export async function findKeptValues(
+  context: CommandContext,
+  target: Target,
+): Promise<string | undefined> {
+  return (await readPlaces(context, target)).findLast(({ isOwn }) => isOwn)?.shown;
+}
+
+/** The release's usual file and a spare one beside it; none if the user wants no file. */
+async function readPlaces(context: CommandContext, target: Target) {
+  // An uninstall has no such flag, but its variable counts for the next install.
+  const named =
+    context.flags.text('values-out') ?? context.env[environmentVariable({ name: 'values-out' })];
+  const flags = named ? withFlags(context.flags, { 'values-out': [named] }) : context.flags;
+  const { path: usual } = await choosePath({ ...context, flags }, target);
+  if (isStream(usual)) return [];
+  const spare = fileNameWith(`${target.context}-${target.namespace}-${target.release}-kept`);
+  return Promise.all(
+    [usual, join(dirname(usual), spare)].map(async (path) => {
+      const { owner, document, exists } = await readWritten(context, path);
+      const isOthers =
+        owner !== undefined && describeOther(context, path, owner, target) !== undefined;
+      const shown = shownPath(path, context.workingDirectory);
+      return { path, shown, document, exists, isOthers, isOwn: owner !== undefined && !isOthers };
+    }),
+  );
+}

@@ -1,0 +1,108 @@
+import { DeployError } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { typedCommand } from '../../cli/own-command.ts';
+import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { isInstalled } from '../../release/record/release-state.ts';
+import type { Target } from '../../release/target.ts';
+import type { FileTarget } from '../../values/header.ts';
+import type { Session } from '../session.ts';
+import { isOnCluster, type Seeker } from './values-path.ts';
+
+/** A given values file, and the release that its header names. */
+export interface OwnedFile {
+  readonly path: string;
+  readonly owner: FileTarget | undefined;
+}
+
+type Place = Pick<Target, 'context' | 'namespace' | 'release'>;
+
+/** The release that the user may mean instead of the target. */
+interface OtherRelease {
+  readonly message: string;
+  readonly place: Place;
+  /** False if the name of its context now leads to another cluster. */
+  readonly isReachable: boolean;
+}
+
+/**
+ * Compares the target with the header of the last file that has one. Only the parts that came from a
+ * default count: a flag or its variable says what the user means.
+ */
+export function findOtherRelease(
+  context: CommandContext,
+  files: readonly OwnedFile[],
+  target: Seeker,
+): OtherRelease | undefined {
+  const { path, owner } = files.findLast((file) => file.owner) ?? {};
+  if (!owner) return undefined;
+  const isElsewhere = !namesCluster(context, owner) && !isOnCluster(context, owner, target);
+  const namespace = context.flags.text('namespace') ? target.namespace : owner.namespace;
+  const release = context.flags.text('release') ? target.release : owner.release;
+  if (!isElsewhere && namespace === target.namespace && release === target.release)
+    return undefined;
+  const isReachable = !isElsewhere || owner.context !== target.context;
+  const cluster = isReachable ? owner.context : `another cluster called ${owner.context}`;
+  const file = path === '-' ? 'Standard input' : path;
+  return {
+    message: `${file} holds the values of another release: ${describeRelease({ ...owner, context: cluster })}.`,
+    place: { context: isElsewhere ? owner.context : (target.context ?? ''), namespace, release },
+    isReachable,
+  };
+}
+
+/** `--kubeconfig` names the cluster, unless it offers the file's context too. */
+function namesCluster(context: CommandContext, owner: FileTarget): boolean {
+  if (context.flags.text('context')) return true;
+  const kubeconfig = context.flags.text('kubeconfig');
+  if (!kubeconfig) return false;
+  const { contexts } = listContexts(kubeconfig, context);
+  return !contexts.some(({ name, isCurrent }) => name === owner.context && !isCurrent);
+}
+
+export function describeRelease({ release, namespace, context }: Seeker): string {
+  return `${release} in namespace ${namespace}${context ? ` on ${context}` : ''}`;
+}
+
+/** For commands that overwrite nothing: says that the values belong to another release. */
+export function warnOfOtherRelease(
+  context: CommandContext,
+  files: readonly OwnedFile[],
+  target: Seeker,
+): void {
+  const other = findOtherRelease(context, files, target);
+  if (other)
+    context.say(`Warning: ${other.message} This command is for ${describeRelease(target)}.\n`);
+}
+
+/**
+ * Keeps the values of another release from overwriting one that the user did not name.
+ * @throws DeployError (2) with a command for each of the two
+ */
+export async function refuseOtherRelease(
+  context: CommandContext,
+  files: readonly OwnedFile[],
+  { target, releases }: Session,
+): Promise<void> {
+  const other = findOtherRelease(context, files, target);
+  if (!other) return;
+  const { namespace, release } = target;
+  const history = await releases.history({ namespace, name: release }, context.signal);
+  context.signal.throwIfAborted();
+  if (history.ok && !isInstalled(history.value)) return warnOfOtherRelease(context, files, target);
+  const { message, place, isReachable } = other;
+  const isSameName = place.release === release;
+  const theirs = typedCommand({ ...target, ...place }, isSameName ? {} : { confirm: [] });
+  const ours = typedCommand(target, isSameName ? {} : { release: [release] });
+  throw new DeployError(exitCodes.usage, {
+    message,
+    why: `This command would overwrite ${describeRelease(target)}, which it does not name.`,
+    next: [
+      isReachable
+        ? `For ${describeRelease(place)}: ${theirs}`
+        : 'For the other cluster, name its kubeconfig with --kubeconfig FILE.',
+      `For ${describeRelease(target)}: ${ours}`,
+    ].join('\n'),
+    where: '--values',
+  });
+}

@@ -1,0 +1,90 @@
+import { createHash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { isSameCluster, parseIdentity } from '../../cluster/kubeconfig/identity.ts';
+import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { readTextFile } from '../../files/read-text.ts';
+import { shownPath } from '../../files/shown-path.ts';
+import type { ReleaseName, Target } from '../../release/target.ts';
+import { type FileTarget, parseHeader } from '../../values/header.ts';
+
+export const defaultName = 'xerv-values.yaml';
+
+/** The release that looks for its file. Without a connection, the wizard does not know its cluster. */
+export type Seeker = ReleaseName & {
+  readonly [Key in 'context' | 'server' | 'identity' | 'uid']?: Target[Key] | undefined;
+};
+
+/** The absolute path of a values file. */
+export function pathOf({ flags, workingDirectory }: CommandContext, name = defaultName): string {
+  const named = flags.text('values-out') ?? name;
+  return named === '-' ? named : resolve(workingDirectory, named);
+}
+
+/**
+ * Chooses where a release's values go, unless the user named a path. The first release of a folder gets the
+ * usual file; each other one gets a file that is named after its cluster.
+ * @returns also why it is not the usual file, if this release has no file yet
+ */
+export async function choosePath(
+  context: CommandContext,
+  target: Seeker,
+): Promise<{ readonly path: string; readonly notice?: string }> {
+  const usual = pathOf(context);
+  if (context.flags.text('values-out') !== undefined) return { path: usual };
+  const { context: cluster, identity = '', namespace, release } = target;
+  const place = `${namespace}-${release}`;
+  const isUsualPlace = place === 'xerv-xerv';
+  const name = cluster ? (isUsualPlace ? cluster : `${cluster}-${place}`) : place;
+  // Two clusters can have the same name, such as one that was deleted and made anew.
+  const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
+  // Releases up to 0.2.0 named the file after the namespace alone.
+  const names = [name, `${name}-${id}`, place].map(fileNameWith);
+  const files = await Promise.all(
+    [usual, ...names.map((one) => pathOf(context, one))].map(async (path) => {
+      const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
+      return { path, owner, other: owner && describeOther(context, path, owner, target) };
+    }),
+  );
+  const own = files.find(({ owner, other }) => owner && !other);
+  const taken = files[0]?.other;
+  if (own || !taken) return { path: own?.path ?? usual };
+  const path = files.find(({ owner }) => !owner)?.path ?? usual;
+  const shown = shownPath(path, context.workingDirectory);
+  return { path, notice: `${taken} Those of this one go to ${shown}.` };
+}
+
+export function fileNameWith(suffix: string): string {
+  return `xerv-values-${suffix.replaceAll(/[^\w.-]+/g, '-')}.yaml`;
+}
+
+/** Says to which other cluster or release a values file belongs; undefined if it is the target's own. */
+export function describeOther(
+  context: CommandContext,
+  path: string,
+  owner: FileTarget,
+  target: Seeker,
+): string | undefined {
+  const { context: cluster, namespace, release } = owner;
+  const holds = `${shownPath(path, context.workingDirectory)} holds the values of another`;
+  if (!isOnCluster(context, owner, target))
+    return cluster === target.context
+      ? `${holds} cluster that is also called ${cluster}.`
+      : `${holds} cluster: ${cluster}.`;
+  return namespace === target.namespace && release === target.release
+    ? undefined
+    : `${holds} release: ${release} in namespace ${namespace} on ${cluster}.`;
+}
+
+/** Whether a file's header names the target's cluster, whatever its context is called today. */
+export function isOnCluster(
+  context: CommandContext,
+  owner: FileTarget,
+  { identity, uid, context: name, server }: Seeker,
+): boolean {
+  if (identity === undefined) return true;
+  const known = isSameCluster(parseIdentity(owner.cluster), { identity, uid });
+  if (known !== undefined || owner.context === name) return known ?? true;
+  const { contexts } = listContexts(context.flags.text('kubeconfig'), context);
+  return contexts.some((one) => one.name === owner.context && one.server === server);
+}

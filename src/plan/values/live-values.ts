@@ -1,0 +1,107 @@
+import { optional } from '../../cluster/api/api-result.ts';
+import { collectionOf, paths } from '../../cluster/api/paths.ts';
+import { type WorkloadKind, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { persistentVolumeClaim, type Workload, workload } from '../../cluster/objects/objects.ts';
+import type { ReadApi, Release } from '../../cluster/types.ts';
+import { countReplicas, unfinishedChange } from '../../release/record/unfinished-change.ts';
+import { templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { isSmaller, parseQuantity } from '../../values/quantity.ts';
+import { getNode, setNode, type Tree } from '../../values/tree.ts';
+
+/** Values taken from the live objects, and why. */
+export interface LiveValueOverrides {
+  readonly values: Tree;
+  readonly notices: readonly string[];
+}
+
+export interface WantedValues {
+  /** The user's own values, without live values and chart defaults. */
+  readonly given: Tree;
+  /** Whether the release's live values are the base. Then an interrupted change is finished. */
+  readonly startsFromLive: boolean;
+}
+
+/** The workload of a release that runs XERV. */
+export interface LiveWorkload {
+  readonly kind: WorkloadKind;
+  readonly name: string;
+  /** undefined if it was deleted. */
+  readonly live: Workload | undefined;
+  /** The largest size that one of its PVCs requests; undefined without PVCs. */
+  readonly size: string | undefined;
+}
+
+/**
+ * Reads values from the live objects, unless the user sets them. They finish an interrupted change,
+ * and keep the StatefulSet's `podManagementPolicy` (releases of upstream 0.1.0 have OrderedReady,
+ * while our chart's default is Parallel).
+ * @param release the live release; undefined if there is none
+ */
+export async function readLiveValueOverrides(
+  api: ReadApi,
+  release: Release | undefined,
+  wanted: WantedValues,
+  signal?: AbortSignal,
+): Promise<LiveValueOverrides> {
+  const objects = release?.manifest.objects ?? [];
+  const [main] = workloadsOf(objects);
+  if (!release || !main) return { values: {}, notices: [] };
+  const { namespace } = release;
+  const [live, ...claims] = await Promise.all([
+    optional(api.get(`${collectionOf(main.kind, namespace)}/${main.name}`, workload, signal)),
+    ...templateClaims(objects).map(([name]) =>
+      optional(api.get(`${paths.claims(namespace)}/${name}`, persistentVolumeClaim, signal)),
+    ),
+  ]);
+  const sizes = claims.flatMap((claim) =>
+    claim.ok && claim.value ? String(claim.value.spec.resources.requests.storage ?? 0) : [],
+  );
+  const [size] = sizes.sort((one, other) => parseQuantity(other) - parseQuantity(one));
+  return liveValueOverrides(
+    release,
+    { ...main, live: live.ok ? live.value : undefined, size },
+    wanted,
+  );
+}
+
+/** The pure part of {@link readLiveValueOverrides}. */
+export function liveValueOverrides(
+  { manifest, revision, values: former }: Pick<Release, 'manifest' | 'revision' | 'values'>,
+  { kind, name, live, size }: LiveWorkload,
+  { given, startsFromLive }: WantedValues,
+): LiveValueOverrides {
+  let values: Tree = {};
+  const notices: string[] = [];
+  const follow = (path: readonly string[], value: string | number, notice: string) => {
+    if (getNode(given, path) !== undefined) return;
+    if (startsFromLive && getNode(former, path) === value) return;
+    values = setNode(values, path, value);
+    notices.push(notice);
+  };
+  const policy = live?.spec.podManagementPolicy ?? 'OrderedReady';
+  // Parallel is the chart's default.
+  if (live && kind === 'StatefulSet' && policy !== 'Parallel')
+    follow(
+      ['podManagementPolicy'],
+      policy,
+      `StatefulSet ${name} keeps podManagementPolicy ${policy}. If you set another value, the StatefulSet is replaced while its pods keep running.`,
+    );
+  if (!startsFromLive) return { values, notices };
+  const stored = templateClaims(manifest.objects)[0]?.[1];
+  const { replicas, size: noted } = unfinishedChange(live, revision);
+  // Larger volumes alone ask for nothing: a rollback leaves them. The note goes with its StatefulSet.
+  const isGrowing = noted !== undefined || !live;
+  if (isGrowing && size !== undefined && stored !== undefined && isSmaller(stored, size))
+    follow(
+      ['storage', 'size'],
+      size,
+      `The volumes were enlarged to ${size}. The StatefulSet now uses this size, too.`,
+    );
+  if (replicas !== undefined)
+    follow(
+      ['replicaCount'],
+      replicas,
+      `This continues the change to ${countReplicas({ kind }, replicas)}.`,
+    );
+  return { values, notices };
+}

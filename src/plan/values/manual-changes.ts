@@ -1,0 +1,46 @@
+import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
+import type { FlagValues } from '../../cli/flag-values.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { ManualChoice } from '../../facts/check-input.ts';
+import { manualChanges } from '../../facts/reads/change.ts';
+import type { Tree } from '../../values/tree.ts';
+import { judge } from '../check-draft.ts';
+import { type Draft, type DraftInput, makeDraft } from '../draft.ts';
+import type { Session } from '../session.ts';
+import { valuesToKeep } from './manual-values.ts';
+
+export function readManualChoice(flags: FlagValues): ManualChoice | undefined {
+  return flags.text('manual-changes') as ManualChoice | undefined;
+}
+
+/** Makes a draft; with the choice `keep`, what was changed by hand becomes values of it. */
+export async function makeKeepingDraft(
+  context: CommandContext,
+  session: Session,
+  input: DraftInput,
+): Promise<Draft> {
+  const draft = await makeDraft(context, session, input);
+  const kept =
+    input.manualChanges === 'keep' && (await readManualValues(context, draft, 'upgrade'));
+  return kept ? makeDraft(context, session, { ...input, kept }) : draft;
+}
+
+/**
+ * The values that keep what the draft would take back; undefined if it takes back nothing.
+ * @param revision for a rollback
+ */
+export async function readManualValues(
+  context: CommandContext,
+  draft: Draft,
+  action: 'upgrade' | 'rollback',
+  revision?: StoredRelease,
+): Promise<Tree | undefined> {
+  const { cluster } = await judge(context, draft, action, {
+    checks: [manualChangesCheck],
+    ...(revision && { revision }),
+  });
+  // If it is unknown, XV-907 says so.
+  const changes = (await cluster.ifKnown(manualChanges)) ?? [];
+  return changes.length === 0 ? undefined : valuesToKeep(changes, draft.effective);
+}

@@ -1,0 +1,98 @@
+import type { ServerName } from '../../base/servers.ts';
+import { maskField } from '../../checks/release/manual-changes.ts';
+import { managedVariables } from '../../checks/shared/managed-environment.ts';
+import type { ManualChange } from '../../facts/reads/change.ts';
+import { questions } from '../../questions/catalogue.ts';
+import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
+import { typedValues } from '../../values/chart-values.ts';
+import { type Layers, originOf } from '../../values/layers.ts';
+import { mergeTrees } from '../../values/merge.ts';
+import {
+  areEqual,
+  getNode,
+  hasNode,
+  isList,
+  leaves,
+  type Node,
+  setNode,
+  type Tree,
+} from '../../values/tree.ts';
+import { segmentsOf } from '../compare/field-path.ts';
+
+/**
+ * The values that keep manual changes, where the chart has values for them.
+ * @param effective the values that the release would get otherwise
+ */
+export function valuesToKeep(changes: readonly ManualChange[], effective: Tree): Tree {
+  // A password does not belong into values.
+  const plain = changes.filter(({ path, live = null }) =>
+    areEqual(maskField(path, live as Node), live as Node),
+  );
+  return plain.reduce<Tree>(
+    (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept)) ?? {}),
+    {},
+  );
+}
+
+/** Whether the user now sets the field anew, with a flag of its own. */
+export function isSetAnew(
+  change: ManualChange,
+  { layers, effective }: { readonly layers: Layers; readonly effective: Tree },
+): boolean {
+  const values = valuesFor(change, effective);
+  if (!values) return false;
+  return [...leaves(values)].some(({ path }) =>
+    ['flag', 'set'].includes(originOf(layers, path)?.kind ?? ''),
+  );
+}
+
+/** The server's container in the pods of a workload. */
+const container = 'spec.template.spec.containers[xerv].';
+
+/**
+ * The values that make the chart render a field as it is now. Most fields have the same name in the
+ * values. The plan shows whether it worked.
+ */
+function valuesFor({ object, path, live = null }: ManualChange, effective: Tree): Tree | undefined {
+  const server = bundledServerIn(effective);
+  if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
+  if (path === 'spec.replicas') return { replicaCount: live };
+  if (path === `${container}image`) {
+    const image = questions.find(({ id }) => id === 'image')?.write(String(live));
+    return image?.ok ? image.values : undefined;
+  }
+  const [, variable] = /containers\[xerv\]\.env\[([^\]]+)\]/.exec(path) ?? [];
+  if (variable !== undefined) return valuesForVariable(variable, live, effective);
+  const field = path.replace(container, '').replace(/^(?:spec\.template\.)?spec\./, '');
+  const keys = segmentsOf(field).map((segment) =>
+    'key' in segment ? segment.key : `[${segment.entry}]`,
+  );
+  const section = object.charAt(0).toLowerCase() + object.slice(1, object.indexOf('/'));
+  const place = [keys, [section, ...keys]].find((one) => hasNode(effective, one));
+  return place && setNode({}, place, live);
+}
+
+/** A bundled server has values only for its image and its resources. */
+function valuesForServer(server: ServerName, path: string, live: Node): Tree | undefined {
+  const [, field = ''] = path.split(`.containers[${server}].`);
+  return /^(?:image|resources(?:\.[\w-]+)*)$/.test(field)
+    ? setNode({}, bundledPath(server, ...field.split('.')), live)
+    : undefined;
+}
+
+/** @param live the value, or the whole entry of the list `env`; null if it was removed */
+function valuesForVariable(name: string, live: Node, effective: Tree): Tree | undefined {
+  const value = typeof live === 'string' ? live : getNode(live, ['value']);
+  const managed = managedVariables(typedValues(effective));
+  const setting = managed.find((one) => one.name === name)?.setting;
+  if (setting && typeof value === 'string') {
+    const path = setting.split('.');
+    return setNode({}, path, typeof getNode(effective, path) === 'number' ? Number(value) : value);
+  }
+  const { extraEnv } = effective;
+  const others = (isList(extraEnv) ? extraEnv : []).filter(
+    (one) => getNode(one, ['name']) !== name,
+  );
+  if (typeof value === 'string') return { extraEnv: [...others, { name, value }] };
+  return isList(extraEnv) && others.length < extraEnv.length ? { extraEnv: others } : undefined;
+}

@@ -1,0 +1,32 @@
+import { describedPaths } from '../../questions/describe.ts';
+import { describeValue, diffTrees } from '../../values/diff.ts';
+import { originOf, userValues } from '../../values/layers.ts';
+import { coalesce } from '../../values/merge.ts';
+import { overlap } from '../../values/path.ts';
+import type { Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import { typedValuesFor } from '../input/chart.ts';
+
+/**
+ * The values that no choice of the review describes, such as `podAntiAffinity.type: preferred`: for a
+ * release that runs, those that change; for a new one, those that the user set by their path.
+ */
+export function otherValues({
+  chart,
+  chartDefaults,
+  effective,
+  live,
+  layers,
+}: Pick<Draft, 'chart' | 'chartDefaults' | 'effective' | 'live' | 'layers'>): readonly string[] {
+  const before = coalesce(chartDefaults, (live?.values ?? {}) as Tree);
+  const described = chart.bundled
+    ? describedPaths(typedValuesFor(chart, effective), live && typedValuesFor(chart, before))
+    : [];
+  const changes = live
+    ? // The program names the Secrets that it creates.
+      diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')
+    : diffTrees({}, userValues(layers.filter(({ origin }) => origin.kind === 'set')));
+  return changes
+    .filter(({ path }) => !described.some((own) => overlap(own, path)))
+    .map((change) => describeValue(change));
+}

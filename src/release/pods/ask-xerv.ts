@@ -1,0 +1,81 @@
+import * as z from 'zod/mini';
+import { inParallel } from '../../base/in-parallel.ts';
+import { parseAnswer } from '../../cluster/api/api-answer.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { readFromXerv, serverOf, type XervAccess } from './request-xerv.ts';
+
+/** What XERV in one pod says about itself, or why it was not asked. */
+export type XervAnswer = { readonly pod: string } & (
+  | {
+      readonly answered: true;
+      readonly uptimeSeconds: number;
+      /** Ids of the deployed pipelines, such as `hello@v1`. Each pod has its own. */
+      readonly pipelines: readonly string[];
+    }
+  | { readonly answered: false; readonly why: string }
+);
+
+export const hasPipelines = (answers: readonly XervAnswer[]): boolean =>
+  answers.some((one) => one.answered && one.pipelines.length > 0);
+
+/** The fields that we read of XERV's `/api/v1/status`. */
+const statusSchema = z.looseObject({
+  uptime_seconds: z.number(),
+  pipelines: z.looseObject({ ids: z.array(z.string()) }),
+});
+
+/** Limit for all pods together: nobody should wait long for what is only good to know. */
+const limitSeconds = 4;
+const mostAtOnce = 16;
+
+/** Like {@link askXervPatiently}, for a few seconds at most. */
+export function askXerv(
+  access: XervAccess,
+  namespace: string,
+  pods: readonly Pod[],
+  signal?: AbortSignal,
+): Promise<XervAnswer[]> {
+  const over = AbortSignal.timeout(limitSeconds * 1000);
+  return askXervPatiently(
+    access,
+    namespace,
+    pods,
+    AbortSignal.any(signal ? [over, signal] : [over]),
+  );
+}
+
+/**
+ * Asks XERV in each pod for its status. No answer is no failure.
+ * @returns one answer for each pod whose XERV runs
+ */
+export function askXervPatiently(
+  access: XervAccess,
+  namespace: string,
+  pods: readonly Pod[],
+  signal?: AbortSignal,
+): Promise<XervAnswer[]> {
+  const running = pods
+    .filter(runsXerv)
+    .sort((one, other) =>
+      one.metadata.name.localeCompare(other.metadata.name, 'en', { numeric: true }),
+    );
+  return inParallel(running, mostAtOnce, async (pod) => {
+    const { name } = pod.metadata;
+    const reply = await readFromXerv(access, namespace, pod, '/status', signal);
+    if (!reply.ok) return { pod: name, answered: false, why: reply.why };
+    const status = parseAnswer(reply.body, statusSchema, 'XERV’s status');
+    if (!status.ok) return { pod: name, answered: false, why: 'its answer has an unknown form' };
+    const { uptime_seconds: uptimeSeconds, pipelines } = status.value;
+    return { pod: name, answered: true, uptimeSeconds, pipelines: pipelines.ids };
+  });
+}
+
+function runsXerv(pod: Pod): boolean {
+  const server = serverOf(pod)?.name;
+  return (
+    !bundledServerOf(pod) &&
+    !pod.metadata.deletionTimestamp &&
+    pod.status.containerStatuses.some(({ name, state }) => name === server && state.running)
+  );
+}

@@ -1,0 +1,46 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { repairCommand } from './repair-command.ts';
+
+/**
+ * The namespace where helm would change the release, if it is not the release's own. A backup tool that
+ * restores into another namespace copies helm's records as they are.
+ */
+export function copiedFrom(release: StoredRelease): string | undefined {
+  const { copiedFrom, chartName, namespace, manifest } = release;
+  if (copiedFrom !== undefined || chartName !== 'xerv') return copiedFrom;
+  // Someone may have corrected the record, but not its manifest, by which helm finds the objects.
+  return allWorkloadsOf(manifest.objects)
+    .map(({ object }) => object.metadata.namespace)
+    .find((named) => named !== undefined && named !== namespace);
+}
+
+/** Explains that helm would change XERV in another namespace. */
+export function copiedProblem(target: CommandTarget, from: string): Problem {
+  const { namespace, release } = target;
+  return {
+    message: `helm’s record of release ${release} in namespace ${namespace} is a copy of the one in ${from}.`,
+    why: `helm goes by its record: it would change or remove XERV in namespace ${from}, not here.`,
+    next: `Give XERV in ${namespace} a record of its own, which leaves namespace ${from} alone. Then every command works: ${repairCommand(target, 'upgrade')}`,
+  };
+}
+
+/** Refuses to replace a copied record if one of its workloads would then run on without a release. */
+export function abandonedProblems(
+  target: CommandTarget,
+  copy: StoredRelease,
+  wanted: readonly ManifestObject[],
+): Problem[] {
+  const kept = new Set(wanted.map(keyOf));
+  const abandoned = allWorkloadsOf(copy.manifest.objects).filter(
+    ({ kind, name }) => !kept.has(`${kind}/${name}`),
+  );
+  return abandoned.map(({ kind, name }) => ({
+    message: `${kind} ${name} would run on, and belong to no release.`,
+    why: 'helm’s record is a copy from another namespace: it is replaced, and helm removes nothing.',
+    next: `Replace the record first, without other changes: ${ownCommand(target, 'upgrade', `--confirm=${target.release}`)}`,
+  }));
+}

@@ -1,0 +1,135 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand, typedCommand } from '../../cli/own-command.ts';
+import type { Release, ReleaseHistory } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import type { Action } from '../events.ts';
+import { repairCommand } from './repair-command.ts';
+import { ranBefore } from './working-revisions.ts';
+
+/** helm refuses to change a release in these states (pkg/release, IsPending). */
+const pending = new Set(['pending-install', 'pending-upgrade', 'pending-rollback']);
+
+export function isPending(status: string): boolean {
+  return pending.has(status);
+}
+
+/**
+ * Whether a release is installed, in any state. An uninstalled release with a kept history is not.
+ */
+export function isInstalled(history: ReleaseHistory | undefined): history is ReleaseHistory {
+  return history !== undefined && history.newest.status !== 'uninstalled';
+}
+
+export interface ReleaseStateInput {
+  readonly target: CommandTarget;
+  readonly action: Action;
+  /** Name of the chart to install; `xerv` for an uninstall. */
+  readonly chartName: string;
+  readonly history: ReleaseHistory | undefined;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+}
+
+/** Reports states of the release that forbid the action. */
+export function releaseStateProblems(input: ReleaseStateInput): Problem[] {
+  const { history, action, target, chartName } = input;
+  if (!isInstalled(history)) return [];
+  const { newest } = history;
+  if (newest.chartName !== chartName) return [foreignChart(newest, input)];
+  if (action === 'uninstall') return [];
+  if (isPending(newest.status))
+    return [action === 'rollback' ? unfinished(newest, input) : pendingRelease(history, input)];
+  if (newest.status === 'uninstalling')
+    return [
+      {
+        message: `Release ${target.release} in namespace ${target.namespace} is partly removed: an uninstall ${since(newest.deleted ?? newest.updated, input.now)} did not finish.`,
+        next: [
+          `Finish it (PVCs can be kept), then install again: ${ownCommand(target, 'uninstall')}`,
+          `Or keep the release:  ${repairCommand(target, 'upgrade')}`,
+        ].join('\n'),
+      },
+    ];
+  return [];
+}
+
+function foreignChart({ chartName, chartVersion }: Release, input: ReleaseStateInput): Problem {
+  const { target } = input;
+  return {
+    message: `Release ${target.release} in namespace ${target.namespace} is of another chart: ${chartName} ${chartVersion}, not ${input.chartName}.`,
+    why: 'Continuing would replace or remove something that is not XERV.',
+    next: 'Choose another release name (--release) or another namespace (--namespace).',
+  };
+}
+
+function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateInput): Problem {
+  const { newest } = history;
+  const ran = ranBefore(history);
+  return {
+    message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
+    why: 'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
+    next: [
+      `Wait if an operation is running: ${ownCommand(target, 'history')}`,
+      `If not, repair helm’s record and finish the change: ${repairCommand(target, 'upgrade')}`,
+      ...(newest.status === 'pending-install'
+        ? [
+            // Not `helm uninstall`: it deletes PVCs that the release's chart does not protect.
+            `Or remove it (the data stays) and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`,
+          ]
+        : []),
+      ...(ran === undefined
+        ? []
+        : [
+            `Or roll back to revision ${ran}, which ran: ${ownCommand(target, 'rollback', String(ran))}`,
+          ]),
+    ].join('\n'),
+  };
+}
+
+/** Only a warning: a rollback repairs a pending release, unless helm is still running. */
+function unfinished(newest: Release, { target, now }: ReleaseStateInput): Problem {
+  return {
+    message: `A helm ${operationOf(newest)} of release ${target.release} started ${since(newest.updated, now)} and has not finished.`,
+    why: 'If it still runs somewhere, it and the rollback change the same objects.',
+  };
+}
+
+function operationOf({ status }: Release): string {
+  return status.replace('pending-', '');
+}
+
+/** Such as "5 minutes ago (2026-01-31T10:00:00Z)". */
+function since(time: string, now: number): string {
+  const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
+  if (!Number.isFinite(seconds)) return 'at an unknown time';
+  const units: readonly [number, string][] = [
+    [86_400, 'day'],
+    [3600, 'hour'],
+    [60, 'minute'],
+    [1, 'second'],
+  ];
+  const [size, unit] = units.find(([length]) => seconds >= length) ?? [1, 'second'];
+  const count = Math.floor(seconds / size);
+  return `${count} ${unit}${count === 1 ? '' : 's'} ago (${time})`;
+}
+
+/** Reports that the release is not installed, and names XERV releases elsewhere. */
+export function nothingInstalled(
+  target: CommandTarget,
+  action: Exclude<Action, 'rollback'> | 'status',
+  elsewhere: readonly Release[],
+): Problem {
+  const commands = elsewhere.map(({ name, namespace, chartVersion }) => {
+    // The user consented to a change of another release.
+    const elsewhere = { ...target, namespace, release: name };
+    const command = typedCommand(elsewhere, { yes: [], confirm: [] }, action);
+    return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
+  });
+  return {
+    message: `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`,
+    ...(commands.length > 0
+      ? { why: 'XERV is installed elsewhere on this cluster.', next: commands.join('\n') }
+      : action !== 'uninstall'
+        ? { next: `To install it: ${typedCommand(target, {}, 'install')}` }
+        : {}),
+  };
+}

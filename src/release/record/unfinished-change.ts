@@ -1,0 +1,82 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Workload } from '../../cluster/objects/objects.ts';
+import type { Release } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+
+/** What a guided upgrade wants of the workload in the end, and does not have yet. */
+export interface UnfinishedChange {
+  readonly replicas?: number;
+  /** Size of each volume. */
+  readonly size?: string;
+}
+
+export const noteKeys = {
+  replicas: 'create-xerv-deploy/members',
+  size: 'create-xerv-deploy/volume-size',
+} as const;
+
+/**
+ * Annotations for the workload that note an unfinished change. They are valid while the release is
+ * at the revision from which the change started.
+ */
+export function changeNote(
+  change: UnfinishedChange,
+  revision: number | undefined,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(change).map(([key, value]) => [
+      noteKeys[key as keyof UnfinishedChange],
+      `${value} after revision ${revision}`,
+    ]),
+  );
+}
+
+/** Reads the note. `upgrade` finishes the change, and `status` shows it. */
+export function unfinishedChange(live: Workload | undefined, revision: number): UnfinishedChange {
+  const read = (key: keyof UnfinishedChange) =>
+    new RegExp(`^(\\S+) after revision ${revision}$`).exec(
+      live?.metadata.annotations[noteKeys[key]] ?? '',
+    )?.[1];
+  const [replicas, size] = [read('replicas'), read('size')];
+  return {
+    ...(replicas !== undefined && { replicas: Number(replicas) }),
+    ...(size !== undefined && { size }),
+  };
+}
+
+/** Such as `7 raft members`. */
+export const countReplicas = ({ kind }: Pick<ManifestWorkload, 'kind'>, count: number): string =>
+  `${count} ${kind === 'StatefulSet' ? 'raft members' : 'replicas'}`;
+
+/**
+ * Says what is half done, and how to finish or undo it.
+ * @param live reads a live workload by name
+ */
+export function unfinishedProblems(
+  { manifest, revision }: Pick<Release, 'manifest' | 'revision'>,
+  target: CommandTarget,
+  live: (name: string) => Workload | undefined,
+): Problem[] {
+  const [main] = workloadsOf(manifest.objects);
+  const running = main && live(main.name);
+  if (!running) return [];
+  const { replicas, size } = unfinishedChange(running, revision);
+  const finish = `Finish it: ${ownCommand(target, 'upgrade')}`;
+  const before = main.object.spec.replicas ?? 1;
+  const now = running.spec.replicas ?? 1;
+  return [
+    ...(replicas === undefined
+      ? []
+      : [
+          {
+            message: `The change to ${countReplicas(main, replicas)} is not finished${now === replicas ? '' : `: there are ${now}`}.`,
+            next: `${finish}\nOr return to ${countReplicas(main, before)}: ${ownCommand(target, 'upgrade', '--replicas', String(before))}`,
+          },
+        ]),
+    ...(size === undefined
+      ? []
+      : [{ message: `The change to volumes of ${size} is not finished.`, next: finish }]),
+  ];
+}

@@ -1,0 +1,150 @@
+import { inParallel } from '../../base/in-parallel.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { Release, ReleaseHistory } from '../../cluster/types.ts';
+import { followsTemplate } from '../rollout/pod-template.ts';
+import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
+import {
+  isCurrentPod,
+  isPodReady,
+  type Snapshot,
+  type WorkloadSnapshot,
+  xervWorkloads,
+} from '../rollout/snapshot.ts';
+import type { ReleaseReader } from '../types.ts';
+
+/** helm's history, completed by what the pods show now. */
+export interface Revisions extends ReleaseHistory {
+  /** The earlier revision whose pods still serve. */
+  readonly serving?: number;
+  /** Whether the pods of the newest revision have yet to become ready for the first time. */
+  readonly isUnfinished?: boolean;
+}
+
+type Reader = Pick<ReleaseReader, 'api' | 'releases'>;
+
+/** helm keeps ten revisions by default. */
+const mostCandidates = 10;
+const parallelReads = 5;
+
+/**
+ * Finds out which revisions ran, and which one serves. The marks on helm's records are not enough:
+ * nobody marks a revision of plain helm, or of a cancelled job. Writes nothing.
+ * @param known the live state, if the caller has read it
+ */
+export async function readRevisions(
+  deps: Reader,
+  history: ReleaseHistory,
+  signal?: AbortSignal,
+  known?: Snapshot,
+): Promise<Revisions> {
+  const { newest } = history;
+  if (stateOf(history, newest.revision) === 'ran') return history;
+  const read = known
+    ? { ok: true as const, value: known }
+    : await readSnapshot(deps.api, newest.namespace, releaseShape(newest.manifest.objects), signal);
+  // Without pods, nobody knows whether a revision works.
+  if (!read.ok || xervWorkloads(read.value).every(({ replicas }) => replicas === 0)) return history;
+  const { workloads } = read.value;
+  const isUnfinished = !workloads.every(isRolledOut);
+  // Pods that run only since a fix with kubectl say nothing about the revision.
+  const isAsStored = workloads.every((one) =>
+    followsTemplate(one.live?.spec.template, templateOf(newest, one)),
+  );
+  if (newest.status === 'deployed' && !isUnfinished && isAsStored)
+    return withRan(history, newest.revision);
+  const found = await findServing(deps, history, workloads, signal);
+  if (!found || found.revision === newest.revision) return { ...history, isUnfinished };
+  const { revision, isWhole } = found;
+  return { ...(isWhole ? withRan(history, revision) : history), serving: revision, isUnfinished };
+}
+
+function isRolledOut(workload: WorkloadSnapshot): boolean {
+  const ready = workload.pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
+  return ready.length >= workload.replicas;
+}
+
+function withRan(history: ReleaseHistory, revision: number): ReleaseHistory {
+  if (history.unwritableRevisions.includes(revision)) return history;
+  const ranRevisions = [...new Set([revision, ...history.ranRevisions])].sort((a, b) => b - a);
+  return { ...history, ranRevisions };
+}
+
+function templateOf({ manifest }: Release, { kind, name }: WorkloadSnapshot) {
+  return allWorkloadsOf(manifest.objects).find((one) => one.kind === kind && one.name === name)
+    ?.object.spec.template;
+}
+
+/** The revision that made the ready pods, and whether all of the remaining pods are its own and ready. */
+async function findServing(
+  { releases }: Reader,
+  history: ReleaseHistory,
+  workloads: readonly WorkloadSnapshot[],
+  signal: AbortSignal | undefined,
+): Promise<{ readonly revision: number; readonly isWhole: boolean } | undefined> {
+  const workload = workloads.find((one) => !isRolledOut(one)) ?? workloads[0];
+  if (!workload) return undefined;
+  const all = workload.pods.filter(({ metadata }) => !metadata.deletionTimestamp);
+  const old = all.filter((pod) => !isCurrentPod(workload, pod));
+  const pods = old.length > 0 ? old : all;
+  const ready = pods.find(isPodReady);
+  if (!ready) return undefined;
+  const { namespace, name } = history.newest;
+  const applied = history.revisions.filter(({ status }) =>
+    /^(?:deployed|superseded)$/.test(status),
+  );
+  const candidates = await inParallel(
+    applied.slice(0, mostCandidates),
+    parallelReads,
+    async ({ revision }) => {
+      const read = await releases.revision({ namespace, name, revision }, signal);
+      const template = read.ok && read.value ? templateOf(read.value, workload) : undefined;
+      const failed = Number(stateOf(history, revision) === 'failed');
+      return { revision, template, failed, size: JSON.stringify(template ?? {}).length };
+    },
+  );
+  // A pod also follows a template that only lacks one of its settings, so the fullest one wins.
+  const ranked = candidates.toSorted((a, b) => b.size - a.size || a.failed - b.failed);
+  const revisionOf = (pod: Pod) =>
+    ranked.find(({ template }) => followsTemplate(originOf(pod, workload), template))?.revision;
+  const revision = revisionOf(ready);
+  if (revision === undefined) return undefined;
+  return {
+    revision,
+    isWhole: pods.every((pod) => isPodReady(pod) && revisionOf(pod) === revision),
+  };
+}
+
+/** Webhooks change pods, so the template of a pod's ReplicaSet is the better witness. */
+function originOf(pod: Pod, { replicaSets }: WorkloadSnapshot): unknown {
+  const owners = pod.metadata.ownerReferences.map(({ uid }) => uid);
+  return (
+    replicaSets.find(({ metadata }) => owners.includes(metadata.uid ?? ''))?.spec.template ?? pod
+  );
+}
+
+export type RevisionState = 'ran' | 'failed' | 'unknown';
+
+/** helm's `deployed` and `superseded` only say that the objects were applied. A late start heals a failure. */
+export function stateOf(history: ReleaseHistory, revision: number): RevisionState {
+  if (history.ranRevisions.includes(revision)) return 'ran';
+  const status = history.revisions.find((one) => one.revision === revision)?.status;
+  const failed = [...history.failedRevisions, ...history.unwritableRevisions];
+  return status === 'failed' || failed.includes(revision) ? 'failed' : 'unknown';
+}
+
+/** The newest earlier revision that ran: where `rollback` goes. */
+export function ranBefore({ newest, ranRevisions }: ReleaseHistory): number | undefined {
+  return ranRevisions.find((revision) => revision < newest.revision);
+}
+
+/** Where `rollback` will go after one more change. */
+export function lastWorkingRevision(history: ReleaseHistory): number | undefined {
+  const { revision } = history.newest;
+  return stateOf(history, revision) === 'ran' ? revision : ranBefore(history);
+}
+
+/** A note for a release without a working earlier revision; undefined for a first install. */
+export function noWorkingRevision({ revision }: Pick<Release, 'revision'>): string | undefined {
+  return revision > 1 ? 'No earlier revision is known to have run.' : undefined;
+}

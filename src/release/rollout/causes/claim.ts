@@ -1,0 +1,137 @@
+import { ownCommand } from '../../../cli/own-command.ts';
+import type { PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
+import { kubectlCommand } from '../../../shell/cluster-commands.ts';
+import {
+  type CauseContext,
+  eventsOf,
+  oneLine,
+  quoteEvent,
+  type Suspicion,
+} from './possible-cause.ts';
+
+/** Finds why a PVC gets no volume. Waiting for its pod (WaitForFirstConsumer) is normal. */
+export function findClaimCauses(claim: PersistentVolumeClaim, context: CauseContext): Suspicion[] {
+  const found = claim.status.phase === 'Lost' ? lostVolume(claim) : unbound(claim, context);
+  if (!found) return [];
+  const { name, uid } = claim.metadata;
+  return [
+    {
+      key: `${uid}/claim`,
+      group: `claim ${claim.spec.storageClassName ?? ''} ${found.message}`,
+      settles: found.settles,
+      diagnosis: {
+        cause: 'unbound-claim',
+        object: `PersistentVolumeClaim ${name}`,
+        message: `${name} gets no volume: ${found.message}`,
+        evidence: [...found.evidence, ...classEvidence(context)].map(context.redact),
+        next: found.next ?? describeCommand(name, context),
+      },
+    },
+  ];
+}
+
+interface ClaimFailure {
+  readonly settles: Suspicion['settles'];
+  readonly message: string;
+  readonly evidence: readonly string[];
+  readonly next?: string;
+}
+
+function lostVolume(claim: PersistentVolumeClaim): ClaimFailure {
+  return {
+    settles: 'now',
+    message: `its volume ${claim.spec.volumeName ?? ''} is gone`,
+    evidence: ['phase Lost'],
+  };
+}
+
+function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFailure | undefined {
+  if (claim.status.phase !== 'Pending' || claim.metadata.deletionTimestamp) return undefined;
+  const events = eventsOf(
+    context.snapshot,
+    claim.metadata,
+    /^(?:ProvisioningFailed|FailedBinding|ExternalProvisioning)$/,
+  );
+  const newest = events.at(-1);
+  const className = claim.spec.storageClassName;
+  const classes = context.snapshot.storageClasses;
+  if (className && classes && !classes.includes(className))
+    return missingClass(claim, className, events.map(quoteEvent), context);
+  if (!newest) return undefined;
+  const said = oneLine(newest.message);
+  // This event also appears while a healthy provisioner works.
+  if (newest.reason === 'ExternalProvisioning')
+    return {
+      settles: 'never',
+      message: 'its provisioner has made none yet',
+      evidence: [quoteEvent(newest)],
+    };
+  const missing = /storageclass(?:\.storage\.k8s\.io)? "([^"]*)" not found/i.exec(said);
+  if (missing) return missingClass(claim, missing[1] ?? '', [quoteEvent(newest)], context);
+  if (/no storage class is set/i.test(said))
+    return { settles: 'now', ...withoutClass(claim, context), evidence: [quoteEvent(newest)] };
+  return { settles: 'claim', message: `the provisioner failed`, evidence: [quoteEvent(newest)] };
+}
+
+/** A pending PVC without a class gets the default class as soon as there is one. */
+function withoutClass({ spec }: PersistentVolumeClaim, context: CauseContext) {
+  // An empty name requests a manually created volume.
+  if (spec.storageClassName === '')
+    return {
+      message: 'no PersistentVolume fits it, and it asks for no StorageClass',
+      next: `Create a PersistentVolume of at least ${spec.resources?.requests?.storage ?? 'its size'} with its access modes and an empty storageClassName; the PVC then binds by itself.`,
+    };
+  const { storageClasses } = context.snapshot;
+  const [name, ...others] = storageClasses ?? [];
+  const mark = kubectlCommand(
+    { ...context.target, namespace: '' },
+    'annotate',
+    'storageclass',
+    others.length === 0 && name !== undefined ? name : 'NAME',
+    'storageclass.kubernetes.io/is-default-class=true',
+    // The annotation may exist with the value false.
+    '--overwrite',
+  );
+  return {
+    message: 'it names no StorageClass and the cluster has no default',
+    next:
+      storageClasses?.length === 0
+        ? 'Install a storage provisioner and make its StorageClass the default; the PVCs then bind by themselves.'
+        : `Make a StorageClass the default; the PVCs then bind by themselves: ${mark}`,
+  };
+}
+
+function missingClass(
+  claim: PersistentVolumeClaim,
+  className: string,
+  evidence: readonly string[],
+  { snapshot, target }: CauseContext,
+): ClaimFailure {
+  const pending = snapshot.claims
+    .filter(
+      ({ spec, status }) =>
+        status.phase === 'Pending' && spec.storageClassName === claim.spec.storageClassName,
+    )
+    .map(({ metadata }) => metadata.name);
+  return {
+    settles: 'now',
+    message: `the cluster has no StorageClass ${className}`,
+    evidence,
+    next: [
+      `Create StorageClass ${className}; the PVCs then bind by themselves. Or use another class, in this order:`,
+      `1. remove XERV and keep its data: ${ownCommand(target, 'uninstall', '--keep-data')}`,
+      `2. delete the pending PVCs, which have no volume: ${kubectlCommand(target, 'delete', 'pvc', ...pending)}`,
+      '3. install again with --storage-class.',
+    ].join('\n'),
+  };
+}
+
+function classEvidence({ snapshot }: CauseContext): string[] {
+  const classes = snapshot.storageClasses;
+  if (!classes) return [];
+  return [classes.length > 0 ? `StorageClasses: ${classes.join(', ')}` : 'no StorageClass exists'];
+}
+
+function describeCommand(claim: string, { target }: CauseContext): string {
+  return `See what the provisioner reports: ${kubectlCommand(target, 'describe', 'pvc', claim)}`;
+}

@@ -1,0 +1,92 @@
+import { ownCommand } from '../../../cli/own-command.ts';
+import {
+  asClause,
+  explainRefusal,
+  type RefusalReason,
+  readRefusal,
+} from '../../../cluster/failures/refusal.ts';
+import type { Workload } from '../../../cluster/objects/objects.ts';
+import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
+import { cmd } from '../../../shell/command.ts';
+import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
+import {
+  type CauseContext,
+  eventsOf,
+  eventTime,
+  oneLine,
+  quoteEvent,
+  type Suspicion,
+} from './possible-cause.ts';
+
+/** Refusals that no other pod or controller resolves. */
+const lasting: readonly RefusalReason[] = ['pod-security', 'limit-range'];
+
+/** Finds deleted workloads, and pods that the API server refuses to create. */
+export function findControllerCauses(
+  workload: WorkloadSnapshot,
+  context: CauseContext,
+): Suspicion[] {
+  const { live, kind, name } = workload;
+  if (!live) return [findGone(workload, context)];
+  if (!isObserved(live)) return [];
+  const controller = podControllerOf(workload);
+  if (!controller || !lacksPods(workload)) return [];
+  // Events stay for an hour: skip those of earlier revisions.
+  const since = specificationTime(live);
+  const events = eventsOf(context.snapshot, controller.metadata, /^FailedCreate$/).filter(
+    (event) => eventTime(event) >= since,
+  );
+  const failure = live.status?.conditions?.find(
+    ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
+  );
+  const newest = events.at(-1);
+  const said = oneLine(newest?.message ?? failure?.message);
+  if (!said) return [];
+  const refusal = readRefusal(said);
+  const { message, next, command } = refusal
+    ? explainRefusal(refusal, context.target)
+    : {
+        message: 'See the message below.',
+        next: 'See what the server reports:',
+        command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
+      };
+  return [
+    {
+      key: `${live.metadata.uid}/refused`,
+      group: `refused ${name}`,
+      settles: refusal && lasting.includes(refusal.reason) ? 'now' : 'refused',
+      diagnosis: {
+        cause: 'pods-refused',
+        object: `${kind} ${name}`,
+        message: `the cluster refuses pods of ${name}: ${asClause(message)}`,
+        evidence: [newest ? quoteEvent(newest) : said].map(context.redact),
+        next: [next, ...(command ? [onCluster(context.target, command)] : [])].join('\n'),
+      },
+    },
+  ];
+}
+
+/** helm has applied the workload, so someone deleted it or its namespace. */
+function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): Suspicion {
+  return {
+    key: `${kind}/${name}/gone`,
+    group: `gone ${name}`,
+    settles: 'gone',
+    diagnosis: {
+      cause: 'gone',
+      object: `${kind} ${name}`,
+      message: `${kind} ${name} is gone: it or its namespace was deleted`,
+      evidence: [`${kind} ${name}: not found in namespace ${target.namespace}`],
+      next: `Check whether the namespace still exists: ${kubectlCommand(target, 'get', 'namespace', target.namespace)}\nIf so, recreate it from the live values: ${ownCommand(target, 'upgrade')}`,
+    },
+  };
+}
+
+/** When the specification last changed, by the server's clock; 0 if unknown. */
+export function specificationTime({ metadata }: Workload): number {
+  const times = metadata.managedFields
+    .filter(({ subresource }) => !subresource)
+    .map(({ time }) => (time ? Date.parse(time) : 0));
+  // Event times have no fractions of a second.
+  return Math.max(0, ...times) - 1000;
+}

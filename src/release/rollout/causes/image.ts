@@ -1,0 +1,204 @@
+import { bundledServerVersion } from '../../../base/bundled-chart.ts';
+import { ownCommand } from '../../../cli/own-command.ts';
+import type { Pod } from '../../../cluster/objects/objects.ts';
+import { kubectlCommand } from '../../../shell/cluster-commands.ts';
+import { bundledServerOf } from '../../../values/bundled-server.ts';
+import { defaultRepository, registryOf } from '../../../values/image-name.ts';
+import type { Diagnosis } from '../../events.ts';
+import { containersOf } from '../pod-state.ts';
+import {
+  type CauseContext,
+  eventsOf,
+  oneLine,
+  quoteEvent,
+  type Suspicion,
+} from './possible-cause.ts';
+
+/** The kubelet's waiting reasons for image problems (pkg/kubelet/images/types.go). */
+const imageReasons = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'ErrImageNeverPull',
+  'ImageInspectError',
+  'InvalidImageName',
+  'RegistryUnavailable',
+  'SignatureValidationFailed',
+]);
+
+/** Final answers of registries, for which a retry does not help. */
+const missing =
+  /not found|manifest unknown|does not exist|name unknown|no such (?:image|manifest)/i;
+const refused = /unauthorized|authentication required|denied|forbidden|no basic auth/i;
+const malformed = /invalid reference format|InvalidImageName|couldn't parse image/i;
+const wrongPlatform =
+  /no match for platform|no matching manifest for|no image found in .* for architecture|exec format/i;
+const neverPulled = /ErrImageNeverPull|SignatureValidationFailed/;
+
+/**
+ * The node did not get an answer of the registry: nothing is wrong with the image. Messages of
+ * Go's network code, as containerd and CRI-O quote them.
+ */
+const unreachable =
+  /dial tcp|no such host|i\/o timeout|connection (?:refused|reset)|proxyconnect|Proxy Authentication Required|TLS handshake timeout|server misbehaving/;
+const rateLimit = /rate limit|toomanyrequests|429 Too Many/i;
+const earlyCertificate = /x509: .*current time \S+ is before/;
+const badCertificate = /x509: |failed to verify certificate/;
+const plainHttp = /server gave HTTP response to HTTPS client/;
+
+const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
+const notBuilt = 'is not built for this node’s architecture';
+
+/** Whether another image may help. */
+export const isAboutImage = ({ cause, message }: Diagnosis): boolean =>
+  cause === 'image-pull' || message.includes(notBuilt);
+
+/** The pull fails for a list of other architectures. An image for only one fails when it starts. */
+export const wrongArchitecture = (pod: Pod): ImageFailure => ({
+  final: true,
+  message: (image) => `the image ${image} ${notBuilt}`,
+  next: ({ target }) =>
+    `Choose other nodes with nodeSelector (kubernetes.io/arch), or an image that is built for this one: ${ownCommand(target, 'upgrade', ...imageFlags(pod))}`,
+});
+
+function imageFlags(pod: Pod): readonly string[] {
+  const server = bundledServerOf(pod);
+  return server
+    ? ['--set', `dispatch.${server}.bundled.image=REPOSITORY:TAG`]
+    : ['--image', 'REPOSITORY:TAG'];
+}
+
+/** Finds images that cannot be pulled. */
+export function findImageCauses(pod: Pod, context: CauseContext): Suspicion[] {
+  return containersOf(pod).flatMap((status): Suspicion[] => {
+    const waiting = status.state.waiting;
+    if (!waiting?.reason || !imageReasons.has(waiting.reason)) return [];
+    const image =
+      [...pod.spec.containers, ...pod.spec.initContainers].find(({ name }) => name === status.name)
+        ?.image ??
+      status.image ??
+      'unknown';
+    const events = eventsOf(context.snapshot, pod.metadata, /^(?:Failed|InspectFailed|BackOff)$/)
+      .map(quoteEvent)
+      .filter((line) => line.includes(image) || /image|pull/i.test(line));
+    const said = [`${waiting.reason}: ${oneLine(waiting.message)}`, ...events];
+    // The kubelet reports one failure several times; the longest report has all of it.
+    const [longest = ''] = [...said].sort((one, other) => other.length - one.length);
+    const kind = classify(said.join('\n'), pod, image);
+    return [
+      {
+        key: `${pod.metadata.uid}/image`,
+        group: `image ${image}`,
+        settles: kind.final ? 'now' : 'image',
+        diagnosis: {
+          cause: 'image-pull',
+          object: `Pod ${pod.metadata.name}`,
+          message: `${pod.metadata.name} cannot start: ${kind.message(image)}`,
+          evidence: [
+            `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
+            ...(longest.endsWith(': ') ? [] : [context.redact(longest)]),
+          ],
+          next: kind.next(context),
+        },
+      },
+    ];
+  });
+}
+
+interface ImageFailure {
+  readonly final: boolean;
+  readonly message: (image: string) => string;
+  readonly next: (context: CauseContext) => string;
+}
+
+/** Who prevents it: the node, its network, or the registry. */
+function classify(said: string, pod: Pod, name: string): ImageFailure {
+  const { spec } = pod;
+  const registry = registryOf(name) ?? 'docker.io';
+  const otherImage = imageFlags(pod);
+  const chooseImage = ({ target }: CauseContext) =>
+    `Choose an image that exists: ${ownCommand(target, 'upgrade', ...otherImage)}`;
+  const otherRegistry = ({ target }: CauseContext) =>
+    `Or use a copy in a registry that the nodes reach: ${ownCommand(target, 'upgrade', ...otherImage)}`;
+  if (rateLimit.test(said))
+    return {
+      final: false,
+      message: (image) => `${registry} limits how often ${image} may be pulled from this address`,
+      next: ({ target }) =>
+        `Wait, or log in to the registry with a Secret of type kubernetes.io/dockerconfigjson: ${ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')}`,
+    };
+  if (earlyCertificate.test(said))
+    return {
+      final: false,
+      message: () => `the clock of its node is behind, so the node does not trust ${registry}`,
+      next: () => `Set the clock of node ${spec.nodeName ?? ''}, or use another node.`,
+    };
+  if (plainHttp.test(said) || badCertificate.test(said))
+    return {
+      final: false,
+      message: () =>
+        plainHttp.test(said)
+          ? `${registry} speaks HTTP, and its node expects HTTPS`
+          : `its node does not trust the certificate of ${registry}`,
+      next: (context) =>
+        `Ask a cluster admin to set up the registry on the nodes, as in /etc/containerd/certs.d/${registry}/hosts.toml. ${otherRegistry(context)}`,
+    };
+  if (unreachable.test(said))
+    return {
+      final: false,
+      message: () => `its node cannot reach the registry ${registry}`,
+      next: (context) =>
+        `Check the DNS, firewall and proxy of the nodes: those of this machine do not matter. ${otherRegistry(context)}`,
+    };
+  if (wrongPlatform.test(said)) return wrongArchitecture(pod);
+  // ghcr.io denies access to an image that does not exist, so credentials would not help.
+  if (name === defaultImage && !malformed.test(said) && !neverPulled.test(said))
+    return {
+      final: refused.test(said) || missing.test(said),
+      message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
+      next: ({ target }) =>
+        `Build XERV’s image, push it to your registry, and name it: ${ownCommand(target, 'upgrade', ...otherImage)}`,
+    };
+  const secrets = spec.imagePullSecrets.map(({ name }) => name);
+  if (refused.test(said) && secrets.length > 0)
+    return {
+      final: true,
+      message: (image) =>
+        `the registry denies access to ${image} with the credentials of Secret ${secrets.join(', ')}`,
+      next: ({ target }) =>
+        `Check that the Secret exists, is for ${registry} and may read this image. This shows it: ${kubectlCommand(target, 'describe', 'secret', ...secrets)}`,
+    };
+  if (refused.test(said))
+    return {
+      final: true,
+      message: (image) =>
+        `the registry denies access to ${image}: it needs credentials, or does not exist`,
+      next: ({ target }) =>
+        'Create a Secret of type kubernetes.io/dockerconfigjson with the registry’s credentials, ' +
+        `and name it: ${ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')}`,
+    };
+  if (missing.test(said))
+    return {
+      final: true,
+      message: (image) => `the registry has no image ${image}`,
+      next: chooseImage,
+    };
+  if (malformed.test(said))
+    return {
+      final: true,
+      message: (image) => `“${image}” is not a valid image reference`,
+      next: chooseImage,
+    };
+  return {
+    final: neverPulled.test(said),
+    message: (image) => `its image ${image} cannot be pulled`,
+    next: ({ target }) =>
+      `See what the node reports: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`,
+  };
+}
+
+function describePull(said: string, image: string): string {
+  if (refused.test(said)) return `the registry denies access to ${image}`;
+  return missing.test(said)
+    ? `the registry has no image ${image}`
+    : `its image ${image} cannot be pulled`;
+}

@@ -1,0 +1,58 @@
+import * as z from 'zod/mini';
+import { ownCommand } from '../../../cli/own-command.ts';
+import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
+import { kubectlCommand } from '../../../shell/cluster-commands.ts';
+import { type CauseContext, oneLine, type Suspicion } from './possible-cause.ts';
+
+/** Starts the termination message of the chart's files/load-pipeline.sh. */
+const marker = 'Pipeline not loaded: ';
+
+const xervError = z.object({
+  error: z.object({ code: z.string(), message: z.string(), status: z.optional(z.number()) }),
+});
+
+/** Explains a container that was stopped because XERV did not load the release's pipeline. */
+export function pipelineCause(
+  { metadata: { name, uid } }: Pod,
+  status: ContainerStatus,
+  { target, redact }: CauseContext,
+): Suspicion | undefined {
+  const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
+  const start = ended.indexOf(marker);
+  if (status.ready || start === -1) return undefined;
+  const answer = readAnswer(ended.slice(start + marker.length));
+  const said = oneLine(redact(answer.text));
+  const isUnwritable = /^E601.*Permission denied/.test(said);
+  const advise = () => {
+    if (answer.isRejection)
+      return `Correct the definition, then: ${ownCommand(target, 'upgrade', '--pipeline', 'FILE')}`;
+    return isUnwritable
+      ? `Make XERV the owner of its volume: ${ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true')}`
+      : `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
+  };
+  return {
+    key: `${uid}/pipeline`,
+    group: `pipeline ${said}`,
+    settles: answer.isRejection || isUnwritable ? 'now' : 'crash',
+    diagnosis: {
+      cause: isUnwritable ? 'unwritable-data' : 'config',
+      object: `Pod ${name}`,
+      message: `${name} ${answer.isRejection ? 'rejected' : 'could not load'} the pipeline: ${said}`,
+      evidence: [`container ${status.name} was stopped because its postStart hook failed`],
+      next: advise(),
+    },
+  };
+}
+
+function readAnswer(text: string): { readonly text: string; readonly isRejection: boolean } {
+  try {
+    const { code, message, status } = z.parse(xervError, JSON.parse(text)).error;
+    return {
+      text: message.startsWith(code) ? message : `${code}: ${message}`,
+      isRejection: status === 400 || status === 413,
+    };
+  } catch {
+    // These are curl's words, or the hook has cut a long answer.
+    return { text, isRejection: text.includes('"E801"') };
+  }
+}

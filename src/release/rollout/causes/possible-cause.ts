@@ -1,0 +1,96 @@
+import type { Event, Metadata } from '../../../cluster/objects/objects.ts';
+import type { CommandTarget } from '../../../shell/cluster-commands.ts';
+import type { Diagnosis } from '../../events.ts';
+import type { Snapshot } from '../snapshot.ts';
+
+/** How long a cause must last before it counts as final, in seconds. */
+export interface Graces {
+  /** Temporary image problems, such as a rate limit. */
+  readonly image: number;
+  /** One or two crashes: other members or the backend may still be starting. */
+  readonly crash: number;
+  /** A missing Secret or ConfigMap that another controller may still create. */
+  readonly config: number;
+  /** A volume that cannot be mounted or a sandbox that cannot be created, as on a node that is starting. */
+  readonly preparation: number;
+  /** No node has room: other pods may be stopping, or an autoscaler may be adding nodes. */
+  readonly unschedulable: number;
+  /** A failed provisioner may succeed on a retry. */
+  readonly claim: number;
+  /** A full quota while old pods stop, or a webhook that is restarting. */
+  readonly refused: number;
+  /** A broken old pod that blocks an ordered update. */
+  readonly blocked: number;
+  /** A deleted workload that someone may be creating again. */
+  readonly gone: number;
+}
+
+export const defaultGraces: Graces = {
+  image: 15,
+  crash: 20,
+  config: 8,
+  preparation: 30,
+  unschedulable: 20,
+  claim: 30,
+  refused: 10,
+  blocked: 30,
+  gone: 8,
+};
+
+/** A suspected cause, found in one snapshot. */
+export interface Suspicion {
+  /** Identifies the same cause of the same object across snapshots. */
+  readonly key: string;
+  /**
+   * Which grace period it needs to become final. `now`: none. `never`: it is reported, but may
+   * still resolve itself.
+   */
+  readonly settles: 'now' | keyof Graces | 'never';
+  /** Suspicions with the same group become one diagnosis. */
+  readonly group: string;
+  readonly diagnosis: Diagnosis;
+}
+
+/** What all cause finders need besides the object. */
+export interface CauseContext {
+  readonly target: CommandTarget;
+  readonly snapshot: Snapshot;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  /** Masks secrets in quoted text. */
+  readonly redact: (line: string) => string;
+}
+
+/** Events of an object, newest last. */
+export function eventsOf(
+  snapshot: Pick<Snapshot, 'events'>,
+  object: Pick<Metadata, 'uid'>,
+  reasons?: RegExp,
+): Event[] {
+  return snapshot.events
+    .filter(({ involvedObject }) => involvedObject.uid === object.uid)
+    .filter(({ reason }) => !reasons || reasons.test(reason ?? ''))
+    .sort((one, other) => eventTime(one) - eventTime(other));
+}
+
+/** Milliseconds since the epoch, by the server's clock; 0 if the event has no time. */
+export function eventTime(event: Event): number {
+  const time =
+    event.series?.lastObservedTime ??
+    event.lastTimestamp ??
+    event.eventTime ??
+    event.metadata.creationTimestamp;
+  return time ? Date.parse(time) || 0 : 0;
+}
+
+/** Formats an event: `Failed: Back-off pulling image "x" (4 times)`. */
+export function quoteEvent(event: Event): string {
+  const times = event.series?.count ?? event.count ?? 1;
+  return `${event.reason ?? 'Event'}: ${oneLine(event.message)}${times > 1 ? ` (${times} times)` : ''}`;
+}
+
+/** Puts a message on one line of at most 600 characters. */
+export function oneLine(text: string | null | undefined): string {
+  const line = (text ?? '').replace(/\s+/g, ' ').trim();
+  return line.length > 600 ? `${line.slice(0, 599)}…` : line;
+}

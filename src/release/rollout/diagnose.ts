@@ -1,0 +1,108 @@
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { redact as redactSecrets } from '../../values/mask.ts';
+import type { Diagnosis } from '../events.ts';
+import { findClaimCauses } from './causes/claim.ts';
+import { findContainerCauses } from './causes/container.ts';
+import { findControllerCauses } from './causes/controller.ts';
+import { findImageCauses } from './causes/image.ts';
+import type { CauseContext, Suspicion } from './causes/possible-cause.ts';
+import { findPreparationCauses } from './causes/preparation.ts';
+import { findSchedulingCauses } from './causes/scheduling.ts';
+import { findBlockedUpdates, findStuckPods, findUnreadyCauses } from './causes/unready.ts';
+import { isCurrentPod, isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+
+export interface DiagnoseOptions {
+  readonly target: CommandTarget;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  /** Secret texts to mask in quotes. */
+  readonly secrets?: readonly string[];
+}
+
+/**
+ * Finds all suspected causes in a snapshot, most important first. During a rolling update, an old
+ * pod only counts if it blocks the update.
+ */
+export function findSuspicions(snapshot: Snapshot, options: DiagnoseOptions): Suspicion[] {
+  const context: CauseContext = {
+    target: options.target,
+    now: options.now,
+    snapshot,
+    redact: (line) => redactLine(line, options.secrets ?? []),
+  };
+  const found = [
+    ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),
+    ...snapshot.claims.flatMap((claim) => findClaimCauses(claim, context)),
+    ...snapshot.workloads.flatMap((workload) => podCauses(workload, context)),
+    ...snapshot.workloads.flatMap((workload) => findBlockedUpdates(workload, context)),
+    ...snapshot.workloads.flatMap(({ pods }) => findStuckPods(pods, context)),
+  ];
+  return found.sort((one, other) => rank(one) - rank(other));
+}
+
+function podCauses(workload: WorkloadSnapshot, context: CauseContext): Suspicion[] {
+  return workload.pods
+    .filter((pod) => isCurrentPod(workload, pod))
+    .filter((pod) => !isPodReady(pod) && !pod.metadata.deletionTimestamp)
+    .flatMap((pod) => {
+      const clear = [
+        ...findImageCauses(pod, context),
+        ...findContainerCauses(pod, context),
+        ...findPreparationCauses(pod, context),
+        ...findSchedulingCauses(pod, context),
+      ];
+      return clear.length > 0 ? clear : findUnreadyCauses(pod, context);
+    });
+}
+
+/** Root causes first: a pod that was never created cannot crash. */
+const order: readonly Diagnosis['cause'][] = [
+  'gone',
+  'pods-refused',
+  'config',
+  'image-pull',
+  'unbound-claim',
+  'unmounted-volume',
+  'no-sandbox',
+  'out-of-memory',
+  'crash-loop',
+  'unschedulable',
+  'not-ready',
+  'unknown',
+];
+
+function rank({ settles, diagnosis }: Suspicion): number {
+  const certainty = settles === 'now' ? 0 : settles === 'never' ? 2 : 1;
+  return certainty * order.length + order.indexOf(diagnosis.cause);
+}
+
+/** Merges suspicions with the same cause into one diagnosis, which lists the other objects. */
+export function toDiagnoses(suspicions: readonly Suspicion[]): Diagnosis[] {
+  const groups = new Map<string, Suspicion[]>();
+  for (const suspicion of suspicions)
+    groups.set(suspicion.group, [...(groups.get(suspicion.group) ?? []), suspicion]);
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    if (others.length === 0) return [first.diagnosis];
+    const names = others.map(({ diagnosis }) => diagnosis.object.replace(/^\S+ /, ''));
+    return [
+      {
+        ...first.diagnosis,
+        evidence: [...first.diagnosis.evidence, `the same with ${names.join(', ')}`],
+      },
+    ];
+  });
+}
+
+/** Explains what is wrong in a snapshot, most important first. */
+export function diagnose(snapshot: Snapshot, options: DiagnoseOptions): Diagnosis[] {
+  return toDiagnoses(findSuspicions(snapshot, options));
+}
+
+/** Masks known secrets, passwords in URLs, and settings such as `password=…`. */
+export function redactLine(line: string, secrets: readonly string[]): string {
+  return redactSecrets(line, secrets).replace(
+    /\b((?:api[-_]?key|passwd|password|pwd|secret|token)["']?\s*[=:]\s*["']?)[^\s"',;}]+/gi,
+    '$1[secret]',
+  );
+}

@@ -1,0 +1,259 @@
+import { optional } from '../../cluster/api/api-result.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import {
+  allWorkloadsOf,
+  claimsOf,
+  foreignClaimNames,
+  type ManifestObject,
+  type ManifestWorkload,
+} from '../../cluster/objects/manifest.ts';
+import {
+  type Event,
+  event,
+  type PersistentVolumeClaim,
+  type Pod,
+  persistentVolumeClaim,
+  pod,
+  storageClass,
+  type Workload,
+  workload,
+} from '../../cluster/objects/objects.ts';
+import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
+import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
+import { oneLine } from './causes/possible-cause.ts';
+import { containersOf, describePod } from './pod-state.ts';
+import {
+  isCurrentPod,
+  isPodReady,
+  lacksPods,
+  logKey,
+  podControllerOf,
+  type Snapshot,
+  type WorkloadSnapshot,
+  wantedReplicas,
+} from './snapshot.ts';
+
+/** Limits how many objects' events and how many containers' logs we read at a time. */
+const detailLimit = 12;
+/** Number of log lines to show of a failed container. */
+const logLines = 20;
+
+/** The parts of a release to watch: its workloads, and the PVCs that they mount by name. */
+export interface ReleaseShape {
+  readonly workloads: readonly ManifestWorkload[];
+  readonly namedClaims: readonly string[];
+}
+
+export function releaseShape(objects: readonly ManifestObject[]): ReleaseShape {
+  return {
+    workloads: allWorkloadsOf(objects),
+    namedClaims: [
+      ...claimsOf(objects).map(({ metadata }) => metadata.name),
+      ...foreignClaimNames(objects),
+    ],
+  };
+}
+
+/**
+ * Reads workloads, pods and PVCs of a release in parallel, without events and logs. One failed
+ * request fails all, because an incomplete snapshot would mislead.
+ */
+export async function readSnapshot(
+  api: ReadApi,
+  namespace: string,
+  shape: ReleaseShape,
+  signal?: AbortSignal,
+): Promise<ApiResult<Snapshot>> {
+  const [workloads, named] = await Promise.all([
+    Promise.all(shape.workloads.map((wanted) => readWorkload(api, namespace, wanted, signal))),
+    Promise.all(
+      shape.namedClaims.map((name) =>
+        optional(api.get(`${paths.claims(namespace)}/${name}`, persistentVolumeClaim, signal)),
+      ),
+    ),
+  ]);
+  const failure = [...workloads, ...named].find((result) => !result.ok);
+  if (failure && !failure.ok) return failure;
+  const read = workloads.flatMap((result) => (result.ok ? [result.value] : []));
+  return {
+    ok: true,
+    value: {
+      workloads: read.map(({ snapshot }) => snapshot),
+      claims: uniqueClaims([
+        ...read.flatMap(({ claims }) => claims),
+        ...named.flatMap((result) => (result.ok && result.value ? [result.value] : [])),
+      ]),
+      events: [],
+      logs: new Map(),
+    },
+  };
+}
+
+async function readWorkload(
+  api: ReadApi,
+  namespace: string,
+  { kind, name, object }: ManifestWorkload,
+  signal: AbortSignal | undefined,
+): Promise<ApiResult<{ snapshot: WorkloadSnapshot; claims: PersistentVolumeClaim[] }>> {
+  const collection =
+    kind === 'StatefulSet' ? paths.statefulSets(namespace) : paths.deployments(namespace);
+  const query = labelQuery(object.spec.selector?.matchLabels ?? {});
+  const templates = (object.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
+  const nothing: ApiResult<never[]> = { ok: true, value: [] };
+  const [live, pods, sets, claims] = await Promise.all([
+    optional(api.get(`${collection}/${name}`, workload, signal)),
+    api.list(`${paths.pods(namespace)}${query}`, pod, signal),
+    kind === 'Deployment'
+      ? api.list(`${paths.replicaSets(namespace)}${query}`, workload, signal)
+      : nothing,
+    templates.length > 0
+      ? api.list(`${paths.claims(namespace)}${query}`, persistentVolumeClaim, signal)
+      : nothing,
+  ]);
+  for (const result of [live, pods, sets, claims]) if (!result.ok) return result;
+  if (!live.ok || !pods.ok || !sets.ok || !claims.ok) return nothingRead;
+  const owned = ownedBy(live.value, sets.value, pods.value);
+  const replicas = wantedReplicas(live.value ?? object);
+  return {
+    ok: true,
+    value: {
+      snapshot: {
+        kind,
+        name,
+        server: bundledServerOf(object),
+        live: live.value,
+        replicas,
+        ...owned,
+      },
+      claims: claims.value.filter(({ metadata }) =>
+        templates.some(
+          (template) => (ordinalOf(metadata.name, template, name) ?? replicas) < replicas,
+        ),
+      ),
+    },
+  };
+}
+
+const nothingRead: ApiResult<never> = {
+  ok: false,
+  failure: { kind: 'other', message: 'nothing could be read' },
+};
+
+/** Matches pods by owner reference, because other pods may have the same labels. */
+function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: readonly Pod[]) {
+  const uid = live?.metadata.uid;
+  const isOwner = (owner: string | undefined) => (item: Workload | Pod) =>
+    item.metadata.ownerReferences.some((reference) => reference.uid === owner);
+  const replicaSets = sets.filter(isOwner(uid));
+  const owners = [uid, ...replicaSets.map(({ metadata }) => metadata.uid)].filter(Boolean);
+  return { replicaSets, pods: pods.filter((item) => owners.some((owner) => isOwner(owner)(item))) };
+}
+
+function uniqueClaims(claims: readonly PersistentVolumeClaim[]): PersistentVolumeClaim[] {
+  const byName = new Map(claims.map((claim) => [claim.metadata.name, claim]));
+  return [...byName.values()].sort((one, other) =>
+    one.metadata.name.localeCompare(other.metadata.name, 'en', { numeric: true }),
+  );
+}
+
+/**
+ * Adds the events of objects that look wrong, the last log lines of failed containers and, if a PVC
+ * waits, the cluster's StorageClasses. These are only evidence, so it skips what it cannot read.
+ */
+export async function addDetails(
+  api: ReadApi,
+  namespace: string,
+  snapshot: Snapshot,
+  signal?: AbortSignal,
+): Promise<Snapshot> {
+  const objects = suspectUids(snapshot);
+  const waiting = snapshot.claims.some(({ status }) => status.phase === 'Pending');
+  const [events, logs, classes, lostVolumes] = await Promise.all([
+    Promise.all(objects.map((uid) => readEvents(api, namespace, uid, signal))),
+    readLogs(api, namespace, snapshot, signal),
+    waiting ? api.list(paths.storageClasses, storageClass, signal) : undefined,
+    readLostVolumes(api, namespace, snapshot, signal),
+  ]);
+  return {
+    ...snapshot,
+    events: events.flat(),
+    logs,
+    lostVolumes,
+    ...(classes?.ok ? { storageClasses: classes.value.map(({ metadata }) => metadata.name) } : {}),
+  };
+}
+
+/** Whether pods or PVCs look wrong, so that their events are worth reading. */
+export function looksWrong(snapshot: Snapshot, now: number): boolean {
+  return (
+    snapshot.claims.some(({ status }) => status.phase === 'Pending' || status.phase === 'Lost') ||
+    snapshot.workloads.some(
+      (one) =>
+        one.live === undefined ||
+        lacksPods(one) ||
+        one.pods.some((item) => {
+          const { state, ageSeconds } = describePod(item, true, now);
+          return (
+            state === 'failing' || state === 'pending' || (state !== 'ready' && ageSeconds > 5)
+          );
+        }),
+    )
+  );
+}
+
+/** Uids of the objects whose events may explain a problem. */
+function suspectUids(snapshot: Snapshot): string[] {
+  const pods = snapshot.workloads.flatMap((item) =>
+    item.pods.filter((one) => !isPodReady(one) && isCurrentPod(item, one)),
+  );
+  const controllers = snapshot.workloads.filter(lacksPods).map(podControllerOf);
+  const claims = snapshot.claims.filter(({ status }) => status.phase !== 'Bound');
+  return [...controllers, ...claims, ...pods]
+    .flatMap((object) => object?.metadata.uid ?? [])
+    .slice(0, detailLimit);
+}
+
+async function readEvents(
+  api: ReadApi,
+  namespace: string,
+  uid: string,
+  signal: AbortSignal | undefined,
+): Promise<Event[]> {
+  const query = `?fieldSelector=${encodeURIComponent(`involvedObject.uid=${uid}`)}`;
+  const events = await api.list(`${paths.events(namespace)}${query}`, event, signal);
+  return events.ok ? events.value : [];
+}
+
+async function readLogs(
+  api: ReadApi,
+  namespace: string,
+  snapshot: Snapshot,
+  signal: AbortSignal | undefined,
+): Promise<Map<string, string[]>> {
+  const ended = snapshot.workloads
+    .flatMap(({ pods }) => pods)
+    .filter((one) => !isPodReady(one))
+    .flatMap((one) => containersOf(one).map((status) => ({ one, status })))
+    .filter(({ status }) => status.restartCount > 0 || status.state.terminated)
+    .slice(0, detailLimit);
+  const read = await Promise.all(
+    ended.map(async ({ one, status }) => {
+      const previous = status.state.terminated ? '' : '&previous=true';
+      const query = `?container=${status.name}&tailLines=${logLines}${previous}`;
+      const text = await api.text(
+        `${paths.pods(namespace)}/${one.metadata.name}/log${query}`,
+        signal,
+      );
+      const lines = text.ok ? text.value.split('\n').map(oneLine).filter(Boolean) : [];
+      return [logKey(one.metadata.name, status.name), lines] as const;
+    }),
+  );
+  return new Map(read.filter(([, lines]) => lines.length > 0));
+}
+
+/** Whether the next request may succeed. */
+export function isTransient({ kind }: ApiFailure): boolean {
+  return kind === 'unreachable' || kind === 'timeout' || kind === 'other';
+}

@@ -1,0 +1,102 @@
+import type { ServerName } from '../../base/servers.ts';
+import type { LostVolume } from '../../checks/storage/lost-volumes.ts';
+import type { WorkloadKind } from '../../cluster/objects/manifest.ts';
+import type { Event, PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects/objects.ts';
+
+/** A workload of the release with its ReplicaSets and pods, read at one moment. */
+export interface WorkloadSnapshot {
+  readonly kind: WorkloadKind;
+  readonly name: string;
+  /** Set if it runs a bundled Redis or NATS instead of XERV. */
+  readonly server?: ServerName | undefined;
+  /** undefined if it does not exist. */
+  readonly live: Workload | undefined;
+  /** How many pods it should have, according to the live object or else helm's record. */
+  readonly replicas: number;
+  /** Only for Deployments. */
+  readonly replicaSets: readonly Workload[];
+  readonly pods: readonly Pod[];
+}
+
+/** The live state of a release at one moment. */
+export interface Snapshot {
+  readonly workloads: readonly WorkloadSnapshot[];
+  readonly claims: readonly PersistentVolumeClaim[];
+  /** Events of objects that look wrong. */
+  readonly events: readonly Event[];
+  /** Last log lines of failed containers, keyed by {@link logKey}. */
+  readonly logs: ReadonlyMap<string, readonly string[]>;
+  /** Names of the cluster's StorageClasses; undefined if not needed or not readable. */
+  readonly storageClasses?: readonly string[];
+  /** Volumes of pending pods that no node can use. */
+  readonly lostVolumes?: readonly LostVolume[];
+}
+
+export function xervWorkloads({ workloads }: Snapshot): WorkloadSnapshot[] {
+  return workloads.filter(({ server }) => !server);
+}
+
+export function logKey(pod: string, container: string): string {
+  return `${pod}/${container}`;
+}
+
+/** Whether the controller has seen the newest specification. */
+export function isObserved(workload: Workload): boolean {
+  return (workload.status?.observedGeneration ?? 0) >= (workload.metadata.generation ?? 0);
+}
+
+/** The wanted number of pods. Kubernetes' default is 1. */
+export function wantedReplicas(workload: Workload | undefined): number {
+  return workload?.spec.replicas ?? 1;
+}
+
+/** The ReplicaSet of a Deployment's newest revision. */
+function newestReplicaSet(replicaSets: readonly Workload[]): Workload | undefined {
+  const revision = (set: Workload) =>
+    Number(set.metadata.annotations['deployment.kubernetes.io/revision'] ?? 0);
+  return replicaSets.reduce<Workload | undefined>(
+    (newest, set) => (newest && revision(newest) >= revision(set) ? newest : set),
+    undefined,
+  );
+}
+
+/**
+ * The object that creates the newest pods: the StatefulSet, or a Deployment's newest ReplicaSet.
+ */
+export function podControllerOf({
+  kind,
+  live,
+  replicaSets,
+}: WorkloadSnapshot): Workload | undefined {
+  return kind === 'Deployment' ? newestReplicaSet(replicaSets) : live;
+}
+
+/** Whether pods are missing: the API server may refuse them. */
+export function lacksPods(workload: WorkloadSnapshot): boolean {
+  const controller = podControllerOf(workload);
+  const made =
+    workload.kind === 'Deployment' ? (controller?.status?.replicas ?? 0) : workload.pods.length;
+  return made < wantedReplicas(controller ?? workload.live);
+}
+
+/**
+ * Whether a pod is of the newest revision; false until the controller has seen the newest
+ * specification.
+ */
+export function isCurrentPod(workload: WorkloadSnapshot, pod: Pod): boolean {
+  const { live } = workload;
+  if (!live || !isObserved(live)) return false;
+  if (workload.kind === 'Deployment') {
+    const newest = newestReplicaSet(workload.replicaSets);
+    return pod.metadata.ownerReferences.some((owner) => owner.uid === newest?.metadata.uid);
+  }
+  const revision = live.status?.updateRevision;
+  return !revision || pod.metadata.labels['controller-revision-hash'] === revision;
+}
+
+export function isPodReady(pod: Pod): boolean {
+  return (
+    !pod.metadata.deletionTimestamp &&
+    pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
+  );
+}

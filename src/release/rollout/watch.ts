@@ -1,0 +1,183 @@
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import type { Diagnosis, ReleaseEvent } from '../events.ts';
+import { notice } from '../outcome.ts';
+import type { ReleaseDependencies } from '../types.ts';
+import { defaultGraces, type Graces, type Suspicion } from './causes/possible-cause.ts';
+import { awaitsFirstNode } from './causes/scheduling.ts';
+import { findSuspicions, toDiagnoses } from './diagnose.ts';
+import {
+  addDetails,
+  isTransient,
+  looksWrong,
+  type ReleaseShape,
+  readSnapshot,
+} from './read-snapshot.ts';
+import { type RolloutState, rolloutState } from './rollout-state.ts';
+import type { Snapshot } from './snapshot.ts';
+
+/** Polling intervals in milliseconds: short at first, then longer to spare the server. */
+const firstPause = 150;
+const longestPause = 1000;
+const pauseGrowth = 1.15;
+/** How long the server may be unreachable before we report it, in milliseconds. */
+const silentlyAway = 3000;
+/** Shortest interval between two reads of events and logs, in milliseconds. */
+const detailPause = 1000;
+
+export interface WatchOptions {
+  readonly target: CommandTarget;
+  readonly shape: ReleaseShape;
+  readonly timeoutSeconds: number;
+  /** Secret texts to mask in quotes. */
+  readonly secrets?: readonly string[];
+  /** Whether there is nothing left to wait for, though the rollout is not complete. */
+  readonly isEnough?: (state: RolloutState) => boolean;
+  /** Whether the pods are no longer those to watch. The watch then stops without showing them. */
+  readonly isReplaced?: (snapshot: Snapshot) => Promise<boolean>;
+}
+
+export type WatchDependencies = Pick<ReleaseDependencies, 'now' | 'sleep' | 'graces'> & {
+  readonly api: ReadApi;
+};
+
+/** How a watch ended. */
+export type WatchResult =
+  | { readonly kind: 'ready'; readonly state: RolloutState; readonly pods: readonly Pod[] }
+  /** It fails for a reason that waiting will not fix. */
+  | {
+      readonly kind: 'failing';
+      readonly state: RolloutState;
+      readonly diagnoses: readonly Diagnosis[];
+    }
+  | {
+      readonly kind: 'timeout';
+      readonly state: RolloutState;
+      readonly diagnoses: readonly Diagnosis[];
+    }
+  /** The user stopped watching, or another change took over. */
+  | { readonly kind: 'stopped'; readonly state: RolloutState | undefined }
+  /** The server is no longer reachable. */
+  | { readonly kind: 'blind'; readonly message: string };
+
+/**
+ * Watches a rollout until it is ready, has failed for good, or times out. Yields an event for every
+ * visible change.
+ */
+export async function* watchRollout(
+  { api, now, sleep, graces = defaultGraces }: WatchDependencies,
+  options: WatchOptions,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, WatchResult> {
+  const { target, shape } = options;
+  const startedAt = now();
+  const sightings = new Map<string, Sighting>();
+  let pause = firstPause;
+  let shown = '';
+  let lastDetails = Number.NEGATIVE_INFINITY;
+  let state: RolloutState | undefined;
+  let events: Snapshot['events'] = [];
+  let answeredAt = startedAt;
+  let isAwayTold = false;
+  let wasEmpty = false;
+  for (;;) {
+    if (signal.aborted) return { kind: 'stopped', state };
+    const read = await readSnapshot(api, target.namespace, shape, signal);
+    const time = now();
+    if (!read.ok && !isTransient(read.failure)) {
+      if (signal.aborted) return { kind: 'stopped', state };
+      return { kind: 'blind', message: read.failure.message };
+    }
+    if (!read.ok && !isAwayTold && time - answeredAt >= silentlyAway) {
+      isAwayTold = true;
+      yield notice(
+        `The cluster is not answering; trying again: ${read.failure.message}`,
+        'warning',
+      );
+    }
+    if (read.ok) {
+      if (await options.isReplaced?.(read.value)) return { kind: 'stopped', state };
+      answeredAt = time;
+      if (isAwayTold) yield notice('The cluster answers again.');
+      isAwayTold = false;
+      state = rolloutState({ ...read.value, events }, time);
+      const key = visibleKey(state);
+      if (key !== shown) {
+        shown = key;
+        yield toEvent(state, (time - startedAt) / 1000);
+      }
+      if (state.done || options.isEnough?.(state))
+        return { kind: 'ready', state, pods: read.value.workloads.flatMap(({ pods }) => pods) };
+      if (looksWrong(read.value, time) && time - lastDetails >= detailPause) {
+        lastDetails = time;
+        const details = await addDetails(api, target.namespace, read.value, signal);
+        events = details.events;
+        const suspicions = findSuspicions(details, { ...options, now: time });
+        // The checks refuse an empty cluster that nothing adds nodes to, and the first node takes minutes.
+        wasEmpty ||= suspicions.some(awaitsFirstNode);
+        const patience = wasEmpty ? { ...graces, unschedulable: Infinity } : graces;
+        const final = settled(suspicions, sightings, time, patience);
+        if (final.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(final) };
+      }
+    }
+    if (time - startedAt >= options.timeoutSeconds * 1000) {
+      if (!read.ok) return { kind: 'blind', message: read.failure.message };
+      return {
+        kind: 'timeout',
+        state: rolloutState(read.value, time),
+        diagnoses: await explain(api, read.value, { ...options, now: time }),
+      };
+    }
+    await sleep(pause, signal).catch(() => {});
+    pause = Math.min(longestPause, pause * pauseGrowth);
+  }
+}
+
+async function explain(
+  api: ReadApi,
+  snapshot: Snapshot,
+  options: WatchOptions & { readonly now: number },
+): Promise<Diagnosis[]> {
+  const details = await addDetails(api, options.target.namespace, snapshot);
+  return toDiagnoses(findSuspicions(details, options));
+}
+
+/** When a suspicion was first and last seen, in milliseconds since the epoch. */
+export interface Sighting {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** A crashing container looks healthy between two crashes for up to this time. */
+const forgetMilliseconds = 10_000;
+
+/**
+ * The suspicions that have lasted long enough, and the others of their groups. `sightings`
+ * remembers when each one was first seen; one that was gone for a while starts again.
+ */
+export function settled(
+  suspicions: readonly Suspicion[],
+  sightings: Map<string, Sighting>,
+  now: number,
+  graces: Graces,
+): Suspicion[] {
+  for (const [key, { last }] of sightings)
+    if (now - last > forgetMilliseconds) sightings.delete(key);
+  for (const { key } of suspicions)
+    sightings.set(key, { first: sightings.get(key)?.first ?? now, last: now });
+  const isSettled = ({ key, settles }: Suspicion) =>
+    settles === 'now' ||
+    (settles !== 'never' && now - (sightings.get(key)?.first ?? now) >= graces[settles] * 1000);
+  const groups = new Set(suspicions.filter(isSettled).map(({ group }) => group));
+  return suspicions.filter(({ group }) => groups.has(group));
+}
+
+/** Changes whenever the user would see a difference other than passing time. */
+function visibleKey({ ready, wanted, pods, claims }: RolloutState): string {
+  return JSON.stringify([ready, wanted, claims, pods.map((pod) => ({ ...pod, ageSeconds: 0 }))]);
+}
+
+function toEvent({ ready, wanted, pods, claims }: RolloutState, elapsed: number): ReleaseEvent {
+  return { type: 'rollout', ready, wanted, pods, claims, elapsedSeconds: Math.round(elapsed) };
+}

@@ -1,0 +1,123 @@
+import * as z from 'zod/mini';
+import steps from '../../../charts/xerv/files/next-steps.json' with { type: 'json' };
+import { type Exposure, findExposures } from '../../checks/network/exposures.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { service } from '../../cluster/objects/objects.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import type { Address, Addresses } from './read-addresses.ts';
+
+/** Where an Ingress, HTTPRoute or VirtualService publishes the API. */
+const published = z.looseObject({
+  rules: z.optional(z.array(z.looseObject({ host: z.optional(z.string()) }))),
+  tls: z.optional(z.array(z.unknown())),
+  hostnames: z.optional(z.array(z.string())),
+  hosts: z.optional(z.array(z.string())),
+});
+
+/** Why a way to the API does not work, by the kind of the object that would open it. */
+export type ClosedWays = { readonly [kind in Exposure['kind']]?: string };
+
+interface Ways {
+  /** What does not work yet. With the Service no address does. */
+  readonly closed?: ClosedWays | undefined;
+  readonly addresses: Addresses;
+}
+
+/** A check knows the cause, so its words come first. */
+function addressOf({ kind, object, text }: Exposure, { closed, addresses }: Ways): Address {
+  const why = closed?.Service ?? closed?.[kind];
+  if (why) return { state: 'missing', why };
+  return addresses.get(keyOf(object)) ?? { state: 'unknown', why: `could not read ${text}.` };
+}
+
+/** Where the API is: in the cluster and, if it is exposed, outside. */
+export function describeAddresses(
+  objects: readonly ManifestObject[],
+  target: CommandTarget,
+  ways: Ways,
+): string[] {
+  const { closed = {} } = ways;
+  const api = findApi(objects);
+  if (!api) return [];
+  const inside = closed.Service
+    ? `not yet: ${closed.Service}`
+    : `http://${api.name}.${target.namespace}.svc:${api.port}`;
+  const exposures = closed.Service ? [] : findExposures(objects);
+  return [
+    row('In the cluster', inside),
+    ...exposures.map((exposure) => {
+      const address = addressOf(exposure, ways);
+      if (address.state === 'exists')
+        return row('From outside', address.url ?? describeExposure(exposure, target));
+      return row(
+        'From outside',
+        address.state === 'missing'
+          ? `not yet: ${address.why}`
+          : `not checked: ${address.why} Try ${describeExposure(exposure, target)}`,
+      );
+    }),
+  ];
+}
+
+/**
+ * What to try first with a running release, as commands. They also work where no address does.
+ * @param hasPipelines a pod of XERV 0.1.0 takes no second pipeline
+ */
+export function firstCommands(
+  objects: readonly ManifestObject[],
+  target: CommandTarget,
+  { hasPipelines, ...ways }: Ways & { readonly hasPipelines: boolean },
+): string[] {
+  const isOpen = findExposures(objects).some((one) => addressOf(one, ways).state === 'exists');
+  return [
+    ...(isOpen ? [] : [row('Open the API', ownCommand(target, 'port-forward'))]),
+    ...(hasPipelines
+      ? []
+      : [row('Add a pipeline', ownCommand(target, 'upgrade', '--pipeline', 'FILE'))]),
+    row('Logs', ownCommand(target, 'logs')),
+  ];
+}
+
+/** Warns if more than the cluster can reach the API. */
+export function warnOfOpenApi(objects: readonly ManifestObject[]): string[] {
+  return findExposures(objects).length > 0 ? [steps.open] : [];
+}
+
+export function row(label: string, text: string): string {
+  return `${label.padEnd(18)} ${text}`;
+}
+
+interface ApiService {
+  readonly name: string;
+  readonly port: number;
+}
+
+/** Skips the headless Service, which is for raft members, and the one for metrics. */
+function findApi(objects: readonly ManifestObject[]): ApiService | undefined {
+  for (const object of objects) {
+    const { data } = object.kind === 'Service' ? z.safeParse(service, object) : {};
+    const port = data?.spec.ports.find(({ name }) => name === 'http')?.port;
+    if (data && port !== undefined && data.spec.clusterIP !== 'None')
+      return { name: data.metadata.name, port };
+  }
+  return undefined;
+}
+
+function describeExposure({ kind, name, object }: Exposure, target: CommandTarget): string {
+  const { data } = z.safeParse(published, object.spec);
+  const { rules = [], tls = [], hostnames = [], hosts = [] } = data ?? {};
+  const named = rules.flatMap(({ host }) => host ?? []);
+  switch (kind) {
+    case 'Service':
+      return kubectlCommand(target, 'get', 'service', name);
+    case 'Ingress':
+      return named.length > 0
+        ? named.map((host) => `${tls.length > 0 ? 'https' : 'http'}://${host}`).join(', ')
+        : kubectlCommand(target, 'get', 'ingress', name);
+    default: {
+      const own = [...hostnames, ...hosts.filter((host) => !host.includes('.svc'))];
+      return `${own.join(', ') || 'every host'}, on the ports of its Gateway`;
+    }
+  }
+}

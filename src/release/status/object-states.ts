@@ -1,0 +1,110 @@
+import type { Problem } from '../../base/errors.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { resourcePath } from '../../cluster/api/resources.ts';
+import { describeHeld } from '../../cluster/objects/finalizers.ts';
+import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { anyObject } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { repairCommand } from '../record/repair-command.ts';
+import { readKind } from './read-kind.ts';
+
+/** The live state of an object of the release. */
+export interface ObjectState {
+  readonly object: ManifestObject;
+  /** The object's own namespace, or else the release's. */
+  readonly namespace: string;
+  /** `unknown`: the user may not read it. `not-served`: the cluster no longer serves its kind. */
+  readonly state: 'present' | 'deleting' | 'missing' | 'not-served' | 'unknown';
+  readonly finalizers: readonly string[];
+}
+
+/** Reads each object from the cluster, because helm's record only says what helm sent. */
+export async function readObjectStates(
+  api: ReadApi,
+  { namespace: ofRelease }: Pick<CommandTarget, 'namespace'>,
+  objects: readonly ManifestObject[],
+  signal?: AbortSignal,
+): Promise<ObjectState[]> {
+  return Promise.all(
+    objects.filter(isPartOfRelease).map(async (object): Promise<ObjectState> => {
+      const namespace = object.metadata.namespace ?? ofRelease;
+      const base = { object, namespace, finalizers: [] };
+      const kind = await readKind(api, object, signal);
+      if (kind.state !== 'served') return { ...base, state: kind.state };
+      const { name } = object.metadata;
+      const path = resourcePath(object.apiVersion, kind.resource, namespace, name);
+      const found = await optional(api.get(path, anyObject, signal));
+      if (!found.ok) return { ...base, state: 'unknown' };
+      if (!found.value) return { ...base, state: 'missing' };
+      const { deletionTimestamp, finalizers } = found.value.metadata;
+      return { ...base, finalizers, state: deletionTimestamp ? 'deleting' : 'present' };
+    }),
+  );
+}
+
+/** Such as `ScaledObject xerv`, with the namespace if it is not the release's. */
+export function nameObject(
+  { object: { kind, metadata }, namespace }: ObjectState,
+  target: Pick<CommandTarget, 'namespace'>,
+): string {
+  const where = namespace === target.namespace ? '' : ` in namespace ${namespace}`;
+  return `${kind} ${metadata.name}${where}`;
+}
+
+/** Explains what blocks the deletion of an object. */
+function describeDeleting(state: ObjectState, target: CommandTarget): Problem {
+  const { object, namespace, finalizers } = state;
+  const resource = object.kind.toLowerCase();
+  return describeHeld({ resource, name: object.metadata.name, namespace, finalizers }, target);
+}
+
+/** Explains why objects still exist after helm deleted them. */
+export function leftProblems(states: readonly ObjectState[], target: CommandTarget): Problem[] {
+  return states.flatMap((state): Problem[] => {
+    if (state.state === 'deleting') return [describeDeleting(state, target)];
+    if (state.state !== 'present') return [];
+    return [
+      {
+        message: `${nameObject(state, target)} still exists, or exists again.`,
+        why: 'helm has deleted it, so something else creates it: Flux, Argo CD or a pipeline.',
+        next: 'Remove XERV there, too.',
+      },
+    ];
+  });
+}
+
+/**
+ * Reports objects of the release that are missing, being deleted or of a kind that is no longer
+ * served. Objects that the user may not read count as fine.
+ */
+export function objectProblems(states: readonly ObjectState[], target: CommandTarget): Problem[] {
+  const named = (wanted: ObjectState['state']) =>
+    states.filter(({ state }) => state === wanted).map((state) => nameObject(state, target));
+  const [missing, unserved] = [named('missing'), named('not-served')];
+  const gone = states.filter(({ state }) => state === 'not-served').map(({ object }) => object);
+  return [
+    ...(missing.length > 0
+      ? [
+          {
+            message: `Missing in the cluster: ${missing.join(', ')}.`,
+            why: 'They belong to the release, so someone or something deleted them.',
+            next: `Create them again: ${ownCommand(target, 'upgrade')}`,
+          },
+        ]
+      : []),
+    ...(unserved.length > 0
+      ? [
+          {
+            message: `The cluster no longer serves the kind of ${unserved.join(', ')}.`,
+            why: 'Its CustomResourceDefinition was deleted after the install. helm can neither change nor remove the release.',
+            next: `Install it again, or take the object out of helm’s record: ${repairCommand(target, 'upgrade', gone)}`,
+          },
+        ]
+      : []),
+    ...states
+      .filter(({ state }) => state === 'deleting')
+      .map((state) => describeDeleting(state, target)),
+  ];
+}

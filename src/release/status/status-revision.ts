@@ -1,0 +1,53 @@
+import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
+import {
+  type RevisionState,
+  type Revisions,
+  ranBefore,
+  stateOf,
+} from '../record/working-revisions.ts';
+import type { Target } from '../target.ts';
+import type { Health } from './health.ts';
+
+export interface RevisionStatus {
+  readonly state: RevisionState;
+  /** The earlier revision whose pods still serve. */
+  readonly serving: number | undefined;
+  /** Where `rollback` goes. */
+  readonly ranBefore: number | undefined;
+}
+
+interface JudgedRevision {
+  readonly rollout: RevisionStatus;
+  readonly isFailing: boolean;
+  readonly summary: string;
+  readonly notices: readonly string[];
+}
+
+/** What `status` says about the newest revision, given the health of its pods. */
+export function judgeRevision(
+  revisions: Revisions,
+  health: Health,
+  target: Target,
+): JudgedRevision {
+  const { newest, serving, isUnfinished = false } = revisions;
+  const back = ranBefore(revisions);
+  const failsNow = health === 'failing' && serving !== undefined;
+  const state = failsNow ? 'failed' : stateOf(revisions, newest.revision);
+  const rollout = { state, serving, ranBefore: back };
+  const recorded = describeState(revisions, target);
+  if (state !== 'failed' || newest.status !== 'deployed') {
+    const serves = serving === undefined ? '' : ` Revision ${serving} still serves.`;
+    return { rollout, isFailing: false, summary: `${recorded}${serves}`, notices: [] };
+  }
+  const wayBack = back === undefined ? [] : [rollBackTo(target, back)];
+  if (isUnfinished || serving !== undefined)
+    return { rollout, isFailing: true, summary: describeFailure(revisions), notices: wayBack };
+  // The pods are ready, so someone may have fixed the cause by hand.
+  const why = revisions.unwritableRevisions.includes(newest.revision)
+    ? ': XERV could not write its data'
+    : '';
+  const notice = [`The rollout of revision ${newest.revision} failed${why}.`, ...wayBack].join(
+    '\n',
+  );
+  return { rollout, isFailing: false, summary: recorded, notices: [notice] };
+}

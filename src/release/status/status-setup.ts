@@ -1,0 +1,45 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import { getNode } from '../../values/tree.ts';
+import { type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
+
+/** The image of the live workload, then those that other pods still run. */
+export function imagesOf(snapshot: Snapshot): readonly string[] {
+  const images = xervWorkloads(snapshot)
+    .flatMap(({ live, pods }) => [live?.spec.template, ...pods])
+    .flatMap((one) => one?.spec.containers.find(({ name }) => name === xervContainer)?.image ?? []);
+  return [...new Set(images)];
+}
+
+/** `istio`, `istio (ambient)`, `linkerd` or `none`. */
+export function meshOf({
+  values,
+  chartValues,
+}: Pick<StoredRelease, 'values' | 'chartValues'>): string {
+  const read = (...keys: string[]) =>
+    getNode(values, ['serviceMesh', ...keys]) ?? getNode(chartValues, ['serviceMesh', ...keys]);
+  const provider = read('provider');
+  if (!read('enabled') || !provider) return 'none';
+  return provider === 'istio' && read('istio', 'ambient', 'enabled')
+    ? 'istio (ambient)'
+    : String(provider);
+}
+
+/** Such as `HPA (2 to 10 replicas)`, or `none`. The fallbacks are the defaults of each API. */
+export function autoscalerOf(objects: readonly ManifestObject[]): string {
+  const found = objects.flatMap(({ kind, spec }) => {
+    const read = (...path: string[]) => getNode(spec, path);
+    switch (kind) {
+      case 'HorizontalPodAutoscaler':
+        return `HPA (${read('minReplicas') ?? 1} to ${read('maxReplicas')} replicas)`;
+      case 'ScaledObject':
+        return `KEDA (${read('minReplicaCount') ?? 0} to ${read('maxReplicaCount') ?? 100} replicas)`;
+      case 'VerticalPodAutoscaler':
+        return `VPA (mode ${read('updatePolicy', 'updateMode') ?? 'Auto'})`;
+      default:
+        return [];
+    }
+  });
+  return found.join(' and ') || 'none';
+}

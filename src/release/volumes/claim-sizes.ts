@@ -1,0 +1,50 @@
+import { ownCommand } from '../../cli/own-command.ts';
+import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { isSmaller } from '../../values/quantity.ts';
+
+/** A PVC's name and its size in the manifest. */
+export type ClaimSize = readonly [name: string, size: string];
+
+/** Size of each PVC of the manifest, with those of claim templates for every replica. */
+export function wantedSizes(objects: readonly ManifestObject[]): Map<string, string> {
+  return new Map([...chartClaims(objects), ...templateClaims(objects)]);
+}
+
+/** PVCs that the chart creates directly. */
+export function chartClaims(objects: readonly ManifestObject[]): ClaimSize[] {
+  return claimsOf(objects).map(claimSize);
+}
+
+/** PVCs that StatefulSets create, one per claim template and replica. */
+export function templateClaims(objects: readonly ManifestObject[]): ClaimSize[] {
+  return workloadsOf(objects).flatMap(({ kind, name, object }) => {
+    if (kind !== 'StatefulSet') return [];
+    return (object.spec.volumeClaimTemplates ?? []).flatMap((claim) => {
+      const [template, size] = claimSize(claim);
+      const names = claimNames(template, name, object.spec.replicas ?? 1);
+      return names.map((one): ClaimSize => [one, size]);
+    });
+  });
+}
+
+function claimSize({ metadata, spec }: ReturnType<typeof claimsOf>[number]): ClaimSize {
+  return [metadata.name, String(spec.resources.requests.storage ?? '')];
+}
+
+/** A notice about PVCs that are smaller than the values say, because the values grew later. */
+export function sizeNotices(
+  target: CommandTarget,
+  objects: readonly ManifestObject[],
+  claims: readonly { readonly name: string; readonly size: string }[],
+): string[] {
+  const wanted = new Map(templateClaims(objects));
+  const small = claims.filter(({ name, size }) => isSmaller(size, wanted.get(name) ?? size));
+  const [first] = small;
+  if (!first) return [];
+  const names = small.map(({ name, size }) => `${name} (${size})`).join(', ');
+  return [
+    `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. To grow: ${ownCommand(target, 'upgrade')}`,
+  ];
+}

@@ -1,0 +1,247 @@
+import { paths } from '../../cluster/api/paths.ts';
+import {
+  claimsOf,
+  foreignClaimNames,
+  identityLabels,
+  isKeptByHelm,
+  type ManifestObject,
+  workloadsOf,
+} from '../../cluster/objects/manifest.ts';
+import {
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  persistentVolume,
+  persistentVolumeClaim,
+  pod,
+} from '../../cluster/objects/objects.ts';
+import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
+import type { ApiResult, ReadApi, Release } from '../../cluster/types.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { claimsOfPod } from '../rollout/pod-state.ts';
+import { describeClaim } from '../rollout/rollout-state.ts';
+import type { ReleaseName } from '../target.ts';
+import { templateClaims } from './claim-sizes.ts';
+
+export type ClaimOwner = 'stateful-set' | 'chart' | 'user';
+
+/** A PVC of a release, and what an uninstall does with it. */
+export interface ReleaseClaim {
+  readonly name: string;
+  readonly uid: string;
+  readonly phase: string;
+  readonly size: string;
+  readonly storageClass: string;
+  /** PVCs of the user are listed, but never changed. */
+  readonly owner: ClaimOwner;
+  /** Such as "made by the StatefulSet". */
+  readonly origin: string;
+  readonly volume: VolumeFate;
+  /** Pods that mount it, of any release. */
+  readonly mountedBy: readonly string[];
+  /** `helm uninstall` would delete it: the stored manifest has no keep policy. */
+  readonly deletedByHelm: boolean;
+  /** The StatefulSet's retention policy would delete it together with the StatefulSet. */
+  readonly deletedWithStatefulSet: boolean;
+  readonly onKeep: string;
+  readonly onDelete: string;
+}
+
+/** The volume behind a PVC, with its reclaim policy. */
+export type VolumeFate =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'known'; readonly name: string; readonly reclaimPolicy: string }
+  | { readonly kind: 'unknown'; readonly name: string };
+
+export interface ReleaseClaimsInput {
+  readonly release: string;
+  /** The stored manifest; undefined without a release. */
+  readonly manifest: readonly ManifestObject[] | undefined;
+  /** All PVCs of the namespace. */
+  readonly claims: readonly PersistentVolumeClaim[];
+  /** All pods of the namespace; undefined if they could not be read. */
+  readonly pods: readonly Pod[] | undefined;
+  /** Volumes by name, without those that could not be read. */
+  readonly volumes: ReadonlyMap<string, PersistentVolume>;
+}
+
+/**
+ * Finds the PVCs that belong to the release or that its pods mount. A matching name alone is not
+ * enough: without the release's labels, a PVC may belong to another release.
+ */
+export function findReleaseClaims(input: ReleaseClaimsInput): ReleaseClaim[] {
+  const entries = input.claims.flatMap((claim): ReleaseClaim[] => {
+    const owner = ownerOfClaim(claim, input);
+    return owner ? [toEntry(claim, owner, input)] : [];
+  });
+  return entries.sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
+}
+
+/** PVC names from the chart's claim template `data`, for any StatefulSet. */
+const statefulSetClaim = /^data-.+-\d+$/;
+
+function ownerOfClaim(
+  { metadata }: PersistentVolumeClaim,
+  { release, manifest }: ReleaseClaimsInput,
+): Pick<ReleaseClaim, 'owner' | 'origin'> | undefined {
+  const objects = manifest ?? [];
+  if (foreignClaimNames(objects).includes(metadata.name))
+    return { owner: 'user', origin: 'named by you in the values' };
+  const labelled = Object.entries(identityLabels(release, manifest)).every(
+    ([key, value]) => metadata.labels[key] === value,
+  );
+  const inManifest = claimsOf(objects).some((claim) => claim.metadata.name === metadata.name);
+  const madeByHelm = metadata.annotations['meta.helm.sh/release-name'] === release;
+  if (madeByHelm && (inManifest || labelled))
+    return { owner: 'chart', origin: 'made by the chart' };
+  const isOfTemplate = workloadsOf(objects).some(({ name, object }) =>
+    (object.spec.volumeClaimTemplates ?? []).some(
+      (template) => ordinalOf(metadata.name, template.metadata.name, name) !== undefined,
+    ),
+  );
+  if (labelled && (isOfTemplate || statefulSetClaim.test(metadata.name)))
+    return { owner: 'stateful-set', origin: 'made by the StatefulSet' };
+  if (labelled) return { owner: 'user', origin: 'made by someone else' };
+  // A StatefulSet also uses a PVC of the right name that someone else created before. That of another
+  // release counts only if a pod mounts it.
+  const anothers = metadata.labels['app.kubernetes.io/instance'] !== undefined;
+  const isMounted = templateClaims(objects).some(([name]) => name === metadata.name);
+  if (isOfTemplate && (isMounted || !anothers))
+    return { owner: 'user', origin: 'made by someone else, used by a pod' };
+  return undefined;
+}
+
+function toEntry(
+  claim: PersistentVolumeClaim,
+  { owner, origin }: Pick<ReleaseClaim, 'owner' | 'origin'>,
+  { manifest, pods, volumes }: ReleaseClaimsInput,
+): ReleaseClaim {
+  const { name, uid = '', ownerReferences } = claim.metadata;
+  const stored = claimsOf(manifest ?? []).find(({ metadata }) => metadata.name === name);
+  const volume = volumeFate(claim, volumes);
+  return {
+    ...describeClaim(claim),
+    uid,
+    owner,
+    origin,
+    volume,
+    mountedBy: (pods ?? [])
+      .filter((pod) => claimsOfPod(pod).includes(name))
+      .map(({ metadata }) => metadata.name),
+    deletedByHelm:
+      owner === 'chart' && stored !== undefined && !isKeptByHelm(stored.metadata.annotations),
+    deletedWithStatefulSet: ownerReferences.some(({ kind }) => kind === 'StatefulSet'),
+    onKeep: owner === 'user' ? 'not part of the release' : describeKept(volume),
+    onDelete: owner === 'user' ? 'not part of the release' : describeFate(volume),
+  };
+}
+
+function volumeFate(
+  { spec }: PersistentVolumeClaim,
+  volumes: ReadonlyMap<string, PersistentVolume>,
+): VolumeFate {
+  if (!spec.volumeName) return { kind: 'none' };
+  const reclaimPolicy = volumes.get(spec.volumeName)?.spec.persistentVolumeReclaimPolicy;
+  return reclaimPolicy
+    ? { kind: 'known', name: spec.volumeName, reclaimPolicy }
+    : { kind: 'unknown', name: spec.volumeName };
+}
+
+const describeKept = ({ kind }: VolumeFate) =>
+  kind === 'none' ? 'without data' : 'used again by a later install';
+
+/** What happens to the volume when its PVC is deleted. */
+export function describeFate(volume: VolumeFate): string {
+  if (volume.kind === 'none') return 'deleted; it has no volume yet';
+  if (volume.kind === 'unknown')
+    return `deleted; whether volume ${volume.name} keeps the data is unknown (you may not read volumes)`;
+  if (volume.reclaimPolicy === 'Retain')
+    return `deleted; volume ${volume.name} stays as Released, with the data`;
+  return `deleted, and volume ${volume.name} is erased`;
+}
+
+/**
+ * PVCs of the live release that the new manifest no longer has. helm would delete them in the
+ * upgrade, so they need the keep annotation first.
+ */
+export function claimsToProtect(
+  live: Pick<Release, 'manifest'> | undefined,
+  wanted: readonly ManifestObject[],
+): string[] {
+  const stay = new Set(claimsOf(wanted).map(({ metadata }) => metadata.name));
+  return claimsOf(live?.manifest.objects ?? [])
+    .filter(({ metadata }) => !isKeptByHelm(metadata.annotations))
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => !stay.has(name));
+}
+
+/**
+ * Reads the PVCs of a release, their volumes, and the pods that mount them. Fails only if the PVCs
+ * cannot be read; other missing information becomes `unknown`.
+ */
+export async function readReleaseClaims(
+  api: ReadApi,
+  target: ReleaseName,
+  manifest: readonly ManifestObject[] | undefined,
+  signal?: AbortSignal,
+): Promise<ApiResult<ReleaseClaim[]>> {
+  const [claims, pods] = await Promise.all([
+    api.list(paths.claims(target.namespace), persistentVolumeClaim, signal),
+    api.list(paths.pods(target.namespace), pod, signal),
+  ]);
+  if (!claims.ok) return claims;
+  const input = {
+    release: target.release,
+    manifest,
+    pods: pods.ok ? pods.value : undefined,
+    volumes: new Map<string, PersistentVolume>(),
+  };
+  const own = new Set(
+    findReleaseClaims({ ...input, claims: claims.value }).map(({ name }) => name),
+  );
+  const relevant = claims.value.filter(({ metadata }) => own.has(metadata.name));
+  const volumes = await readVolumes(
+    api,
+    relevant.flatMap(({ spec }) => spec.volumeName || []),
+    signal,
+  );
+  return { ok: true, value: findReleaseClaims({ ...input, claims: relevant, volumes }) };
+}
+
+async function readVolumes(
+  api: ReadApi,
+  names: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<Map<string, PersistentVolume>> {
+  const volumes = await Promise.all(
+    names.map((name) => api.get(paths.volume(name), persistentVolume, signal)),
+  );
+  return new Map(
+    volumes.flatMap((result) => (result.ok ? [[result.value.metadata.name, result.value]] : [])),
+  );
+}
+
+/**
+ * Warns that the namespace and all data in it are being deleted, with a command that keeps the
+ * volumes.
+ * @param claims the release's PVCs, if the command should be included
+ */
+export function namespaceEnding(
+  target: CommandTarget,
+  claims: readonly Pick<ReleaseClaim, 'volume'>[],
+): string {
+  const erased = claims.flatMap(({ volume }) =>
+    volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
+  );
+  // YAML, because shells disagree about the quotes of JSON.
+  const patch = 'spec: {persistentVolumeReclaimPolicy: Retain}';
+  const anywhere = { ...target, namespace: '' };
+  return [
+    `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
+    ...(erased.length > 0
+      ? [
+          `To keep the volumes and their data, run this now: ${kubectlCommand(anywhere, 'patch', 'pv', ...erased, '-p', patch)}`,
+        ]
+      : []),
+  ].join(' ');
+}

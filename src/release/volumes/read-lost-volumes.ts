@@ -1,0 +1,63 @@
+import * as z from 'zod/mini';
+import { type LostVolume, lostVolume } from '../../checks/storage/lost-volumes.ts';
+import { byLabels, paths } from '../../cluster/api/paths.ts';
+import {
+  type Pod,
+  persistentVolume,
+  persistentVolumeClaim,
+} from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { termsOf, volumePlaces } from '../../facts/reads/claims.ts';
+import { selectorText } from '../../facts/reads/selectors.ts';
+import { claimsOfPod } from '../rollout/pod-state.ts';
+import type { Snapshot } from '../rollout/snapshot.ts';
+
+/** The scheduler's words for a volume that the free nodes cannot use; Kubernetes 1.34 changed them. */
+const volumeConflict = /volume node affinity conflict|match PersistentVolume's node affinity/;
+
+/** Whether a pod waits for a node that can use its volume. */
+export const lacksVolumeNode = ({ status }: Pod): boolean =>
+  status.conditions.some(
+    ({ type, message }) => type === 'PodScheduled' && volumeConflict.test(message ?? ''),
+  );
+
+/** Finds the volumes of pending pods whose node or zone is gone. Skips what it cannot read. */
+export async function readLostVolumes(
+  api: ReadApi,
+  namespace: string,
+  { workloads }: Snapshot,
+  signal?: AbortSignal,
+): Promise<LostVolume[]> {
+  const mounted = workloads.flatMap(({ pods }) =>
+    pods.filter(lacksVolumeNode).flatMap(claimsOfPod),
+  );
+  const read = await Promise.all(
+    [...new Set(mounted)].map(async (name): Promise<LostVolume[]> => {
+      // Not from the snapshot: a restored PVC may lack the labels.
+      const claim = await api.get(
+        `${paths.claims(namespace)}/${name}`,
+        persistentVolumeClaim,
+        signal,
+      );
+      if (!claim.ok || !claim.value.spec.volumeName) return [];
+      const volume = await api.get(
+        paths.volume(claim.value.spec.volumeName),
+        persistentVolume,
+        signal,
+      );
+      if (!volume.ok) return [];
+      const places = volumePlaces(volume.value);
+      const terms = termsOf(volume.value);
+      if (terms.length === 0 || places.zones.length + places.hosts.length === 0) return [];
+      const nodes = await Promise.all(
+        terms.map((matchExpressions) => {
+          const query = byLabels(selectorText({ matchLabels: {}, matchExpressions }));
+          return api.page(`${paths.nodes}${query}`, z.looseObject({}), { limit: 1 }, signal);
+        }),
+      );
+      const isLost = nodes.every((found) => found.ok && found.value.items.length === 0);
+      return isLost ? [lostVolume(name, places)] : [];
+    }),
+  );
+  return read.flat();
+}

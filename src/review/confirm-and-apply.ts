@@ -1,0 +1,76 @@
+import { applyRelease } from '../apply/apply.ts';
+import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { type CommandContext, wantsJson } from '../command-context.ts';
+import { describeFindings } from '../plan/finding-problems.ts';
+import type { Plan } from '../plan/plan.ts';
+import { typedNameFor } from '../plan/typed-name.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import { conclude, notice } from '../release/outcome.ts';
+import { writesToCluster } from '../release/preview.ts';
+import { formatChanges } from '../values/diff.ts';
+import { askToChange } from './consent.ts';
+import { createReporter, reportAll, showReview } from './report.ts';
+import { reviewLines } from './review.ts';
+
+/** Shows a plan, asks for consent and applies it. The session stays open. */
+export async function applyPlan(context: CommandContext, plan: Plan): Promise<ExitCode> {
+  const { session, findings, preview } = plan;
+  const reporter = createReporter(context);
+  if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
+  else showReview(context, plan.action, plan.target, reviewLines(plan));
+  if (context.flags.isOn('dry-run')) return reportAll(context, reporter, dryRun(plan));
+  let deps = session.withoutConsent;
+  if (writesToCluster(plan.steps)) {
+    const consent = await askToChange(context, plan.action, plan.target, { findings, preview });
+    if (!consent) return reportAll(context, reporter, declined(context));
+    deps = session.withConsent(consent);
+  }
+  return reportAll(context, reporter, applyRelease(deps, toStdout(context, plan), context.signal));
+}
+
+/** A values file named `-` is printed; the plan then writes none. */
+function toStdout({ printYaml }: CommandContext, plan: Plan): Plan {
+  if (plan.valuesFile?.path !== '-') return plan;
+  printYaml(plan.valuesFile.text);
+  return { ...plan, valuesFile: undefined };
+}
+
+/** The review as events, for `-o json`. */
+function reviewEvents(plan: Plan): ReleaseEvent[] {
+  const { preview, changes, findings, notices } = plan;
+  return [
+    { type: 'target', target: plan.target, action: plan.action },
+    { type: 'plan', plan: preview },
+    ...(plan.createNamespace
+      ? [notice(`Namespace ${plan.target.namespace} does not exist and will be created.`)]
+      : []),
+    ...(plan.live && changes.length === 0 ? [notice('The values do not change.')] : []),
+    ...formatChanges(changes).map((line) => notice(`values ${line}`)),
+    ...[...notices, ...describeFindings(findings)].map((message) => notice(message, 'warning')),
+  ];
+}
+
+function dryRun(plan: Plan) {
+  const { target, valuesFile } = plan;
+  const typed = typedNameFor(plan.findings, target, plan.preview);
+  const writes = valuesFile ? ` and ${valuesFile.shown} written` : '';
+  return conclude('done', exitCodes.done, {
+    message: 'Dry run: nothing was written, neither to disk nor to the cluster.',
+    state: '',
+    next: [
+      !writesToCluster(plan.steps)
+        ? `${plan.outdated ? '' : 'Already up to date. '}Without --dry-run, nothing in ${target.context} would change either.`
+        : `Without --dry-run, ${target.context} would be changed${writes}.`,
+      ...(typed?.yesIsEnough === false
+        ? [`Without a terminal this requires --confirm=${target.release}: ${typed.why}`]
+        : []),
+    ],
+  });
+}
+
+function declined({ writes }: CommandContext) {
+  return conclude('cancelled', exitCodes.cancelled, {
+    message: `Not confirmed. ${writes.describe()}`,
+    state: '',
+  });
+}

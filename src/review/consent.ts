@@ -1,0 +1,84 @@
+import { DeployError, type Problem } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import type { Finding } from '../checks/types.ts';
+import { gitBashAdvice } from '../cli/terminal.ts';
+import type { CommandContext } from '../command-context.ts';
+import { describeTarget } from '../plain/event-lines.ts';
+import { readTargetFlags } from '../plan/input/target-flags.ts';
+import type { Consent } from '../plan/session.ts';
+import { type PlannedEffects, typedNameFor } from '../plan/typed-name.ts';
+import type { Action } from '../release/events.ts';
+import type { Target } from '../release/target.ts';
+
+/** Only code that asked the user may use it: `askToChange`, `repairRelease`, and the wizard after its review. */
+export const consentGiven = {} as Consent;
+
+/**
+ * Asks before a change. Dangerous changes need a typed name (`typedNameFor`). `--yes` answers all others;
+ * `--confirm` names the release and so consents to every change.
+ * @param shown the checks and the preview that the user has seen
+ * @returns undefined without consent
+ * @throws DeployError (2) if there is no terminal to ask on
+ */
+export async function askToChange(
+  context: CommandContext,
+  action: Action,
+  target: Target,
+  shown: { readonly findings?: readonly Finding[]; readonly preview?: PlannedEffects } = {},
+): Promise<Consent | undefined> {
+  const { flags, terminal, ask, env } = context;
+  if (flags.text('confirm') === target.release) return consentGiven;
+  const typed = typedNameFor(shown.findings ?? [], target, shown.preview);
+  const yesIsEnough = typed?.yesIsEnough ?? true;
+  if (flags.isOn('yes') && yesIsEnough) return consentGiven;
+  if (!terminal.interactive && typed && !yesIsEnough)
+    throw new DeployError(exitCodes.usage, unconfirmed(`this ${action}`, target, typed.why));
+  // npm create keeps flags before "--" for itself, so the program never sees them.
+  const place = env.npm_command === 'init' ? ' after "--"' : '';
+  const advice = gitBashAdvice(env);
+  if (!terminal.interactive)
+    throw new DeployError(exitCodes.usage, {
+      message: `Without a terminal, ${action} needs consent to change ${describeTarget(target)}.`,
+      ...(advice && { why: advice }),
+      next: `Look at it with --dry-run, then add --yes${place}.`,
+      where: '--yes',
+    });
+  const isAgreed = typed
+    ? await ask.typed(`${typed.why} To ${action}, type ${typed.what} (${typed.word}):`, typed.word)
+    : await ask.confirm(`${capitalise(action)} ${describeTarget(target)}?`);
+  return isAgreed ? consentGiven : undefined;
+}
+
+/** The problem of a `--confirm` that names another release. */
+export function misnamedConsent({ flags }: CommandContext): Problem[] {
+  const { release } = readTargetFlags(flags);
+  const confirmed = flags.text('confirm');
+  if (confirmed === undefined || confirmed === release) return [];
+  return [
+    {
+      message: `--confirm=${confirmed} does not name the release, which is ${release}.`,
+      where: '--confirm',
+    },
+  ];
+}
+
+/**
+ * The refusal where `--yes` is not enough.
+ * @param what needs the consent, such as `--delete-data`
+ */
+export function unconfirmed(
+  what: string,
+  { release }: Pick<Target, 'release'>,
+  why: string,
+): Problem {
+  return {
+    message: `Without a terminal, ${what} needs the name of the release as consent; --yes is not enough.`,
+    why,
+    next: `Look at what it does with --dry-run, then add --confirm=${release}.`,
+    where: '--confirm',
+  };
+}
+
+function capitalise(word: string): string {
+  return `${word.charAt(0).toUpperCase()}${word.slice(1)}`;
+}

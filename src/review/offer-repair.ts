@@ -1,0 +1,50 @@
+import { describeRepair, findDamage, repairRecord } from '../apply/repair.ts';
+import { DeployError } from '../base/errors.ts';
+import { exitCodes } from '../base/exit-codes.ts';
+import type { Finding } from '../checks/types.ts';
+import type { CommandContext } from '../command-context.ts';
+import type { Session } from '../plan/session.ts';
+import type { Action } from '../release/events.ts';
+import { readTargetState } from '../release/record/target-state.ts';
+import { consentGiven } from './consent.ts';
+import { createReporter } from './report.ts';
+
+/** Whether helm's record alone prevents the change. */
+export function isOnlyRecord(findings: readonly Finding[]): boolean {
+  const failed = findings.filter(({ status }) => status === 'fail');
+  return failed.length > 0 && failed.every(({ check }) => check === 'XV-901');
+}
+
+/**
+ * Repairs helm's record if helm would refuse the change. This needs its own consent: the release's name,
+ * typed or given with --confirm.
+ * @returns whether the record was repaired
+ * @throws DeployError (3) if the repair fails
+ */
+export async function repairRelease(
+  context: CommandContext,
+  session: Session,
+  action: Action,
+): Promise<boolean> {
+  const { flags, terminal, ask, signal } = context;
+  const { target, api } = session;
+  const { release: name } = target;
+  const isConfirmed = flags.text('confirm') === name;
+  if (flags.isOn('dry-run') || (!isConfirmed && (!terminal.interactive || flags.isOn('yes'))))
+    return false;
+  const { history } = await readTargetState(session, target, signal);
+  // A release of another chart is not ours to repair.
+  if (history?.newest.chartName !== 'xerv') return false;
+  const damage = await findDamage(api, history, action, signal);
+  if (!damage) return false;
+  const question = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret. To repair it, type the release's name (${name}):`;
+  if (!isConfirmed && !(await ask.typed(question, name))) return false;
+  const reporter = createReporter(context);
+  const events = repairRecord(session.withConsent(consentGiven), target, history, damage, signal);
+  for (;;) {
+    const next = await events.next();
+    if (!next.done) reporter.event(next.value);
+    else if (next.value) throw new DeployError(exitCodes.unfit, next.value);
+    else return true;
+  }
+}

@@ -1,0 +1,47 @@
+import type { ExitCode } from '../base/exit-codes.ts';
+import { type CommandContext, wantsJson } from '../command-context.ts';
+import { describeTarget } from '../plain/event-lines.ts';
+import { formatLines, type Line } from '../plain/line.ts';
+import { createJsonReporter, createTextReporter, type Reporter } from '../plain/reporter.ts';
+import type { Action, ReleaseEvent } from '../release/events.ts';
+import type { Outcome } from '../release/outcome.ts';
+import type { Target } from '../release/target.ts';
+
+/**
+ * Reports events as lines, or as NDJSON on stdout. If stdout receives the values file, lines go to stderr.
+ */
+export function createReporter(context: CommandContext): Reporter {
+  if (wantsJson(context)) return createJsonReporter(context.print);
+  const write = context.flags.text('values-out') === '-' ? context.say : context.show;
+  return createTextReporter(write, context.palette);
+}
+
+/** Prints the review that the wizard shows as a screen. */
+export function showReview(
+  context: CommandContext,
+  action: Action,
+  target: Target,
+  lines: readonly Line[],
+): void {
+  const { flags, palette, show, say } = context;
+  const write = flags.text('values-out') === '-' ? say : show;
+  const heading = palette.strong(`XERV ${action}: ${describeTarget(target)}`);
+  const shown = [heading, '', ...formatLines(lines, palette), ''];
+  write(`${shown.join('\n')}\n`);
+}
+
+/** Reports every event as it comes. @returns the exit code */
+export async function reportAll(
+  { concluded }: Pick<CommandContext, 'concluded'>,
+  reporter: Reporter,
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+): Promise<ExitCode> {
+  for (;;) {
+    const next = await events.next();
+    if (next.done) {
+      concluded(next.value.exitCode);
+      return next.value.exitCode;
+    }
+    reporter.event(next.value);
+  }
+}

@@ -1,0 +1,85 @@
+import { describe, expect, test } from 'vitest';
+import { applyRelease } from '../../../src/apply/apply.ts';
+import type { Step, SteppedPlan } from '../../../src/apply/steps/step.ts';
+import { Manifest } from '../../../src/cluster/objects/manifest.ts';
+import { createWrites } from '../../../src/cluster/writes.ts';
+import type { ReleaseEvent } from '../../../src/release/events.ts';
+import type { ReleaseDependencies } from '../../../src/release/types.ts';
+
+/** A namespace without a release, where nothing can be written. */
+const deps = {
+  releases: { history: async () => ({ ok: true, value: undefined }) },
+} as unknown as ReleaseDependencies;
+
+const problem = { message: 'The disk is on fire.' };
+const done = async () => undefined;
+const step = (name: string, run: Step['run'] = done): Step => ({
+  step: name,
+  why: '',
+  writes: true,
+  run,
+});
+const helm = step('helm', async (change) => {
+  change.done.startedHelm = true;
+  change.deps.writes.note('release xerv');
+  return undefined;
+});
+
+async function apply(steps: readonly Step[], signal = new AbortController().signal) {
+  const plan = {
+    action: 'install',
+    target: { release: 'xerv', namespace: 'xerv', context: 'lab', server: '', identity: '' },
+    manifest: new Manifest(''),
+    steps,
+  } as unknown as SteppedPlan;
+  const events: ReleaseEvent[] = [];
+  const run = applyRelease({ ...deps, writes: createWrites() }, plan, signal);
+  for (;;) {
+    const next = await run.next();
+    if (next.done) {
+      const told = events.flatMap((event) =>
+        event.type === 'step' ? `${event.step} ${event.state}` : [],
+      );
+      return { told, last: events.at(-1), result: next.value };
+    }
+    events.push(next.value);
+  }
+}
+
+describe('the steps of a plan', () => {
+  test('are carried out in their order', async () => {
+    const { told, result } = await apply([step('one'), helm, step('three')]);
+    expect(told).toEqual([
+      ...['one started', 'one done', 'helm started', 'helm done', 'three started', 'three done'],
+    ]);
+    expect(result).toEqual({ outcome: 'done', exitCode: 0 });
+  });
+
+  test('end at the first that fails; before helm, nothing was changed', async () => {
+    const { told, last, result } = await apply([step('one', async () => ({ problem })), helm]);
+    expect(told).toEqual(['one started']);
+    expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
+    expect(last).toMatchObject({
+      message: 'The install stopped before helm was started.',
+      state: 'No release xerv was created.',
+      problems: [problem],
+    });
+  });
+
+  test('tell that the release is deployed where one after helm fails', async () => {
+    const { last, result } = await apply([helm, step('two', async () => ({ problem }))]);
+    expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
+    expect(last).toMatchObject({ state: 'Release xerv is deployed.', problems: [problem] });
+  });
+
+  test('are not begun after an abort, until helm has started', async () => {
+    const stop = new AbortController();
+    const abort = step('one', async () => {
+      stop.abort();
+      return undefined;
+    });
+    const { told, result } = await apply([abort, helm], stop.signal);
+    expect(told).toEqual(['one started', 'one done']);
+    expect(result.outcome).toBe('cancelled');
+  });
+});

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { tryData } from '../../../src/apply/probe-volume.ts';
+import type { PodCommandResult } from '../../../src/cluster/process/run-in-pod.ts';
+import { makePod } from '../../support/snapshots.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+
+const makeMember = (name: string, source: object) =>
+  makePod(name, {
+    ready: true,
+    spec: {
+      containers: [
+        {
+          name: 'xerv',
+          env: [{ name: 'XERV_DATA_DIR', value: '/data' }],
+          volumeMounts: [{ name: 'data', mountPath: '/data' }],
+        },
+      ],
+      volumes: [{ name: 'data', ...source }],
+    },
+  });
+const members = ['xerv-0', 'xerv-10', 'xerv-9'].map((name) =>
+  makeMember(name, { persistentVolumeClaim: { claimName: `data-${name}` } }),
+);
+
+test.each<[string, PodCommandResult, object]>([
+  ['succeeds', { ran: true, exitCode: 0, stdout: '' }, { kind: 'writable' }],
+  [
+    'fails',
+    { ran: true, exitCode: 1, stdout: '' },
+    { kind: 'unwritable', diagnosis: { message: expect.stringContaining('xerv-10 runs, but') } },
+  ],
+  ['is not in the image', { ran: true, exitCode: 127, stdout: '' }, { kind: 'unknown' }],
+  ['may not run', { ran: false, why: 'forbidden' }, { kind: 'unknown', why: 'forbidden' }],
+])('asks the member with the newest volume: “test -w” %s', async (_, answer, expected) => {
+  const asked: object[] = [];
+  const runInPod = async (command: object) => {
+    asked.push(command);
+    return answer;
+  };
+
+  expect(await tryData({ runInPod }, target, members)).toMatchObject(expected);
+  expect(asked).toEqual([
+    { namespace: 'xerv', pod: 'xerv-10', container: 'xerv', command: ['test', '-w', '/data'] },
+  ]);
+});
+
+test('asks nobody where the data is not on a PVC', async () => {
+  const runInPod = () => Promise.reject(new Error('asked'));
+
+  expect(await tryData({ runInPod }, target, [makeMember('xerv-0', { emptyDir: {} })])).toEqual({
+    kind: 'writable',
+  });
+});

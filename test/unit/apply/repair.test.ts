@@ -1,0 +1,141 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { findDamage, repairRecord, unservedProblems } from '../../../src/apply/repair.ts';
+import { commandTarget } from '../../../src/cli/own-command.ts';
+import { parseInvocation } from '../../../src/cli/parse.ts';
+import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.ts';
+import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import { repairCommand } from '../../../src/release/record/repair-command.ts';
+import { objectProblems, readObjectStates } from '../../../src/release/status/object-states.ts';
+import type { ReleaseDependencies } from '../../../src/release/types.ts';
+import { printed } from '../../support/printed.ts';
+import { run } from '../../support/release.ts';
+import { memoryApi } from '../release/memory-api.ts';
+
+const manifest = `---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: settings
+---
+apiVersion: gauges.example.com/v1
+kind: Gauge
+metadata:
+  name: xerv
+`;
+const target = {
+  context: 'c',
+  server: 's',
+  identity: 'i',
+  namespace: 'team',
+  release: 'xerv',
+  flags: undefined,
+};
+
+/** A cluster with one revision of a release. */
+function clusterWith(status: string) {
+  const record = {
+    name: 'xerv',
+    version: 1,
+    namespace: 'team',
+    manifest,
+    config: {},
+    info: { status, first_deployed: '', last_deployed: '', description: '' },
+    chart: { metadata: { name: 'xerv', version: '0.3.0' }, values: {} },
+  };
+  const stored = gzipSync(JSON.stringify(record)).toString('base64');
+  const name = 'sh.helm.release.v1.xerv.v1';
+  const secrets = '/api/v1/namespaces/team/secrets';
+  const labels = { owner: 'helm', name: 'xerv', version: '1', status };
+  const data = { release: Buffer.from(stored).toString('base64') };
+  const { api, objects } = memoryApi({
+    [`${secrets}/${name}`]: { metadata: { name, labels }, data },
+    '/api/v1/namespaces/team/configmaps/settings': { metadata: { name: 'settings' } },
+  });
+  let time = 0;
+  const deps = {
+    api,
+    releases: createObjectStorage(api, 'secrets'),
+    access: {},
+    now: () => time,
+    sleep: async (milliseconds: number) => {
+      time += milliseconds;
+    },
+  } as unknown as ReleaseDependencies;
+  const recordOf = (key: string) => {
+    const { release = '' } = (objects[`${secrets}/${key}`]?.data ?? {}) as { release?: string };
+    const packed = Buffer.from(Buffer.from(release, 'base64').toString(), 'base64');
+    return JSON.parse(gunzipSync(packed).toString());
+  };
+  const backups = () =>
+    Object.keys(objects).flatMap((path) => /[^/]+-record-v1-[0-9a-f]+$/.exec(path)?.[0] ?? []);
+  return { api, deps, objects, recordOf, backups, time: () => time, path: `${secrets}/${name}` };
+}
+
+async function historyOf({ releases }: ReleaseDependencies) {
+  const read = await releases.history({ namespace: 'team', name: 'xerv' });
+  if (!read.ok || !read.value) throw new Error('no release');
+  return read.value;
+}
+
+test('an object whose kind was deleted is told, and taken out of the record', async () => {
+  const cluster = clusterWith('deployed');
+  const { api, deps } = cluster;
+  const states = await readObjectStates(api, target, parseManifest(manifest));
+  expect(states.map(({ state }) => state)).toEqual(['present', 'not-served']);
+  expect(objectProblems(states, target)[0]?.message).toContain('Gauge xerv');
+
+  const history = await historyOf(deps);
+  const damage = await findDamage(api, history, 'uninstall');
+  if (!damage) throw new Error('no damage');
+  expect(printed(unservedProblems(damage, target, 'uninstall')[0]?.next)).toContain(
+    'create-xerv-deploy uninstall --confirm=xerv',
+  );
+  const never = new AbortController().signal;
+  const { result } = await run(repairRecord(deps, target, history, damage, never));
+  expect(result).toBeUndefined();
+  const { newest } = await historyOf(deps);
+  expect(newest.status).toBe('deployed');
+  expect(newest.manifest.objects.map(({ kind }) => kind)).toEqual(['ConfigMap']);
+  expect(await findDamage(api, await historyOf(deps), 'uninstall')).toBeUndefined();
+  const [backup = ''] = cluster.backups();
+  expect(cluster.recordOf(backup).manifest).toBe(manifest);
+});
+
+test('the command that repairs the record turns off what the cluster cannot have', () => {
+  const commandFor = (line: string) => {
+    const typed = commandTarget(parseInvocation(line.split(' '), {}));
+    const [monitor] = parseManifest(
+      'apiVersion: v1\nkind: ServiceMonitor\nmetadata: {name: xerv}\n',
+    );
+    return printed(repairCommand(typed, 'upgrade', monitor ? [monitor] : []));
+  };
+  const off = '--set metrics.serviceMonitor.enabled=false';
+  // Without typed values, the release keeps its own.
+  for (const line of ['status', 'install --yes'])
+    expect(commandFor(line)).toBe(`create-xerv-deploy upgrade ${off} --confirm=xerv -n xerv`);
+  expect(commandFor('check --preset redis --set a=1')).toBe(
+    `create-xerv-deploy install --preset redis --set a=1 ${off} --confirm=xerv -n xerv`,
+  );
+});
+
+test('a lock is released once helm has had a minute, and not where it is at work', async () => {
+  const never = new AbortController().signal;
+  const stuck = clusterWith('pending-upgrade');
+  const damage = { isLocked: true, unserved: [] };
+  const history = await historyOf(stuck.deps);
+  await run(repairRecord(stuck.deps, target, history, damage, never));
+  expect(stuck.time()).toBeGreaterThanOrEqual(60_000);
+  expect((await historyOf(stuck.deps)).newest.status).toBe('failed');
+  expect(stuck.objects[stuck.path]?.metadata.labels?.status).toBe('failed');
+  expect(stuck.backups()).toHaveLength(1);
+
+  const busy = clusterWith('pending-upgrade');
+  const before = await historyOf(busy.deps);
+  Object.assign(busy.objects, {
+    [busy.path]: clusterWith('deployed').objects[busy.path],
+  });
+  await run(repairRecord(busy.deps, target, before, damage, never));
+  expect(busy.time()).toBeLessThan(10_000);
+  expect(busy.backups()).toEqual([]);
+});

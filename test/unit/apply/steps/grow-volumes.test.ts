@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import * as z from 'zod/mini';
+import { awaitVolumes } from '../../../../src/apply/steps/grow-volumes.ts';
+import type { Change } from '../../../../src/apply/steps/step.ts';
+import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
+import { persistentVolumeClaim } from '../../../../src/cluster/objects/objects.ts';
+import type { ReleaseEvent } from '../../../../src/release/events.ts';
+import { makePod } from '../../../support/snapshots.ts';
+
+const manifest = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: xerv}
+spec:
+  replicas: 1
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {resources: {requests: {storage: 2Gi}}}
+`;
+const pending = { type: 'FileSystemResizePending', status: 'True', message: 'Waiting for user' };
+
+/** @param growsAfter when the volume grows while its pod runs, in seconds; never by default */
+async function wait(conditions: readonly object[], growsAfter = Infinity) {
+  const started = Date.parse('2026-01-31T10:00:00Z');
+  let time = started;
+  let uid = 'old';
+  const evicted: string[] = [];
+  const podNow = () => {
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-xerv-0' } }];
+    const pod = makePod('xerv-0', { ready: true, spec: { volumes } });
+    return { ...pod, metadata: { ...pod.metadata, uid } };
+  };
+  const claimNow = () => {
+    const hasGrown = time - started >= growsAfter * 1000;
+    const storage = hasGrown ? '2Gi' : '1Gi';
+    return z.parse(persistentVolumeClaim, {
+      metadata: { name: 'data-xerv-0' },
+      spec: { resources: { requests: { storage: '2Gi' } } },
+      status: { phase: 'Bound', capacity: { storage }, conditions },
+    });
+  };
+  const api = {
+    get: async (path: string) => ({
+      ok: true,
+      value: path.includes('/pods/') ? podNow() : claimNow(),
+    }),
+    list: async () => ({ ok: true, value: [podNow()] }),
+    post: async (path: string) => {
+      evicted.push(path);
+      uid = 'new';
+      return { ok: true, value: {} };
+    },
+  };
+  const deps = {
+    api,
+    now: () => time,
+    sleep: async (milliseconds: number) => {
+      time += milliseconds;
+    },
+  };
+  const target = { release: 'xerv', namespace: 'flows', context: 'lab' };
+  const change = {
+    deps,
+    plan: { manifest: new Manifest(manifest), target, timeoutSeconds: 60 },
+    signal: new AbortController().signal,
+    done: {},
+  } as unknown as Change;
+  const events: ReleaseEvent[] = [];
+  const run = awaitVolumes(change);
+  for (;;) {
+    const next = await run.next();
+    if (next.done) return { end: next.value, events, evicted, seconds: (time - started) / 1000 };
+    events.push(next.value);
+  }
+}
+
+test('no pod restarts while the kubelet may still grow its file system', async () => {
+  // The kubelet looks every 60 to 90 s.
+  const { end, evicted, events } = await wait([pending], 95);
+  expect(end).toBeUndefined();
+  expect(evicted).toEqual([]);
+  expect(events).toEqual([]);
+});
+
+test('a restart that does not help is not repeated', async () => {
+  const { end, evicted } = await wait([pending]);
+  expect(evicted).toHaveLength(1);
+  expect(end).toMatchObject({ problem: { why: expect.stringContaining('Waiting for user') } });
+});
+
+test('a PVC without progress ends the waiting after three minutes, with its condition', async () => {
+  const offline = { type: 'Resizing', status: 'True', message: 'volume is in use' };
+  const { end, evicted, seconds } = await wait([offline]);
+  expect(evicted).toEqual([]);
+  expect(seconds).toBeGreaterThanOrEqual(180);
+  expect(seconds).toBeLessThan(190);
+  expect(end).toMatchObject({
+    problem: {
+      message: 'The volume of PVC data-xerv-0 has not grown from 1Gi to 2Gi.',
+      why: 'The PVC says: Resizing: volume is in use.',
+    },
+  });
+});

@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { hasFeature, xervFeatures } from '../../../src/base/xerv-features.ts';
+
+/** Texts that cannot import the table, with the features of which they tell. */
+const texts: readonly (readonly [string, readonly (keyof typeof xervFeatures)[]])[] = [
+  ['presets/evaluation.yaml', ['keptPipelines']],
+  ['presets/production-raft.yaml', ['sharedQueue', 'keptPipelines']],
+  ['presets/redis.yaml', ['sharedQueue', 'keptPipelines']],
+  ['presets/nats.yaml', ['sharedQueue', 'keptPipelines']],
+  ['presets/vpa.yaml', ['keptPipelines']],
+  ['presets/keda.yaml', ['metricsPort', 'metrics']],
+  ['presets/observability.yaml', ['metrics', 'tracing']],
+  ['companions/jaeger-v2.yaml', ['tracing']],
+  ['companions/opentelemetry-collector.yaml', ['tracing']],
+  ['companions/tempo.yaml', ['tracing']],
+  ['charts/xerv/templates/_notes.tpl', ['sharedQueue', 'keptPipelines']],
+  ['charts/xerv/templates/_notes-observability.tpl', ['tracing']],
+  [
+    'charts/xerv/README.md',
+    ['triggers', 'keptPipelines', 'sharedQueue', 'metrics', 'metricsPort', 'tracing'],
+  ],
+  ['docs/runbooks.md', ['sharedQueue', 'keptPipelines', 'metrics', 'metricsPort']],
+];
+
+/** A list may say its subject once. */
+const withoutSubject = (text: string) => text.replace(/^XERV \d\S* /, '');
+
+/** Without capitals, line breaks and the comment signs behind them. */
+const flat = (text: string) => text.replaceAll(/\n#? */g, ' ').toLowerCase();
+
+describe.each(texts)('%s says what XERV lacks', (path, features) => {
+  const text = flat(readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8'));
+
+  test.each(features)('%s', (name) => {
+    const [sentence = ''] = xervFeatures[name].missing.split(/\.(?: |$)/);
+    expect(text).toContain(flat(withoutSubject(sentence)));
+  });
+});
+
+test('a version counts by its tag, and an unknown one as without the feature', () => {
+  expect(hasFeature('sharedQueue')).toBe(false);
+  expect(hasFeature('sharedQueue', { tag: '9.9.9' })).toBe(false);
+});

@@ -1,0 +1,214 @@
+import { describe, expect, test } from 'vitest';
+import type { CheckId } from '../../../../src/checks/types.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+
+const backend = (name: string, more: Tree = {}): Tree => ({ dispatch: { backend: name }, ...more });
+const nats = (url: string): Tree => ({ dispatch: { backend: 'nats', nats: { url } } });
+const keda = (more: Tree): Tree => ({ keda: { enabled: true, ...more } });
+
+const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+  ['XV-203', 'one replica', {}, ['pass']],
+  ['XV-203', 'several', { values: { replicaCount: 3 } }, ['fail']],
+  ['XV-203', 'an autoscaler', { values: { autoscaling: { enabled: true } } }, ['fail']],
+  ['XV-203', 'KEDA', { values: keda({ minReplicaCount: 1 }) }, ['fail']],
+  [
+    'XV-203',
+    'an autoscaler that stays at one',
+    { values: { autoscaling: { enabled: true, maxReplicas: 1 } } },
+    ['pass'],
+  ],
+  ['XV-203', 'another backend', { values: backend('redis', { replicaCount: 3 }) }, []],
+  ['XV-204', 'to zero', { values: keda({ minReplicaCount: 0 }) }, ['fail']],
+  ['XV-204', 'one stays', { values: keda({ minReplicaCount: 1 }) }, ['pass']],
+  ['XV-204', 'without KEDA', {}, []],
+  ['XV-204', 'another backend', { values: { ...keda({}), ...backend('redis') } }, []],
+  ['XV-205', 'one', { values: backend('raft') }, ['warn']],
+  ['XV-205', 'two', { values: backend('raft', { replicaCount: 2 }) }, ['fail']],
+  ['XV-205', 'three', { values: backend('raft', { replicaCount: 3 }) }, ['pass']],
+  ['XV-205', 'four', { values: backend('raft', { replicaCount: 4 }) }, ['warn']],
+  ['XV-205', 'none: switched off', { values: backend('raft', { replicaCount: 0 }) }, ['pass']],
+  ['XV-206', 'the same', { live: backend('raft'), values: backend('raft') }, ['pass']],
+  ['XV-206', 'another', { live: backend('raft'), values: backend('redis') }, ['warn']],
+  ['XV-206', 'from the default', { live: {}, values: backend('raft') }, ['warn']],
+  ['XV-206', 'a first install', { values: backend('raft') }, []],
+  ['XV-207', 'none', { values: { extraEnv: [{ name: 'LEVEL', value: 'x' }] } }, ['pass']],
+  [
+    'XV-207',
+    'a variable',
+    { values: { extraEnv: [{ name: 'DB_PASSWORD', value: 'canary' }] } },
+    ['warn'],
+  ],
+  ['XV-208', 'private authority', { values: nats('tls://nats:4222') }, ['warn']],
+  ['XV-208', 'a scheme that XERV does not speak', { values: nats('wss://nats') }, []],
+  ['XV-208', 'plain', { values: nats('nats://nats:4222') }, []],
+  [
+    'XV-208',
+    'mounted',
+    {
+      values: { ...nats('tls://nats:4222'), extraEnv: [{ name: 'SSL_CERT_FILE', value: '/ca' }] },
+    },
+    ['pass'],
+  ],
+  [
+    'XV-208',
+    'a folder of them mounted',
+    {
+      values: { ...nats('tls://nats:4222'), extraEnv: [{ name: 'SSL_CERT_DIR', value: '/ca' }] },
+    },
+    ['pass'],
+  ],
+  ['XV-209', 'a first install', { values: backend('raft', { replicaCount: 5 }) }, []],
+  ['XV-209', 'another backend', { live: {}, values: backend('redis', { replicaCount: 5 }) }, []],
+  ['XV-210', 'the public image', { values: backend('raft') }, ['warn']],
+  [
+    'XV-210',
+    'an own image, built from the same source',
+    { values: backend('raft', { image: { repository: 'a/b', tag: 'with-raft' } }) },
+    ['warn'],
+  ],
+  ['XV-210', 'memory', {}, []],
+];
+
+test.each(table)('%s %s', async (id, _, situation, expected) => {
+  expect(await statusesOf(id, situation)).toEqual(expected);
+});
+
+describe('fixes', () => {
+  test.each([
+    ['XV-203', { replicaCount: 3 }],
+    ['XV-203', { autoscaling: { enabled: true } }],
+    ['XV-204', keda({ minReplicaCount: 0 })],
+    ['XV-205', backend('raft', { replicaCount: 2 })],
+    ['XV-205', backend('raft', { replicaCount: 4 })],
+  ] as const)('%s', async (id, values) => {
+    const fixed = fix((await runCheck(id, { values }))[0], values as Tree);
+    expect(await statusesOf(id, { values: fixed })).toEqual(['pass']);
+  });
+});
+
+describe('what several pods give today', () => {
+  test.each([
+    [backend('raft', { replicaCount: 5 }), /^Each pod has its own queue and pipelines\. .* raft /],
+    [backend('redis', { replicaCount: 1 }), /^The queue is in the pod\. .* Redis /],
+  ])('no advice against the choice of %j', async (values, message) => {
+    const [verdict] = await runCheck('XV-210', { values });
+    expect(verdict?.message).toMatch(message);
+    expect(verdict?.remedies).toBeUndefined();
+  });
+
+  test('KEDA sees no work, and can scale on CPU usage', async () => {
+    const values = { ...backend('redis'), ...keda({ minReplicaCount: 1 }) };
+    const [verdict] = await runCheck('XV-210', { values });
+    expect(verdict?.message).toMatch(/reports no work to KEDA, so one replica stays/);
+    const [fixed] = await runCheck('XV-210', { values: fix(verdict, values as Tree) });
+    expect(fixed?.message).not.toMatch(/KEDA/);
+  });
+});
+
+test('a password is never quoted', async () => {
+  const values = { extraEnv: [{ name: 'API_TOKEN', value: 'canary' }] };
+  const [verdict] = await runCheck('XV-207', { values });
+  expect(JSON.stringify(verdict)).not.toContain('canary');
+  expect(verdict?.evidence).toEqual(['extraEnv[0].value']);
+});
+
+test.each([
+  [3, 1],
+  [5, 2],
+  [7, 3],
+])('%i raft replicas survive the loss of %i', async (replicaCount, lost) => {
+  expect(
+    (await runCheck('XV-205', { values: backend('raft', { replicaCount }) }))[0]?.message,
+  ).toBe(`${replicaCount} raft replicas survive the loss of ${lost}.`);
+});
+
+test('suggests odd numbers', async () => {
+  const [verdict] = await runCheck('XV-205', { values: backend('raft', { replicaCount: 4 }) });
+  expect(verdict).toMatchObject({
+    message: '4 raft replicas tolerate no more failures than 3 do.',
+    remedies: [
+      { text: 'Run 5.', changes: [{ path: ['replicaCount'], value: 5 }] },
+      { text: 'Or 3.', changes: [{ path: ['replicaCount'], value: 3 }] },
+    ],
+  });
+});
+
+describe('XV-209: members of a live raft cluster', () => {
+  const change = async (before: number, after: number, claims: readonly string[] = []) =>
+    await runCheck('XV-209', {
+      live: backend('raft'),
+      values: backend('raft', { replicaCount: after }),
+      facts: {
+        workload: {
+          kind: 'StatefulSet',
+          name: 'xerv',
+          replicas: before,
+          readyReplicas: before,
+          podManagementPolicy: 'Parallel',
+          claimTemplates: [],
+        },
+        claims: claims.map((name) => ({
+          ...{
+            name,
+            phase: 'Bound',
+            storageClass: '',
+            size: '1Gi',
+            accessModes: [],
+            zones: [],
+            hosts: [],
+          },
+        })),
+      },
+    });
+
+  test.each([
+    [3, 3, 'pass'],
+    [0, 3, 'pass'],
+    [3, 4, 'pass'],
+    [3, 7, 'pass'],
+    [3, 2, 'warn'],
+    [5, 3, 'warn'],
+  ])('%i to %i: %s', async (before, after, status) => {
+    expect((await change(before, after)).map((verdict) => verdict.status)).toEqual([status]);
+  });
+
+  test('suggests deleting leftover PVCs before raft grows', async () => {
+    expect((await change(5, 3))[0]?.remedies?.at(-1)?.command).toMatch(
+      /^kubectl .*delete pvc data-xerv-3 data-xerv-4$/,
+    );
+    const left = ['data-xerv-0', 'data-xerv-3', 'data-other-4'];
+    expect(await change(3, 5, left)).toMatchObject([
+      { status: 'pass', message: 'Raft grows from 3 to 5 members.' },
+      {
+        status: 'warn',
+        message: 'New members would start with the data of earlier ones.',
+        remedies: [{ command: expect.stringMatching(/delete pvc data-xerv-3$/) }],
+      },
+    ]);
+    expect((await change(3, 4, ['data-xerv-3'])).map(({ status }) => status)).toEqual([
+      'pass',
+      'warn',
+    ]);
+  });
+
+  test('keeps the PVCs of a cluster that is scaled to zero', async () => {
+    const all = ['data-xerv-0', 'data-xerv-1', 'data-xerv-2'];
+    expect(await change(0, 3, all)).toMatchObject([{ status: 'pass' }]);
+    expect(await change(3, 0, all)).toMatchObject([{ status: 'warn' }]);
+    expect(JSON.stringify([await change(0, 3, all), await change(3, 0, all)])).not.toContain(
+      'delete pvc',
+    );
+  });
+
+  test('suggests no smaller step if only one member leaves', async () => {
+    expect((await change(3, 2))[0]?.remedies?.map(({ changes }) => changes)).toEqual([undefined]);
+  });
+
+  test('could not look', async () => {
+    const values = backend('raft', { replicaCount: 5 });
+    expect(await statusesOf('XV-209', { live: values, values, unknown: ['workload'] })).toEqual([
+      'unknown',
+    ]);
+  });
+});

@@ -1,0 +1,154 @@
+import { describe, expect, test } from 'vitest';
+import {
+  neededObjects,
+  referenceProblems,
+} from '../../../../src/checks/backend/referenced-objects.ts';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { parseManifest, workloadsOf } from '../../../../src/cluster/objects/manifest.ts';
+import type { PlannedSecret } from '../../../../src/values/secrets.ts';
+import { printed } from '../../../support/printed.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
+
+const needing = (secret: string) =>
+  parseManifest(`
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: xerv}
+spec:
+  template:
+    spec:
+      containers:
+        - name: xerv
+          envFrom: [{secretRef: {name: ${secret}}}]
+`);
+const target = { context: 'kind', namespace: 'new', release: 'xerv', flags: undefined };
+
+function find(
+  namespaceState: 'present' | 'absent' | 'unknown',
+  status: number,
+  planned: string[] = [],
+  secret = 'login',
+) {
+  const transport = fakeTransport(() => ({
+    status,
+    json: { kind: 'Status', message: 'the words of the server', data: { user: 'eA==' } },
+  }));
+  const api = createApi(transport, 1_000);
+  const plannedSecrets = planned.map((name) => ({ name }) as PlannedSecret);
+  const objects = needing(secret);
+  return referenceProblems({ target, namespaceState, objects, effective: {}, plannedSecrets }, api);
+}
+
+describe('a Secret that containers need', () => {
+  test('is missing where the server has none', async () => {
+    expect(await find('present', 404)).toMatchObject([
+      { message: 'Secret login does not exist in namespace new, but the values name it.' },
+    ]);
+    expect(await find('present', 200)).toEqual([]);
+  });
+
+  test('that this program made for a URL is made again from its variable', async () => {
+    for (const state of ['present', 'absent'] as const)
+      expect(await find(state, 404, [], 'xerv-redis-18d08c2b')).toMatchObject([
+        { remedies: [{ text: expect.stringContaining('Set XERV_DEPLOY_REDIS_URL') }] },
+      ]);
+  });
+
+  // Who may not read Secrets of a namespace is told so, whether or not it exists.
+  test.each([404, 403])(
+    'is missing with its namespace, whatever may be read (%i)',
+    async (status) => {
+      const [problem, ...more] = await find('absent', status);
+      expect(more).toEqual([]);
+      expect(printed(problem)).toMatchObject({
+        message:
+          'Secret login does not exist, but the values name it: namespace new does not exist yet.',
+        remedies: [
+          { text: expect.stringContaining(': kubectl --context kind create namespace new') },
+        ],
+      });
+      expect(problem?.status).toBe('fail');
+    },
+  );
+
+  test('is nobody’s problem where we are about to create it', async () => {
+    expect(await find('absent', 404, ['login'])).toEqual([]);
+  });
+
+  test.each(['present', 'unknown'] as const)(
+    'is unknown where it may not be read and the namespace is %s',
+    async (state) => {
+      expect(await find(state, 403)).toMatchObject([
+        {
+          status: 'unknown',
+          message: 'Could not see whether Secret login exists in namespace new.',
+          evidence: ['the words of the server'],
+        },
+      ]);
+    },
+  );
+});
+
+/** What pods with this specification need, as `Kind name: keys`. */
+function neededBy(spec: Readonly<Record<string, unknown>>): string[] {
+  const manifest = JSON.stringify({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'xerv' },
+    spec: { template: { spec: { containers: [], ...spec } } },
+  });
+  return neededObjects(workloadsOf(parseManifest(manifest))).map(
+    ({ kind, name, keys }) => `${kind} ${name}: ${[...keys].join(' ')}`,
+  );
+}
+
+const items = [{ key: 'ca.crt', path: 'ca.crt' }];
+
+test('variables need their object, and the key in it', () => {
+  const env = [
+    { name: 'A', valueFrom: { secretKeyRef: { name: 'login', key: 'user' } } },
+    { name: 'B', valueFrom: { secretKeyRef: { name: 'login', key: 'password' } } },
+    { name: 'C', valueFrom: { configMapKeyRef: { name: 'login', key: 'mode' } } },
+    { name: 'D', valueFrom: { secretKeyRef: { name: 'maybe', key: 'x', optional: true } } },
+    { name: 'E', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+  ];
+  const wanted = ['Secret login: user password', 'ConfigMap login: mode'];
+  expect(neededBy({ containers: [{ name: 'xerv', env }] })).toEqual(wanted);
+  expect(neededBy({ initContainers: [{ name: 'first', env }] })).toEqual(wanted);
+});
+
+test('all variables of an object need the object', () => {
+  const envFrom = [
+    { secretRef: { name: 'login' } },
+    { configMapRef: { name: 'settings' }, prefix: 'X_' },
+    { secretRef: { name: 'maybe', optional: true } },
+    { configMapRef: { name: 'perhaps', optional: true } },
+  ];
+  expect(neededBy({ containers: [{ name: 'xerv', envFrom }] })).toEqual([
+    'Secret login: ',
+    'ConfigMap settings: ',
+  ]);
+});
+
+test('volumes need their object, and the keys that they name', () => {
+  const sources = [
+    { secret: { name: 'certificate', items } },
+    { configMap: { name: 'perhaps', optional: true } },
+    { downwardAPI: { items: [] } },
+  ];
+  expect(
+    neededBy({
+      volumes: [
+        { name: 'a', secret: { secretName: 'files' } },
+        { name: 'b', configMap: { name: 'authorities', items } },
+        { name: 'c', projected: { sources } },
+        { name: 'd', secret: { secretName: 'maybe', optional: true } },
+        { name: 'e', emptyDir: {} },
+      ],
+    }),
+  ).toEqual(['Secret files: ', 'ConfigMap authorities: ca.crt', 'Secret certificate: ca.crt']);
+});
+
+test('a pod starts without its pull secrets', () => {
+  expect(neededBy({ imagePullSecrets: [{ name: 'registry' }] })).toEqual([]);
+});

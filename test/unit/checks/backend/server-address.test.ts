@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest';
+import { serverAddressProblems } from '../../../../src/checks/backend/server-address.ts';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { SecretMaterial } from '../../../../src/values/secret-material.ts';
+import type { PendingSecret } from '../../../../src/values/secrets.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
+
+/** What is said in a namespace with Service `here`, and with this value in Secret `login`. */
+function judge(backend: string, server: Tree, stored = '', planned = '') {
+  const transport = fakeTransport(({ path }) => {
+    const data = { url: Buffer.from(stored).toString('base64') };
+    if (path.endsWith('/secrets/login')) return { json: { metadata: { name: 'login' }, data } };
+    if (path.endsWith('/namespaces/flows')) return { json: { metadata: { name: 'flows' } } };
+    if (path.endsWith('/services/here')) return { json: { metadata: { name: 'here' } } };
+    return { status: 404, json: { kind: 'Status', reason: 'NotFound' } };
+  });
+  const effective = { dispatch: { backend, [backend]: server } };
+  const material = new SecretMaterial(planned);
+  const pending = { backend, name: 'new', key: 'url', material } as PendingSecret;
+  const plannedSecrets = [{ name: 'new', pending, exists: false }];
+  const target = { context: 'kind', namespace: 'flows', release: 'xerv', flags: undefined };
+  const input = { target, effective, objects: [], plannedSecrets };
+  return serverAddressProblems(input, createApi(transport, 1_000));
+}
+
+test.each([
+  ['redis', 'redis'],
+  ['nats', 'nats'],
+])('%s: a Service that the namespace lacks is told', async (backend, scheme) => {
+  expect(await judge(backend, { url: `${scheme}://here` })).toEqual([]);
+  expect(await judge(backend, { url: `${scheme}://mine.example.com` })).toEqual([]);
+  expect(await judge(backend, { url: `${scheme}://may-be.outside` })).toEqual([]);
+  for (const host of ['gone', 'gone.flows', 'gone.flows.svc', `here,${scheme}://gone`])
+    expect(await judge(backend, { url: `${scheme}://${host}` })).toMatchObject([
+      { message: expect.stringContaining('Service gone, which does not exist') },
+    ]);
+});
+
+test.each([
+  ['redis://:hunter2@here:6379', undefined],
+  ['redis://:hunter2@here:6379\n', 'ends with a line break'],
+  [' redis://:hunter2@here:6379', 'has white space around it'],
+  ['', 'is empty'],
+  ['nats://hunter2@here', 'is no URL of Redis'],
+  ['redis://:hunter2/x@here', 'has a /, ? or # in its password'],
+  ['redis://:hunter2@gone', 'names a Service that does not exist'],
+])('the URL in a Secret is judged and never shown (%j)', async (stored, problem) => {
+  const found = await judge('redis', { existingSecret: 'login' }, stored);
+  expect(found.map(({ message }) => message)).toEqual(
+    problem === undefined ? [] : [expect.stringContaining(problem)],
+  );
+  expect(JSON.stringify(found)).not.toContain('hunter2');
+  const isWrong = /empty|no URL|has a|does not exist/.test(problem ?? '');
+  expect(found.every(({ status }) => status === 'warn')).toBe(!isWrong);
+});
+
+test.each([
+  ['redis', 'redis://:hunter2@here', undefined],
+  ['redis', 'redis://:hunter2@here:99999', 'dispatch.redis.url is no URL of Redis'],
+  ['nats', 'nats://:hunter2%3D@here', 'a password that XERV cannot use'],
+])(
+  '%s: the URL that is about to go into a Secret is judged, too (%s)',
+  async (backend, url, problem) => {
+    const found = await judge(backend, { existingSecret: 'new' }, '', url);
+    expect(found.map(({ message }) => message)).toEqual(
+      problem === undefined ? [] : [expect.stringContaining(problem)],
+    );
+    expect(JSON.stringify(found)).not.toContain('hunter2');
+  },
+);
+
+test.each([
+  ['redis', 'rediss', 'no TLS'],
+  ['nats', 'ws', 'no WebSocket'],
+  ['nats', 'wss', 'no WebSocket'],
+  ['redis', 'redis', undefined],
+  ['nats', 'tls', undefined],
+])(
+  '%s: a scheme that XERV’s client does not speak is a warning (%s)',
+  async (backend, scheme, why) => {
+    const url = `${scheme}://:hunter2@here`;
+    const expected = why ? [{ status: 'warn', evidence: [expect.stringContaining(why)] }] : [];
+    expect(await judge(backend, { url })).toMatchObject(expected);
+    expect(await judge(backend, { existingSecret: 'login' }, url)).toMatchObject(expected);
+  },
+);

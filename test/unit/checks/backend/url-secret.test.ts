@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import type { ServerName } from '../../../../src/base/servers.ts';
+import { adviseUrlSecret } from '../../../../src/checks/backend/url-secret.ts';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { printed } from '../../../support/printed.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
+
+const target = { context: 'eu', namespace: 'jobs', release: 'xerv', flags: undefined };
+
+/** What is said of Secret `login`, of which the values expect the key `url`. */
+async function advise(server: ServerName, stored: Readonly<Record<string, string>>) {
+  const data = Object.fromEntries(
+    Object.entries(stored).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  const transport = fakeTransport(({ path }) =>
+    path.includes('/secrets/')
+      ? { json: { metadata: { name: 'login' }, data } }
+      : { json: { items: [] } },
+  );
+  const api = createApi(transport, 1_000);
+  const advice = printed(await adviseUrlSecret(api, target, server, { name: 'login', key: 'url' }));
+  expect(JSON.stringify(advice)).not.toContain('hunter2');
+  return advice;
+}
+
+test('a URL under another key is pointed at', async () => {
+  const advice = await advise('redis', { uri: 'redis://:hunter2@cache', password: 'hunter2' });
+  expect(advice).toEqual({
+    next: 'Name the key that holds it: create-xerv-deploy install --redis-secret login/uri --context eu -n jobs',
+  });
+});
+
+test('a password alone becomes a URL; its host is asked for where no Service is known', async () => {
+  const { message, next } = await advise('redis', { 'redis-password': 'hunter2' });
+  expect(message).toBe('Secret login holds only the password of Redis, not its URL.');
+  expect(next).toContain('with the address of your Redis for HOST:\n');
+  expect(next).toContain('@HOST:6379');
+});
+
+test('a URL that cannot be read is not called a password', async () => {
+  const { message } = await advise('redis', {
+    url: 'redis://:hunter2/#@cache',
+    password: 'hunter2',
+  });
+  expect(message).toBeUndefined();
+});
+
+test.each([
+  ['nats', { password: 'hunter2' }],
+  ['redis', { password: 'hunter2 two' }],
+  ['redis', { host: 'cache' }],
+  ['redis', {}],
+] as const)('%s: otherwise the URL is typed (%j)', async (server, stored) => {
+  const { message, next } = await advise(server, stored);
+  expect(message).toBeUndefined();
+  expect(next?.split('\n')).toEqual([
+    `Make another Secret with the URL (such as ${server}://${server}:${server === 'redis' ? 6379 : 4222}). The command waits until you type the URL, which stays hidden.`,
+    `bash -c 'read -rs URL; test "$URL" && printf %s "$URL" | "$@"' - kubectl --context eu -n jobs create secret generic xerv-${server}-url --from-file=url=/dev/stdin`,
+    `Then name it: create-xerv-deploy install --${server}-secret xerv-${server}-url --context eu -n jobs`,
+  ]);
+});

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { bundledChartVersion, isNewerChart } from '../../../../src/base/bundled-chart.ts';
+import { runCheck, statusesOf } from '../../../support/check-input.ts';
+
+const madeWith = (chartVersion: string) => ({
+  live: {},
+  facts: { release: { installed: true, revision: 1, status: 'deployed', chartVersion } },
+});
+
+test.each([
+  ['0.1.0', ['pass']],
+  [bundledChartVersion, ['pass']],
+  ['99.0.0', ['warn']],
+  ['', ['unknown']],
+])('XV-904: a release with chart “%s”', async (version, expected) => {
+  expect(await statusesOf('XV-904', madeWith(version))).toEqual(expected);
+});
+
+test('XV-904 names both versions and the latest program', async () => {
+  const [verdict] = await runCheck('XV-904', madeWith('99.0.0'));
+  for (const part of ['99.0.0', bundledChartVersion, 'npx create-xerv-deploy@latest'])
+    expect(verdict?.message).toContain(part);
+});
+
+test('XV-904 does not apply to a new release', async () => {
+  expect(await statusesOf('XV-904', {})).toEqual([]);
+});
+
+test.each([
+  ['0.10.0', '0.9.0', true],
+  ['0.9.0', '0.10.0', false],
+  ['v1.0.0', '0.9.9', true],
+  ['1.0.0', '1.0.0+build.7', false],
+  ['1.0.0', '1.0.0-rc.1', true],
+  ['1.0.0-rc.1', '1.0.0', false],
+  ['1.0.0-rc.10', '1.0.0-rc.9', true],
+])('%s is newer than %s: %s', (one, other, expected) => {
+  expect(isNewerChart(one, other)).toBe(expected);
+});

@@ -1,0 +1,322 @@
+import { describe, expect, test } from 'vitest';
+import { applyChanges } from '../../../../src/checks/fixes.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { anyListener } from '../../../support/check-facts.ts';
+import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { type Row, withChanges } from '../../../support/check-table.ts';
+import { ingress, mesh, object } from '../../../support/network-situations.ts';
+import type { FactValue } from '../../../support/reads.ts';
+
+const balancer = object('Service', { type: 'LoadBalancer' });
+const route = object('HTTPRoute', { parentRefs: [{ name: 'public' }] });
+const canaryRoute = object('HTTPRoute', { parentRefs: [{ kind: 'Service', name: 'xerv' }] });
+const ingressClass = (name: string, isDefault: boolean, controller = 'traefik.io/ingress') => ({
+  name,
+  isDefault,
+  controller,
+});
+const byClass = (inner: Tree, ...ingressClasses: FactValue<'ingressClasses'>): CheckSituation => ({
+  values: { ingress: { enabled: true, ...inner } },
+  objects: [ingress],
+  facts: { ingressClasses },
+});
+const onGke = (inner: Tree): CheckSituation => {
+  const situation = byClass(inner, ingressClass('own', false));
+  const server = { gitVersion: 'v1.33.2-gke.1', minor: 33, distribution: 'gke' };
+  return { ...situation, facts: { ...situation.facts, server } };
+};
+const oldAnnotation = (name: string) => ({ annotations: { 'kubernetes.io/ingress.class': name } });
+const tls = { tls: [{ secretName: 'xerv-tls' }] };
+const certificate = (exists: boolean, keys: string[], inner: Tree = tls): CheckSituation => ({
+  values: { ingress: { enabled: true, ...inner } },
+  objects: [ingress],
+  facts: { secrets: { 'xerv-tls': { exists, type: '', keys } } },
+});
+type Gateways = FactValue<'gateways'>;
+type Listener = Gateways['gateways'][number]['listeners'][number];
+const toGateway = (
+  parentRefs: Tree[],
+  parts: Partial<Gateways> = {},
+  labels: Record<string, string> = {},
+): CheckSituation => ({
+  values: { httpRoute: { enabled: true, parentRefs } },
+  facts: {
+    namespace: { exists: true, terminating: false, conditions: [], labels },
+    gateways: {
+      served: true,
+      classes: [{ name: 'own', controller: 'example.com/x', accepted: true }],
+      gateways: [{ namespace: 'edge', name: 'public', class: 'own', listeners: [anyListener] }],
+      ...parts,
+    },
+  },
+});
+const toListeners = (
+  listener: Partial<Listener>,
+  labels: Record<string, string> = {},
+  parent: Tree = {},
+) =>
+  toGateway(
+    [{ ...edge, ...parent }],
+    {
+      gateways: [
+        {
+          namespace: 'edge',
+          name: 'public',
+          class: 'own',
+          listeners: [{ ...anyListener, ...listener }],
+        },
+      ],
+    },
+    labels,
+  );
+const bySelector = (key: string, value: string): Partial<Listener> => ({
+  from: 'Selector',
+  selector: { matchLabels: {}, matchExpressions: [{ key, operator: 'In', values: [value] }] },
+});
+const byTeam = (team: string): Partial<Listener> => ({
+  from: 'Selector',
+  selector: { matchLabels: { team }, matchExpressions: [] },
+});
+const toHost = (hostname: string, wanted: string): CheckSituation => {
+  const situation = toListeners({ hostname });
+  return {
+    ...situation,
+    values: {
+      httpRoute: { ...(situation.values?.httpRoute as Tree), hostnames: [wanted] },
+    },
+  };
+};
+const edge = { name: 'public', namespace: 'edge' };
+
+const balancerFor = (...loadBalancerSourceRanges: string[]): CheckSituation => ({
+  values: { service: { type: 'LoadBalancer', loadBalancerSourceRanges } },
+  objects: [balancer],
+});
+const rules = {
+  byCaller: { from: [{ source: { namespaces: ['frontend'] } }] },
+  byPath: { to: [{ operation: { paths: ['/metrics'] } }] },
+  byToken: { when: [{ key: 'request.auth.claims[groups]', values: ['xerv'] }] },
+};
+const meshed = (action: string, ...given: Tree[]): Tree => ({
+  enabled: true,
+  provider: 'istio',
+  istio: { authorizationPolicy: { enabled: true, action, rules: given } },
+});
+const authorized = (action: string, ...given: Tree[]): CheckSituation => ({
+  values: { serviceMesh: meshed(action, ...given) },
+  objects: [ingress],
+});
+
+const table: readonly Row[] = [
+  ['XV-701', 'closed', { objects: [canaryRoute] }, ['pass']],
+  ['XV-701', 'Ingress', { objects: [ingress] }, ['warn']],
+  ['XV-701', 'HTTPRoute', { objects: [route] }, ['warn']],
+  ['XV-701', 'load balancer', { objects: [balancer] }, ['warn']],
+  ['XV-701', 'known addresses', balancerFor('10.0.0.0/8'), ['pass']],
+  [
+    'XV-701',
+    'authentication',
+    {
+      objects: [object('Ingress', {}, { 'nginx.ingress.kubernetes.io/auth-url': 'https://auth' })],
+    },
+    ['pass'],
+  ],
+  ['XV-701', 'any address', balancerFor('10.0.0.0/8', '0.0.0.0/0'), ['warn']],
+  ['XV-701', 'any IPv6 address', balancerFor('::/0'), ['warn']],
+  ['XV-701', 'Istio lets callers in by name', authorized('ALLOW', rules.byCaller), ['pass']],
+  ['XV-701', 'Istio lets nobody in', authorized('ALLOW'), ['pass']],
+  ['XV-701', 'Istio lets anybody in', authorized('ALLOW', {}), ['warn']],
+  [
+    'XV-701',
+    'Istio lets anybody in to one path',
+    authorized('ALLOW', rules.byCaller, rules.byPath),
+    ['warn'],
+  ],
+  ['XV-701', 'Istio asks for a token', authorized('ALLOW', rules.byToken), ['pass']],
+  [
+    'XV-701',
+    'Istio keeps callers out by name',
+    authorized('DENY', rules.byPath, rules.byCaller),
+    ['pass'],
+  ],
+  ['XV-701', 'Istio keeps one path closed', authorized('DENY', rules.byPath), ['warn']],
+  ['XV-701', 'Istio keeps nobody out', authorized('DENY'), ['warn']],
+  ['XV-701', 'Istio only takes notes', authorized('AUDIT', rules.byCaller), ['warn']],
+  [
+    'XV-701',
+    'a policy of another mesh',
+    {
+      ...authorized('ALLOW', rules.byCaller),
+      values: { serviceMesh: { ...meshed('ALLOW', rules.byCaller), provider: 'linkerd' } },
+    },
+    ['warn'],
+  ],
+  ['XV-702', 'no Ingress', {}, []],
+  ['XV-702', 'default', byClass({}, ingressClass('own', true)), ['pass']],
+  ['XV-702', 'named', byClass({ className: 'own' }, ingressClass('own', false)), ['pass']],
+  ['XV-702', 'no default', byClass({}, ingressClass('own', false)), ['warn']],
+  ['XV-702', 'missing', byClass({ className: 'nginx' }, ingressClass('own', true)), ['warn']],
+  ['XV-702', 'none at all', byClass({}), ['warn']],
+  ['XV-702', 'GKE takes an Ingress without a class', onGke({}), ['pass']],
+  [
+    'XV-702',
+    'OpenShift takes an Ingress without a class',
+    byClass({}, ingressClass('openshift-default', false, 'openshift.io/ingress-to-route')),
+    ['pass'],
+  ],
+  ['XV-702', 'GKE takes its old annotation', onGke(oldAnnotation('gce-internal')), ['pass']],
+  ['XV-702', 'GKE takes no other class', onGke({ className: 'gce' }), ['warn']],
+  [
+    'XV-702',
+    'by annotation',
+    byClass({ annotations: { 'kubernetes.io/ingress.class': 'gone' } }, ingressClass('own', true)),
+    ['warn'],
+  ],
+  [
+    'XV-702',
+    'ingress-nginx',
+    byClass({}, ingressClass('nginx', true, 'k8s.io/ingress-nginx')),
+    ['warn'],
+  ],
+  [
+    'XV-702',
+    'unseen',
+    { values: { ingress: { enabled: true } }, objects: [ingress], unknown: ['ingressClasses'] },
+    ['unknown'],
+  ],
+  ['XV-703', 'none', { values: { ingress: { enabled: true } }, objects: [ingress] }, ['warn']],
+  [
+    'XV-703',
+    'of the load balancer',
+    {
+      values: {
+        ingress: {
+          enabled: true,
+          annotations: { 'alb.ingress.kubernetes.io/certificate-arn': 'arn:aws:acm:a' },
+        },
+      },
+      objects: [ingress],
+    },
+    ['pass'],
+  ],
+  ['XV-703', 'there', certificate(true, ['tls.crt', 'tls.key']), ['pass']],
+  ['XV-703', 'missing', certificate(false, []), ['warn']],
+  ['XV-703', 'without a key', certificate(true, ['tls.crt']), ['warn']],
+  [
+    'XV-703',
+    'cert-manager',
+    certificate(false, [], { ...tls, annotations: { 'cert-manager.io/issuer': 'own' } }),
+    ['pass'],
+  ],
+  [
+    'XV-703',
+    'cert-manager with its default issuer',
+    certificate(false, [], { ...tls, annotations: { 'kubernetes.io/tls-acme': 'true' } }),
+    ['pass'],
+  ],
+  [
+    'XV-703',
+    'cert-manager turned off',
+    certificate(false, [], { ...tls, annotations: { 'kubernetes.io/tls-acme': 'false' } }),
+    ['warn'],
+  ],
+  [
+    'XV-703',
+    'unseen',
+    {
+      values: { ingress: { enabled: true, ...tls } },
+      objects: [ingress],
+      unknown: ['secrets'],
+    },
+    ['unknown'],
+  ],
+  ['XV-704', 'no HTTPRoute', {}, []],
+  ['XV-704', 'attached', toGateway([edge]), ['pass']],
+  ['XV-704', 'not served', toGateway([edge], { served: false }), ['fail']],
+  ['XV-704', 'names none', toGateway([]), ['warn']],
+  ['XV-704', 'none to name', toGateway([], { gateways: [] }), ['warn']],
+  ['XV-704', 'missing', toGateway([{ name: 'public' }]), ['warn']],
+  ['XV-704', 'no controller', toGateway([edge], { classes: [] }), ['warn']],
+  ['XV-704', 'of its own namespace', toListeners({ from: 'Same' }), ['warn']],
+  ['XV-704', 'from no namespace', toListeners({ from: 'None' }), ['warn']],
+  ['XV-704', 'of our label', toListeners(byTeam('shop'), { team: 'shop' }), ['pass']],
+  [
+    'XV-704',
+    'of our name',
+    toListeners(bySelector('kubernetes.io/metadata.name', 'xerv')),
+    ['pass'],
+  ],
+  ['XV-704', 'of another label', toListeners(byTeam('other'), { team: 'shop' }), ['warn']],
+  ['XV-704', 'of no label', toListeners({ from: 'Selector' }), ['warn']],
+  ['XV-704', 'for TCP', toListeners({ protocol: 'TCP' }), ['warn']],
+  ['XV-704', 'for gRPC only', toListeners({ kinds: ['GRPCRoute'] }), ['warn']],
+  ['XV-704', 'for HTTP too', toListeners({ kinds: ['GRPCRoute', 'HTTPRoute'] }), ['pass']],
+  ['XV-704', 'another listener', toListeners({}, {}, { sectionName: 'https' }), ['warn']],
+  ['XV-704', 'the listener', toListeners({}, {}, { sectionName: 'http', port: 80 }), ['pass']],
+  ['XV-704', 'another port', toListeners({}, {}, { port: 443 }), ['warn']],
+  ['XV-704', 'for our host', toHost('xerv.example.com', 'xerv.example.com'), ['pass']],
+  ['XV-704', 'for our domain', toHost('*.example.com', 'xerv.example.com'), ['pass']],
+  ['XV-704', 'for one of our domain', toHost('xerv.example.com', '*.example.com'), ['pass']],
+  ['XV-704', 'for another host', toHost('example.com', 'xerv.example.com'), ['warn']],
+  ['XV-704', 'for another domain', toHost('*.example.org', 'xerv.example.com'), ['warn']],
+  ['XV-705', 'nothing between', { objects: [balancer] }, []],
+  ['XV-705', 'Istio', { values: mesh('istio') }, ['warn']],
+  ['XV-705', 'Linkerd', { values: mesh('linkerd') }, ['warn']],
+  ['XV-705', 'Ingress', { objects: [ingress] }, ['warn']],
+  [
+    'XV-705',
+    'TPROXY',
+    {
+      values: mesh('istio', {
+        podAnnotations: { 'sidecar.istio.io/interceptionMode': 'TPROXY' },
+      }),
+    },
+    ['pass'],
+  ],
+];
+
+/** Gone with the remedy, unless something else is found then. */
+const staysOpen = ['Ingress'];
+
+test.each(table)('%s %s', async (id, _, situation, expected) => {
+  expect(await statusesOf(id, situation)).toEqual(expected);
+});
+
+test('XV-704 suggests only Gateways that accept the route', async () => {
+  const offered = async (listener: Partial<Listener>) =>
+    (
+      await runCheck('XV-704', {
+        ...toListeners(listener),
+        values: { httpRoute: { enabled: true, parentRefs: [] } },
+      })
+    )[0]?.remedies?.[0]?.changes?.[0]?.path;
+  expect(await offered({})).toEqual(['httpRoute', 'parentRefs']);
+  expect(await offered({ from: 'Same' })).toEqual(['httpRoute', 'enabled']);
+});
+
+describe('fixes', async () => {
+  const fixable: Row[] = [];
+  for (const row of table)
+    if (!staysOpen.includes(row[1]) && withChanges(await runCheck(row[0], row[2])))
+      fixable.push(row);
+  test.each(fixable)('%s %s', async (id, _, situation) => {
+    const changes = (await runCheck(id, situation))
+      .flatMap(({ remedies = [] }) => remedies)
+      .find((remedy) => remedy.changes)?.changes;
+    const values = applyChanges(situation.values ?? {}, changes ?? []);
+    // The objects are those of before; only the values tell.
+    const isOff = [values.ingress, values.httpRoute].some(
+      (section) => (section as Tree | undefined)?.enabled === false,
+    );
+    if (!isOff)
+      expect(
+        (await statusesOf(id, { ...situation, values })).filter((one) => /fail|warn/.test(one)),
+      ).toEqual([]);
+  });
+
+  test('every failure has a fix', async () => {
+    for (const [id, , situation] of table)
+      for (const { status, message, remedies = [] } of await runCheck(id, situation))
+        if (status === 'fail') expect([message, remedies.length > 0]).toEqual([message, true]);
+  });
+});

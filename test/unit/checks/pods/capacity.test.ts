@@ -1,0 +1,402 @@
+import { describe, expect, test } from 'vitest';
+import {
+  apartFrom,
+  free,
+  judge,
+  raft,
+  type Situation,
+  spreadOver,
+  taint,
+  zone,
+  zones,
+} from '../../../support/capacity-situations.ts';
+import { runCheck } from '../../../support/check-input.ts';
+import {
+  allNodes,
+  gibibyte,
+  keptApart,
+  makeNode,
+  makeWorkload,
+  type WorkloadOptions,
+} from '../../../support/workloads.ts';
+
+const disks: WorkloadOptions = {
+  kind: 'StatefulSet',
+  spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] },
+};
+const onNode = (name: string) => ({
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [
+          { matchFields: [{ key: 'metadata.name', operator: 'In', values: [name] }] },
+        ],
+      },
+    },
+  },
+});
+const fits: readonly (readonly [string, Situation])[] = [
+  ['one pod, one node', { nodes: allNodes(makeNode('n1')), workload: {} }],
+  ['four of one CPU on four', { nodes: allNodes(makeNode('n1')), workload: { replicas: 4 } }],
+  [
+    'apart, a node for each',
+    {
+      nodes: allNodes(makeNode('n1'), makeNode('n2')),
+      workload: { kind: 'StatefulSet', replicas: 2, pod: keptApart },
+    },
+  ],
+  [
+    'a tolerated taint',
+    {
+      nodes: allNodes(makeNode('n1', taint('dedicated', 'xerv'))),
+      workload: { pod: { tolerations: [{ key: 'dedicated', value: 'xerv' }] } },
+    },
+  ],
+  [
+    'a taint that is a preference',
+    { nodes: allNodes(makeNode('n1', taint('x', '', 'PreferNoSchedule'))), workload: {} },
+  ],
+  [
+    'a taint that puts pods out, tolerated for a while',
+    {
+      nodes: allNodes(makeNode('n1', taint('dedicated', 'xerv', 'NoExecute'))),
+      workload: {
+        pod: { tolerations: [{ key: 'dedicated', operator: 'Exists', tolerationSeconds: 60 }] },
+      },
+    },
+  ],
+  ['a node by its name', { nodes: zones('a', 'b'), workload: { pod: onNode('n1') } }],
+  [
+    'a volume on the disk of a node with room',
+    {
+      nodes: zones('a', 'a'),
+      workload: disks,
+      claims: [{ name: 'data-xerv-0', zones: [], hosts: ['n1'] }],
+    },
+  ],
+  [
+    'a volume of Azure, whose driver and cloud write “no zone” in two ways',
+    {
+      nodes: allNodes(
+        makeNode('n1', {
+          labels: { 'topology.kubernetes.io/zone': '0', 'topology.disk.csi.azure.com/zone': '' },
+        }),
+      ),
+      workload: disks,
+      claims: [{ name: 'data-xerv-0', zones: [''] }],
+    },
+  ],
+  [
+    'a volume in a zone that only its driver knows',
+    {
+      nodes: allNodes(
+        makeNode('n1', { labels: { 'topology.cinder.csi.openstack.org/zone': 'nova' } }),
+      ),
+      workload: disks,
+      claims: [{ name: 'data-xerv-0', zones: ['nova'] }],
+    },
+  ],
+  [
+    'volumes to come in a zone with room',
+    { nodes: zones('a', 'b'), workload: disks, classZones: ['b'] },
+  ],
+  [
+    'bound volumes: the pods with least choice go first',
+    {
+      nodes: allNodes(
+        makeNode('n1', { ...zone('a'), ...free(1) }),
+        makeNode('n2', { ...zone('b'), ...free(1) }),
+      ),
+      workload: {
+        kind: 'StatefulSet',
+        replicas: 2,
+        spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] },
+      },
+      claims: [{ name: 'data-xerv-1', zones: ['a'] }],
+    },
+  ],
+  [
+    'an upgrade on full nodes: its own pods give their room back',
+    {
+      nodes: allNodes(
+        makeNode('n1', {
+          ...free(0),
+          ownPods: ['xerv-0'],
+          ownRoom: { cpu: 1, memory: gibibyte, pods: 1 },
+        }),
+      ),
+      workload: { kind: 'StatefulSet' },
+      live: {},
+    },
+  ],
+  [
+    'init containers run one after the other',
+    {
+      nodes: allNodes(makeNode('n1', free(1))),
+      workload: {
+        pod: {
+          initContainers: [
+            { name: 'a', resources: { requests: { cpu: '1' } } },
+            { name: 'b', resources: { requests: { cpu: '1' } } },
+          ],
+        },
+      },
+    },
+  ],
+];
+
+const failures: readonly (readonly [string, Situation, string])[] = [
+  [
+    'full nodes',
+    { nodes: allNodes(makeNode('n1', free(0.5)), makeNode('n2', free(0.5))), workload: {} },
+    '0/2 nodes are available: 2 Insufficient cpu',
+  ],
+  [
+    'several reasons',
+    {
+      nodes: allNodes(
+        makeNode('n1', free(0.5, gibibyte / 2)),
+        makeNode('n2', { unschedulable: true }),
+        makeNode('n3', taint('dedicated', 'batch')),
+        makeNode('n4', { ready: false }),
+        makeNode('n5', free(4, 16 * gibibyte, 0)),
+      ),
+      workload: {},
+    },
+    '0/5 nodes are available: 1 Insufficient cpu, 1 Insufficient memory, 1 node(s) were unschedulable, 1 node(s) had untolerated taint {dedicated: batch}, 1 node(s) were not ready, 1 Too many pods',
+  ],
+  [
+    'memory that the first ones take',
+    { nodes: allNodes(makeNode('n1', free(16, 2 * gibibyte))), workload: { replicas: 3 } },
+    '1 Insufficient memory',
+  ],
+  [
+    'places that the first ones take',
+    { nodes: allNodes(makeNode('n1', free(16, 16 * gibibyte, 2))), workload: { replicas: 3 } },
+    '1 Too many pods',
+  ],
+  [
+    'fewer nodes than replicas that must be apart',
+    {
+      nodes: allNodes(makeNode('n1'), makeNode('n2')),
+      workload: { kind: 'StatefulSet', replicas: 3, pod: keptApart },
+      values: raft(3, { podAntiAffinity: { type: 'required' } }),
+    },
+    "2 node(s) didn't match pod anti-affinity rules",
+  ],
+  [
+    'a selector that no node meets',
+    {
+      nodes: allNodes(makeNode('n1')),
+      workload: { pod: { nodeSelector: { disk: 'ssd' } } },
+      values: { nodeSelector: { disk: 'ssd' } },
+    },
+    "1 node(s) didn't match Pod's node affinity/selector",
+  ],
+  [
+    'a volume in a zone without room',
+    {
+      nodes: allNodes(makeNode('n1', zone('b')), makeNode('n2', { ...zone('a'), ...free(0) })),
+      workload: {
+        kind: 'StatefulSet',
+        spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] },
+      },
+      claims: [{ name: 'data-xerv-0', zones: ['a'] }],
+    },
+    '1 node(s) had volume node affinity conflict',
+  ],
+  [
+    'a taint that puts pods out',
+    {
+      nodes: allNodes(makeNode('n1', taint('dedicated', 'batch', 'NoExecute'))),
+      workload: { pod: { tolerations: [{ key: 'dedicated', value: 'xerv' }] } },
+    },
+    '1 node(s) had untolerated taint {dedicated: batch}',
+  ],
+  [
+    'a node by a name that none has',
+    { nodes: zones('a'), workload: { pod: onNode('n9') } },
+    "1 node(s) didn't match Pod's node affinity/selector",
+  ],
+  [
+    'a volume on the disk of a full node',
+    {
+      nodes: allNodes(makeNode('n1'), makeNode('n2', free(0))),
+      workload: disks,
+      claims: [{ name: 'data-xerv-0', zones: [], hosts: ['n2'] }],
+    },
+    '1 node(s) had volume node affinity conflict',
+  ],
+  [
+    'volumes to come in a zone without nodes',
+    { nodes: zones('a'), workload: disks, classZones: ['b'] },
+    '1 node(s) had volume node affinity conflict',
+  ],
+  [
+    'a sidecar of Istio counts',
+    {
+      nodes: allNodes(makeNode('n1', free(1))),
+      workload: { podLabels: { 'sidecar.istio.io/inject': 'true' } },
+    },
+    '1100m CPU and 1152Mi of memory with istio-proxy',
+  ],
+  [
+    'where the namespace is in the mesh, too',
+    {
+      nodes: allNodes(makeNode('n1', free(1))),
+      workload: {},
+      namespaceLabels: { 'istio-injection': 'enabled' },
+    },
+    'with istio-proxy',
+  ],
+  [
+    'what the annotations of Linkerd say',
+    {
+      nodes: allNodes(makeNode('n1', free(1))),
+      workload: {
+        podAnnotations: {
+          'linkerd.io/inject': 'enabled',
+          'config.linkerd.io/proxy-cpu-request': '250m',
+        },
+      },
+    },
+    '1250m CPU and 1Gi of memory with linkerd-proxy',
+  ],
+  [
+    'a native sidecar runs on beside',
+    {
+      nodes: allNodes(makeNode('n1', free(1))),
+      workload: {
+        pod: {
+          initContainers: [
+            { name: 's', restartPolicy: 'Always', resources: { requests: { cpu: '100m' } } },
+          ],
+        },
+      },
+    },
+    '1100m CPU',
+  ],
+];
+
+test.each(fits)('fits: %s', async (_, situation) => {
+  expect(await judge(situation)).toMatchObject({ status: 'pass' });
+});
+
+test.each(failures)('does not fit: %s', async (_, situation, words) => {
+  const verdict = await judge(situation);
+  expect(verdict?.status).toBe('fail');
+  expect(verdict?.evidence?.join('\n')).toContain(words);
+  expect(verdict?.remedies?.length).toBeGreaterThan(0);
+});
+
+describe('unreadable nodes and pods count neither as room nor as a lack of it', () => {
+  test('nodes that may not be listed', async () => {
+    expect(
+      (await runCheck('XV-801', { objects: [makeWorkload()], unknown: ['nodes'] }))[0],
+    ).toMatchObject({
+      status: 'unknown',
+    });
+  });
+  test('pods that may not be listed', async () => {
+    const nodes = { ...allNodes(makeNode('n1', { free: null })), complete: false };
+    expect(await judge({ nodes, workload: {} })).toMatchObject({ status: 'unknown' });
+  });
+  test('a pod larger than every node never fits', async () => {
+    const nodes = allNodes(makeNode('n1', { free: null }));
+    expect((await judge({ nodes, workload: { requests: { cpu: '5' } } }))?.status).toBe('fail');
+  });
+  test('some of the nodes', async () => {
+    const nodes = { total: 900, seen: [makeNode('n1', free(0))], complete: false };
+    expect(await judge({ nodes, workload: {} })).toMatchObject({
+      status: 'unknown',
+      message: '1 of 900 nodes were checked, and not every replica found room there.',
+    });
+  });
+});
+
+test.each([
+  [['n0', 'n1'], 'pass'],
+  [['n1'], 'fail'],
+])('volumes to come that a class makes on nodes %j only', async (classHosts, status) => {
+  const nodes = allNodes(makeNode('n0'), makeNode('n1'), makeNode('n2'));
+  const workload = { ...disks, replicas: 2, pod: keptApart };
+  const verdict = await judge({ nodes, workload, classHosts });
+  expect(verdict?.status).toBe(status);
+  if (status === 'fail')
+    expect(verdict?.evidence).toContain('volume of PVC data-xerv-0: can only be used in n1');
+});
+
+const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+const near = [{ topologyKey: 'kubernetes.io/hostname', labelSelector: {} }];
+const container = (requests: object) => ({
+  containers: [{ name: 'xerv', resources: { requests } }],
+});
+
+test.each<[string, object]>([
+  [
+    'affinity.podAffinity by kubernetes.io/hostname',
+    { affinity: { podAffinity: { [required]: near } } },
+  ],
+  ['label keys or namespaces', apartFrom({ labelSelector: {}, matchLabelKeys: ['tier'] })],
+  ['label keys or namespaces', apartFrom({ labelSelector: {}, namespaces: ['other'] })],
+  ['topologySpreadConstraints by topology.kubernetes.io/zone (DoNotSchedule)', spreadOver()],
+  ['runtimeClassName gvisor', { runtimeClassName: 'gvisor' }],
+  ['schedulerName mine', { schedulerName: 'mine' }],
+  ['a request of nvidia.com/gpu', container({ 'nvidia.com/gpu': '1' })],
+])(
+  'a required rule that the check does not follow is unknown, with the rule: %s',
+  async (rule, pod) => {
+    const verdict = await judge({ nodes: zones('a'), workload: { pod } });
+    expect(verdict?.status).toBe('unknown');
+    expect(verdict?.evidence?.join()).toContain(rule);
+  },
+);
+
+test.each<[string, object]>([
+  ['spread where possible', spreadOver({ whenUnsatisfiable: 'ScheduleAnyway' })],
+  [
+    'preferred affinity',
+    {
+      affinity: {
+        podAffinity: {
+          preferredDuringSchedulingIgnoredDuringExecution: [
+            { weight: 1, podAffinityTerm: near[0] },
+          ],
+        },
+      },
+    },
+  ],
+])('a preference keeps no pod from running: %s', async (_, pod) => {
+  expect((await judge({ nodes: zones('a'), workload: { pod } }))?.status).toBe('pass');
+});
+
+describe('a volume whose zone or node is gone', () => {
+  const members: WorkloadOptions = { ...disks, replicas: 3 };
+  const situation: Situation = {
+    nodes: zones('a', 'b', 'a'),
+    workload: members,
+    values: raft(3),
+    claims: [{ name: 'data-xerv-2', zones: ['c'] }],
+  };
+  const remedyOf = (verdict: Awaited<ReturnType<typeof judge>>) => verdict?.remedies?.at(-1);
+
+  test('stops an install, and no upgrade', async () => {
+    const install = await judge(situation);
+    expect(install).toMatchObject({
+      status: 'fail',
+      message: 'The volume of PVC data-xerv-2 can only be used in zone c, where there is no node.',
+      remedies: [{ text: 'Add a node in zone c.' }, {}],
+    });
+    expect(await judge({ ...situation, live: {} })).toMatchObject({ status: 'warn' });
+  });
+
+  test('may be replaced by a copy only if most members are left', async () => {
+    expect(remedyOf(await judge(situation))).toMatchObject({
+      text: expect.stringContaining('copies the data from the others'),
+      command: expect.stringContaining('delete pvc/data-xerv-2 pod/xerv-2'),
+    });
+    const hosts = ['gone'];
+    const claims = ['data-xerv-1', 'data-xerv-2'].map((name) => ({ name, zones: [], hosts }));
+    expect(remedyOf(await judge({ ...situation, claims }))?.text).toContain('its data is lost');
+  });
+});

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import { runCheck } from '../../../support/check-input.ts';
+import { judgeVerdicts, type Row } from '../../../support/check-table.ts';
+import { makeWorkload } from '../../../support/workloads.ts';
+
+const withImage = (image: string) =>
+  makeWorkload({ pod: { containers: [{ name: 'xerv', image }] } });
+const object = (kind: string, spec: object): ManifestObject => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name: 'extra', labels: {}, annotations: {} },
+  spec,
+});
+const wrong = { containers: [{ name: 'extra', image: 'r.io/xerv:1:2' }] };
+
+const table: readonly Row[] = [
+  ['XV-811', 'one that can be', { objects: [withImage('r.io/team/xerv:1')] }, ['pass']],
+  ['XV-811', 'capital letters', { objects: [withImage('r.io/Team/xerv:1')] }, ['fail']],
+  ['XV-811', 'nothing rendered', {}, []],
+  ['XV-811', 'no pods', { objects: [object('Service', {})] }, []],
+  [
+    'XV-811',
+    'a container of the initialisation',
+    {
+      objects: [
+        makeWorkload({
+          pod: { initContainers: [{ name: 'wait', image: 'busybox: 1' }], containers: [] },
+        }),
+      ],
+    },
+    ['fail'],
+  ],
+  ['XV-811', 'a pod', { objects: [object('Pod', wrong)] }, ['fail']],
+  ['XV-811', 'a job', { objects: [object('Job', { template: { spec: wrong } })] }, ['fail']],
+  [
+    'XV-811',
+    'a job of a timetable',
+    { objects: [object('CronJob', { jobTemplate: { spec: { template: { spec: wrong } } } })] },
+    ['fail'],
+  ],
+];
+
+judgeVerdicts(table);
+
+test('XV-811 names the container and its image', async () => {
+  const [verdict] = await runCheck('XV-811', { objects: [withImage('r.io/xerv:\u00a01')] });
+  expect(verdict?.evidence).toEqual(['Deployment xerv: container xerv: image "r.io/xerv:\u00a01"']);
+});

@@ -1,0 +1,174 @@
+import { describe, expect, test } from 'vitest';
+import type { CheckId } from '../../../../src/checks/types.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { allNodes, makeNode, makeWorkload } from '../../../support/workloads.ts';
+
+const budget = (more: Tree, rest: Tree = {}): CheckSituation => ({
+  values: { podDisruptionBudget: { enabled: true, ...more }, ...rest },
+});
+const raft = (replicaCount: number, more: Tree) =>
+  budget(more, { dispatch: { backend: 'raft' }, replicaCount });
+const server = (minor: number, distribution = '') => ({
+  facts: { server: { gitVersion: `v1.${minor}.0`, minor, distribution } },
+});
+const withIds = (securityContext: Tree, distribution: string): CheckSituation => ({
+  ...server(33, distribution),
+  values: { podSecurityContext: securityContext },
+  objects: [makeWorkload({ pod: { securityContext } })],
+});
+const apart = (matchLabels: Tree): CheckSituation => ({
+  values: {
+    affinity: {
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+          { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels } },
+        ],
+      },
+    },
+  },
+});
+const objects = [makeWorkload()];
+const arch = (...names: string[]) => ({
+  nodes: allNodes(
+    ...names.map((name, index) =>
+      makeNode(`n${index}`, { labels: { 'kubernetes.io/arch': name } }),
+    ),
+  ),
+});
+const windows = {
+  nodes: allNodes(
+    makeNode('n0', { labels: { 'kubernetes.io/os': 'windows' } }),
+    makeNode('n1', { labels: { 'kubernetes.io/os': 'linux' } }),
+  ),
+};
+const pullSecret: Tree = { imagePullSecrets: [{ name: 'registry' }], image: { repository: 'r/x' } };
+const secret = (exists: boolean, type: string) => ({
+  ...arch('amd64'),
+  secrets: { registry: { exists, type, keys: [] } },
+});
+
+const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+  ['XV-106', 'new', server(25), ['pass']],
+  ['XV-106', 'old', server(24), ['fail']],
+  ['XV-106', 'unseen', { unknown: ['server'] }, ['unknown']],
+  ['XV-108', 'helm 4', {}, ['pass']],
+  ['XV-108', 'helm 3', { helm: '3.17.3' }, ['warn']],
+  ['XV-108', 'no answer', { helm: '' }, ['unknown']],
+  ['XV-805', 'unset', raft(3, {}), ['pass']],
+  ['XV-805', 'the quorum', raft(5, { minAvailable: 3 }), ['pass']],
+  ['XV-805', 'below it', raft(5, { minAvailable: 2 }), ['warn']],
+  ['XV-805', 'too many may go', raft(3, { maxUnavailable: 2 }), ['warn']],
+  ['XV-805', 'none may go', raft(3, { minAvailable: 3 }), ['warn']],
+  ['XV-805', 'rounded up, none may go', raft(3, { minAvailable: '90%' }), ['warn']],
+  ['XV-805', 'not raft', budget({}), []],
+  ['XV-806', 'unset', budget({}), ['pass']],
+  ['XV-806', 'one of one', budget({ minAvailable: 1 }), ['warn']],
+  ['XV-806', 'all', budget({ minAvailable: '100%' }), ['warn']],
+  ['XV-806', 'none', budget({ maxUnavailable: 0 }), ['warn']],
+  ['XV-806', 'half of two', budget({ minAvailable: 1 }, { replicaCount: 2 }), ['pass']],
+  ['XV-807', 'by name only', apart({ 'app.kubernetes.io/name': 'xerv' }), ['warn']],
+  [
+    'XV-807',
+    'by instance',
+    apart({ 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': 'xerv' }),
+    ['pass'],
+  ],
+  ['XV-807', 'the chart’s', {}, []],
+  ['XV-809', 'OpenShift', withIds({ runAsUser: 2000 }, 'openshift'), ['warn']],
+  ['XV-809', 'left to it', withIds({}, 'openshift'), ['pass']],
+  ['XV-809', 'another', withIds({ runAsUser: 1000 }, 'gke'), ['pass']],
+  ['XV-809', 'unseen', { objects, unknown: ['server'] }, ['unknown']],
+  ['XV-809', 'no pods', {}, []],
+  ['XV-810', 'amd64', { objects, facts: arch('amd64') }, ['pass', 'skip']],
+  ['XV-810', 'Windows beside Linux', { objects, facts: windows }, ['warn', 'skip']],
+  [
+    'XV-810',
+    'Windows, and an image of his own',
+    { objects, facts: windows, values: { image: { repository: 'r/x' } } },
+    ['warn', 'skip'],
+  ],
+  [
+    'XV-810',
+    'Linux by selector',
+    {
+      objects: [makeWorkload({ pod: { nodeSelector: { 'kubernetes.io/os': 'linux' } } })],
+      facts: windows,
+    },
+    ['pass', 'skip'],
+  ],
+  [
+    'XV-810',
+    'arm64: the image’s architectures are unknown',
+    { objects, facts: arch('arm64') },
+    ['pass', 'skip'],
+  ],
+  [
+    'XV-810',
+    'a global pull secret is missing',
+    { objects, values: { global: { imagePullSecrets: ['registry'] } }, facts: secret(false, '') },
+    ['pass', 'fail', 'skip'],
+  ],
+  ['XV-810', 'unseen', { objects, unknown: ['nodes'] }, ['unknown', 'skip']],
+  [
+    'XV-810',
+    'the pull secret is there',
+    { objects, values: pullSecret, facts: secret(true, 'kubernetes.io/dockerconfigjson') },
+    ['pass', 'pass', 'skip'],
+  ],
+  [
+    'XV-810',
+    'it is missing',
+    { objects, values: pullSecret, facts: secret(false, '') },
+    ['pass', 'fail', 'skip'],
+  ],
+  [
+    'XV-810',
+    'it is another kind',
+    { objects, values: pullSecret, facts: secret(true, 'Opaque') },
+    ['pass', 'fail', 'skip'],
+  ],
+];
+
+test.each(table)('%s %s', async (id, _, situation, expected) => {
+  expect(await statusesOf(id, situation)).toEqual(expected);
+});
+
+test.each([
+  [
+    'ghcr.io/ml-rust/xerv',
+    'Whether the nodes can pull ghcr.io/ml-rust/xerv, and for which architectures it is built, was not checked.',
+  ],
+  [
+    'r/x',
+    'Whether the nodes can pull r/x, and for which architectures it is built, was not checked.',
+  ],
+])('says what of %s was not looked up', async (repository, message) => {
+  const verdicts = await runCheck('XV-810', { objects, values: { image: { repository } } });
+  expect(verdicts.at(-1)).toMatchObject({ status: 'skip', message });
+});
+
+describe('fixes', () => {
+  test.each<[CheckId, CheckSituation]>([
+    ['XV-805', raft(5, { minAvailable: 2 })],
+    ['XV-806', budget({ maxUnavailable: 0 })],
+    ['XV-807', apart({ 'app.kubernetes.io/name': 'xerv' })],
+  ])('%s', async (id, situation) => {
+    const values = fix((await runCheck(id, situation))[0], situation.values ?? {});
+    expect((await statusesOf(id, { ...situation, values }))[0]).toBe('pass');
+  });
+  test('XV-810 keeps the pods off Windows', async () => {
+    const { nodeSelector } = fix((await runCheck('XV-810', { objects, facts: windows }))[0], {});
+    const there = [makeWorkload({ pod: { nodeSelector } })];
+    expect(await statusesOf('XV-810', { objects: there, facts: windows })).toEqual([
+      'pass',
+      'skip',
+    ]);
+  });
+  test('XV-809 removes the IDs that the user set', async () => {
+    const [verdict] = await runCheck('XV-809', withIds({ runAsUser: 2000 }, 'openshift'));
+    expect(verdict?.remedies?.[0]?.changes).toEqual([
+      { path: ['podSecurityContext', 'runAsUser'], value: undefined },
+    ]);
+  });
+});

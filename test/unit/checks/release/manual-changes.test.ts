@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { manualChangesCheck } from '../../../../src/checks/release/manual-changes.ts';
+import { runCheck } from '../../../../src/checks/run.ts';
+import { known, savedCluster } from '../../../../src/facts/reads.ts';
+import { checkInput } from '../../../support/check-input.ts';
+import { printed } from '../../../support/printed.ts';
+
+const container = 'spec.template.spec.containers[xerv]';
+const changes = [
+  { object: 'Deployment/xerv', path: 'spec.replicas', by: ['kubectl'], release: 3, live: 5 },
+  {
+    ...{ object: 'Deployment/xerv', path: `${container}.env[PROXY_PASSWORD].value` },
+    ...{ by: ['kubectl-set'], release: 'old-secret', live: 'new-secret' },
+  },
+];
+
+const judge = (manualChanges: readonly object[]) =>
+  runCheck(
+    manualChangesCheck,
+    checkInput({ live: {} }),
+    savedCluster({ manualChanges: known(manualChanges) }),
+  );
+
+test('manual changes are listed without passwords, with a command for each choice', async () => {
+  const [verdict] = await judge(changes);
+  expect(printed(verdict)).toMatchObject({
+    status: 'fail',
+    evidence: [
+      'Deployment/xerv: replicas is 5 (set by kubectl); the release has 3',
+      'Deployment/xerv: env[PROXY_PASSWORD].value is [secret] (set by kubectl-set); the release has [secret]',
+    ],
+    remedies: [
+      { command: expect.stringContaining('--manual-changes keep') },
+      { command: expect.stringContaining('--manual-changes overwrite') },
+    ],
+  });
+});
+
+test('nothing stops an upgrade that overwrites no manual change', async () => {
+  expect(await judge([])).toMatchObject([{ status: 'pass' }]);
+});

@@ -1,0 +1,139 @@
+import { describe, expect, test } from 'vitest';
+import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+
+const deployment: ManifestObject = {
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { name: 'xerv', labels: {}, annotations: {} },
+};
+const hpa: Tree = { autoscaling: { enabled: true } };
+
+describe('XV-422', () => {
+  const other = {
+    kind: 'HorizontalPodAutoscaler',
+    name: 'by-hand',
+    target: 'Deployment/xerv',
+    owner: '',
+  };
+  const statuses = async (values: Tree, ...autoscalers: (typeof other)[]) =>
+    await statusesOf('XV-422', { values, objects: [deployment], facts: { autoscalers } });
+  const vertical = { ...other, kind: 'VerticalPodAutoscaler' };
+
+  test.each([
+    ['nobody', hpa, [], ['pass']],
+    ['of our release', hpa, [{ ...other, owner: 'xerv' }], ['pass']],
+    ['of another workload', hpa, [{ ...other, target: 'Deployment/web' }], ['pass']],
+    ['two of them', hpa, [other], ['fail']],
+    ['the other one only', {}, [other], ['warn']],
+    ['of another release', hpa, [{ ...other, owner: 'platform' }], ['fail']],
+    ['a vertical one only', {}, [vertical], ['pass']],
+    ['two vertical ones', { vpa: { enabled: true } }, [vertical], ['fail']],
+    [
+      'that KEDA made counts once',
+      hpa,
+      [
+        { ...other, kind: 'ScaledObject', name: 'so' },
+        { ...other, name: 'keda-hpa-so' },
+      ],
+      ['fail'],
+    ],
+  ] as const)('%s', async (_, values, autoscalers, expected) => {
+    expect(await statuses(values, ...autoscalers)).toEqual(expected);
+  });
+
+  test('of raft', async () => {
+    const target = 'StatefulSet/xerv';
+    const objects = [{ ...deployment, kind: 'StatefulSet' }];
+    const values = { dispatch: { backend: 'raft' } };
+    const facts = { autoscalers: [{ ...other, target }] };
+    expect(await statusesOf('XV-422', { values, objects, facts })).toEqual(['fail']);
+  });
+
+  test('its fixes work', async () => {
+    const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [other] } };
+    const [verdict] = await runCheck('XV-422', situation);
+    expect(verdict?.remedies?.[0]?.command).toBe(
+      'kubectl -n xerv delete horizontalpodautoscaler by-hand',
+    );
+    expect(await statuses(fix(verdict, hpa), other)).toEqual(['warn']);
+    expect(await statuses(hpa)).toEqual(['pass']);
+  });
+
+  test('is removed from the Git repository that keeps it', async () => {
+    const kept = { ...other, keptBy: 'Argo CD (Application shop)' };
+    const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [kept] } };
+    const [remove] = (await runCheck('XV-422', situation))[0]?.remedies ?? [];
+    expect(remove).toEqual({
+      text: 'Remove the other one from the Git repository of Argo CD (Application shop).',
+    });
+  });
+
+  test('unreadable facts, and nothing to scale', async () => {
+    expect(await statusesOf('XV-422', { objects: [deployment], unknown: ['autoscalers'] })).toEqual(
+      ['unknown'],
+    );
+    expect(await statusesOf('XV-422', { facts: { autoscalers: [] } })).toEqual(['skip']);
+  });
+});
+
+describe('XV-423', () => {
+  /** Flux, which applies the release. */
+  const labels = {
+    'helm.toolkit.fluxcd.io/name': 'xerv',
+    'helm.toolkit.fluxcd.io/namespace': 'flux',
+  };
+  const answers = { '/apps/': { items: [{ metadata: { name: 'xerv', labels }, spec: {} }] } };
+  const workload = (replicas: number) => ({
+    workload: {
+      kind: 'Deployment',
+      name: 'xerv',
+      replicas,
+      readyReplicas: replicas,
+      podManagementPolicy: '',
+      claimTemplates: [],
+    },
+  });
+
+  test.each([
+    ['the first time', {}, 4, ['warn']],
+    ['with one replica', {}, 1, ['pass']],
+    ['switched on before', hpa, 4, []],
+    ['from one to the other', { keda: { enabled: true } }, 4, []],
+  ] as const)('%s', async (_, live, replicas, expected) => {
+    const facts = expected.length > 0 ? workload(replicas) : {};
+    expect(await statusesOf('XV-423', { values: hpa, live, facts, answers })).toEqual(expected);
+  });
+
+  test('passes where this program applies the release, as it keeps the number', async () => {
+    const given = (answer: object | number) =>
+      statusesOf('XV-423', {
+        values: hpa,
+        live: {},
+        facts: workload(4),
+        answers: { '/apps/': answer },
+      });
+    expect(await given({ items: [] })).toEqual(['pass']);
+    expect(await given(403)).toEqual(['unknown']);
+  });
+
+  test('shows how to restore the replicas', async () => {
+    const [verdict] = await runCheck('XV-423', {
+      values: hpa,
+      live: {},
+      facts: workload(4),
+      answers,
+    });
+    expect(verdict?.remedies?.[0]?.command).toBe(
+      'kubectl -n xerv scale deployment/xerv --replicas=4',
+    );
+  });
+
+  test('a first install, and unreadable facts', async () => {
+    expect(await statusesOf('XV-423', { values: hpa })).toEqual([]);
+    expect(await statusesOf('XV-423', { values: hpa, live: {}, unknown: ['workload'] })).toEqual([
+      'unknown',
+    ]);
+  });
+});

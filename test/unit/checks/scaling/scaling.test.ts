@@ -1,0 +1,267 @@
+import { describe, expect, test } from 'vitest';
+import type { CheckId } from '../../../../src/checks/types.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import {
+  hpaValues as hpa,
+  kedaValues as keda,
+  bareObject as object,
+  redisValues as redis,
+} from '../../../support/check-facts.ts';
+import {
+  type CheckSituation,
+  fix,
+  type KnownFacts,
+  runCheck,
+  statusesOf,
+} from '../../../support/check-input.ts';
+import type { FactValue } from '../../../support/reads.ts';
+import { makeNamespaceFact, makeWorkload } from '../../../support/workloads.ts';
+
+const range = { minReplicas: 2, maxReplicas: 4 };
+const raft = (more: Tree): Tree => ({ dispatch: { backend: 'raft' }, ...more });
+
+const toZero = keda({ minReplicaCount: 0 });
+
+const scaled = (minReplicaCount: number, ...types: string[]) =>
+  object('ScaledObject', { minReplicaCount, triggers: types.map((type) => ({ type })) });
+
+interface Pod {
+  readonly values?: Tree;
+  readonly limits?: Record<string, string>;
+  readonly range?: Partial<FactValue<'limitRanges'>[number]['limits'][number]>;
+  readonly beside?: object;
+  readonly before?: object;
+}
+/** A pod whose server requests this, as XV-404 looks at it. */
+const requesting = (
+  requests: Record<string, string>,
+  { values = hpa(), limits = {}, range, beside, before }: Pod = {},
+): CheckSituation => ({
+  values,
+  objects: [
+    makeWorkload({
+      pod: {
+        containers: [
+          { name: 'xerv', resources: { requests, limits } },
+          ...(beside ? [beside] : []),
+        ],
+        ...(before ? { initContainers: [before] } : {}),
+      },
+    }),
+  ],
+  facts: {
+    namespace: makeNamespaceFact(),
+    limitRanges: range
+      ? [
+          {
+            name: 'bounds',
+            limits: [
+              {
+                type: 'Container',
+                min: {},
+                max: {},
+                default: {},
+                defaultRequest: {},
+                maxLimitRequestRatio: {},
+                ...range,
+              },
+            ],
+          },
+        ]
+      : [],
+  },
+});
+const hpaOn = (type: string) =>
+  hpa({
+    targetCPUUtilizationPercentage: '',
+    customMetrics: [{ type: 'Resource', resource: { name: 'memory', target: { type } } }],
+  });
+const meshFacts: KnownFacts = { namespace: makeNamespaceFact(), limitRanges: [] };
+const meshed = (proxyRequests: Record<string, string>): CheckSituation => ({
+  values: hpa({}, { serviceMesh: { enabled: true, provider: 'linkerd' } }),
+  objects: [makeWorkload({ podAnnotations: { 'linkerd.io/inject': 'enabled' } })],
+  facts: {
+    ...meshFacts,
+    linkerd: {
+      served: true,
+      controllers: [],
+      clusterDomain: 'cluster.local',
+      opaquePorts: '',
+      defaultInboundPolicy: '',
+      proxyRequests,
+      cni: false,
+      injectsNamespace: false,
+    },
+  },
+});
+
+const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+  ['XV-401', 'neither', { values: raft({}) }, ['pass']],
+  ['XV-401', 'KEDA', { values: raft({ keda: { enabled: true } }) }, ['fail']],
+  ['XV-401', 'HPA', { values: raft({ autoscaling: { enabled: true } }) }, ['fail']],
+  ['XV-403', 'in order', { values: hpa() }, ['pass']],
+  ['XV-403', 'reversed', { values: hpa({ minReplicas: 5, maxReplicas: 3 }) }, ['fail']],
+  ['XV-403', 'KEDA', { values: keda({ minReplicaCount: 11 }) }, ['fail']],
+  ['XV-403', 'a count outside', { values: hpa({}, { replicaCount: 20 }) }, ['warn']],
+  ['XV-403', 'a count below', { values: hpa(range, { replicaCount: 1 }) }, ['warn']],
+  ['XV-403', 'a count at its lower end', { values: hpa(range, { replicaCount: 2 }) }, ['pass']],
+  ['XV-403', 'a count at its upper end', { values: hpa(range, { replicaCount: 4 }) }, ['pass']],
+  ['XV-403', 'always the same number', { values: hpa({ ...range, minReplicas: 4 }) }, ['pass']],
+  ['XV-403', 'nothing scales', { values: redis() }, []],
+  ['XV-404', 'requested', requesting({ cpu: '100m' }), ['pass']],
+  ['XV-404', 'not requested', requesting({}), ['fail']],
+  ['XV-404', 'nothing is not enough', requesting({ cpu: '0' }), ['fail']],
+  ['XV-404', 'what is limited is requested', requesting({}, { limits: { cpu: '1' } }), ['pass']],
+  [
+    'XV-404',
+    'a LimitRange says it',
+    requesting({}, { range: { defaultRequest: { cpu: '50m' } } }),
+    ['pass'],
+  ],
+  [
+    'XV-404',
+    'a container beside it does not',
+    requesting({ cpu: '1' }, { beside: { name: 'log', resources: {} } }),
+    ['fail'],
+  ],
+  [
+    'XV-404',
+    'one that is gone does not count',
+    requesting({ cpu: '1' }, { before: { name: 'wait', resources: {} } }),
+    ['pass'],
+  ],
+  [
+    'XV-404',
+    'KEDA on memory',
+    requesting({ cpu: '1' }, { values: keda({ triggers: { memory: { enabled: true } } }) }),
+    ['fail'],
+  ],
+  [
+    'XV-404',
+    'KEDA, among extraTriggers',
+    requesting(
+      { cpu: '1' },
+      { values: keda({ extraTriggers: [{ type: 'memory', metadata: {} }] }) },
+    ),
+    ['fail'],
+  ],
+  [
+    'XV-404',
+    'KEDA, a fixed amount',
+    {
+      values: keda({
+        extraTriggers: [{ type: 'memory', metricType: 'AverageValue', metadata: {} }],
+      }),
+      objects: [makeWorkload({ requests: {} })],
+    },
+    ['pass'],
+  ],
+  ['XV-404', 'metrics of its own', requesting({}, { values: hpaOn('Utilization') }), ['fail']],
+  [
+    'XV-404',
+    'a fixed amount',
+    { values: hpaOn('AverageValue'), objects: [makeWorkload({ requests: {} })] },
+    ['pass'],
+  ],
+  ['XV-404', 'the proxy of Linkerd does not', meshed({}), ['fail']],
+  ['XV-404', 'the proxy of Linkerd does', meshed({ cpu: '100m' }), ['pass']],
+  [
+    'XV-404',
+    'nobody may see what the proxy requests',
+    { ...meshed({}), facts: meshFacts, unknown: ['linkerd'] },
+    ['unknown'],
+  ],
+  [
+    'XV-404',
+    'what is not scaled on need not be requested',
+    {
+      values: hpa({ targetCPUUtilizationPercentage: null, targetMemoryUtilizationPercentage: 0 }),
+      objects: [makeWorkload({ requests: {} })],
+    },
+    ['pass'],
+  ],
+  ['XV-407', 'wakes', { values: toZero, objects: [scaled(0)] }, ['pass']],
+  ['XV-407', 'would not wake', { values: toZero, objects: [scaled(1)] }, ['warn']],
+  ['XV-407', 'one stays by default', { values: keda() }, []],
+  ['XV-408', 'to zero', { values: keda(), objects: [scaled(0)] }, ['warn']],
+  [
+    'XV-408',
+    'to zero while idle',
+    {
+      values: keda({ minReplicaCount: 2, idleReplicaCount: 0 }),
+      objects: [object('ScaledObject', { minReplicaCount: 2, idleReplicaCount: 0 })],
+    },
+    ['warn'],
+  ],
+  ['XV-408', 'one stays', { values: keda(), objects: [scaled(1)] }, ['pass']],
+  ['XV-411', 'within', { values: keda() }, ['pass']],
+  ['XV-411', 'above', { values: keda({ fallback: { replicas: 11 } }) }, ['fail']],
+  [
+    'XV-411',
+    'on CPU alone',
+    { values: keda({ fallback: { enabled: true } }), objects: [scaled(1, 'cpu', 'memory')] },
+    ['fail'],
+  ],
+  ['XV-411', 'on CPU alone, by default', { values: keda(), objects: [scaled(1, 'cpu')] }, ['pass']],
+  [
+    'XV-411',
+    'on CPU and another',
+    { values: keda({ fallback: { enabled: true } }), objects: [scaled(1, 'cpu', 'redis')] },
+    ['pass'],
+  ],
+  ['XV-411', 'off', { values: keda({ fallback: { enabled: false, replicas: 11 } }) }, []],
+];
+
+test.each(table)('%s %s', async (id, _, situation, expected) => {
+  expect(await statusesOf(id, situation)).toEqual(expected);
+});
+
+test('lists the exposures without a backend', async () => {
+  const objects = [
+    scaled(0),
+    object('Ingress', {}),
+    object('Service', { type: 'NodePort' }),
+    object('Service', { type: 'ClusterIP' }),
+  ];
+  expect((await runCheck('XV-408', { values: keda(), objects }))[0]?.evidence).toEqual([
+    'keda.minReplicaCount: 0',
+    'Ingress xerv would have no backend',
+    'Service xerv would have no backend',
+  ]);
+});
+
+test.each([
+  ['cpu', '100m'],
+  ['memory', '256Mi'],
+])('has %s requested by the quantity', async (resource, value) => {
+  const situation = requesting(
+    {},
+    { values: keda({ triggers: { [resource]: { enabled: true } } }) },
+  );
+  expect((await runCheck('XV-404', situation))[0]?.remedies?.[0]?.changes).toEqual([
+    { path: ['resources', 'requests', resource], value },
+  ]);
+});
+
+describe('fixes', () => {
+  test.each([
+    ['XV-407', toZero],
+    ['XV-411', keda({ fallback: { enabled: true } })],
+  ] as const)('%s, on CPU alone, has nothing left to say', async (id, values) => {
+    const objects = [scaled(1, 'cpu')];
+    const fixed = fix((await runCheck(id, { values, objects }))[0], values);
+    expect(await statusesOf(id, { values: fixed, objects })).toEqual([]);
+  });
+  test.each([
+    ['XV-401', raft({ keda: { enabled: true }, autoscaling: { enabled: true } })],
+    ['XV-403', hpa({ minReplicas: 5, maxReplicas: 3 })],
+    ['XV-403', hpa({}, { replicaCount: 20 })],
+    ['XV-404', hpa({}, { resources: { requests: { cpu: null }, limits: { cpu: null } } })],
+    ['XV-411', keda({ fallback: { replicas: 11 } })],
+  ] as const)('%s', async (id, values) => {
+    const fixed = fix((await runCheck(id, { values }))[0], values);
+    const namespace = { exists: true, terminating: false, conditions: [], labels: {} };
+    const facts = { namespace, limitRanges: [] };
+    expect(await statusesOf(id, { values: fixed, facts })).toEqual(['pass']);
+  });
+});

@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { waitForRemoval } from '../../../../src/apply/uninstall/helm-uninstall.ts';
+import { describeHeld, findHeldObjects } from '../../../../src/cluster/objects/finalizers.ts';
+import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
+import { leftProblems, objectProblems } from '../../../../src/release/status/object-states.ts';
+import { printed } from '../../../support/printed.ts';
+import { run } from '../../../support/release.ts';
+import { memoryApi } from '../../release/memory-api.ts';
+
+const target = {
+  context: 'c',
+  server: 's',
+  identity: 'i',
+  namespace: 'team',
+  release: 'xerv',
+  flags: undefined,
+};
+const configMaps = '/api/v1/namespaces/team/configmaps';
+const deletionTimestamp = '2026-01-01T00:00:00Z';
+const held = { name: 'held', deletionTimestamp, finalizers: ['finalizer.keda.sh'] };
+
+test('an uninstall names as removed what is gone, and whom the rest waits for', async () => {
+  const { api } = memoryApi({ [`${configMaps}/held`]: { metadata: held } });
+  const names = ['held', 'gone'];
+  const manifest = parseManifest(
+    names
+      .map((name) => `---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`)
+      .join(''),
+  );
+  const deps = { api, sleep: async () => {} };
+  const { events, result } = await run(
+    waitForRemoval(deps, { target, manifest }, new AbortController().signal),
+  );
+  expect(events).toEqual([{ type: 'removed', object: 'ConfigMap gone' }]);
+  const [problem] = leftProblems(result, target);
+  expect(problem?.why).toContain('waits for KEDA (finalizer finalizer.keda.sh)');
+  expect(printed(problem?.next)).toContain(
+    `kubectl --context c -n team patch configmap held --type=merge -p 'metadata: {finalizers: null}'`,
+  );
+  const [missing] = objectProblems(
+    result.map((state) => ({ ...state, state: 'missing' })),
+    target,
+  );
+  expect(missing?.message).toBe('Missing in the cluster: ConfigMap held.');
+});
+
+test('what a namespace waits for is found by what its controller says', async () => {
+  const message =
+    'Some resources are remaining: configmaps. has 1 resource instances, scaledobjects.keda.sh has 1 resource instances';
+  const { api } = memoryApi(
+    {
+      '/api/v1/namespaces/team': {
+        metadata: { name: 'team' },
+        status: {
+          phase: 'Terminating',
+          conditions: [{ type: 'NamespaceContentRemaining', status: 'True', message }],
+        },
+      },
+      [`${configMaps}/held`]: { metadata: held },
+      '/apis/keda.sh/v1alpha1/namespaces/team/scaledobjects/xerv': {
+        metadata: { ...held, name: 'xerv' },
+      },
+    },
+    { '/apis/keda.sh': { preferredVersion: { groupVersion: 'keda.sh/v1alpha1' } } },
+  );
+  expect(await findHeldObjects(api, 'team')).toEqual([
+    { resource: 'configmaps', name: 'held', namespace: 'team', finalizers: held.finalizers },
+    {
+      resource: 'scaledobjects.keda.sh',
+      name: 'xerv',
+      namespace: 'team',
+      finalizers: held.finalizers,
+    },
+  ]);
+});
+
+test.each(['persistentvolumeclaims', 'persistentvolume', 'persistentvolumeclaim'])(
+  'nobody is told to take the finalizer of a %s off',
+  (resource) => {
+    const object = { resource, name: 'data', namespace: 'team', finalizers: ['example.com/a'] };
+    expect(describeHeld(object, target).next).toBe('Wait until it is gone.');
+  },
+);

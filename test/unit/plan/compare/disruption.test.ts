@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { estimateDisruption } from '../../../../src/plan/compare/disruption.ts';
+import type { PlannedObject } from '../../../../src/release/preview.ts';
+
+const changed = (path: string): PlannedObject => ({
+  object: 'StatefulSet/xerv',
+  action: 'changed',
+  changes: [{ kind: 'changed', path, before: 'info', after: 'debug' }],
+});
+const workload = { metadata: { name: 'xerv' }, spec: { replicas: 3 } };
+const change = {
+  object: 'StatefulSet/xerv',
+  before: workload,
+  after: workload,
+  pods: undefined,
+  surplus: [],
+  outdated: [],
+};
+
+test('a changed pod template restarts all pods, one at a time', () => {
+  expect(estimateDisruption([changed('spec.template.spec')], [change])).toEqual([
+    {
+      workload: 'StatefulSet/xerv',
+      restarts: 3,
+      atOnce: 1,
+      message: '3 pods to restart, 1 at a time, highest first',
+    },
+  ]);
+  expect(estimateDisruption([changed('spec.replicas')], [change])).toEqual([]);
+});
+
+test('after a failed rollout, some pods may stay as they are', () => {
+  const template = [changed('spec.template.spec')];
+  const before = { ...workload, status: { updatedReplicas: 1 } };
+  expect(estimateDisruption(template, [{ ...change, before }])[0]?.message).toMatch(
+    /^up to 3 pods to restart, 1 at a time/,
+  );
+});

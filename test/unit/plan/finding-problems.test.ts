@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import type { Finding } from '../../../src/checks/types.ts';
+import { findingProblems } from '../../../src/plan/finding-problems.ts';
+import { printed } from '../../support/printed.ts';
+
+test('a rollback, which takes no values, is not told to set one', () => {
+  const remedies = [
+    { text: 'Use fewer replicas.', changes: [{ path: ['replicaCount'], value: 3 }] },
+    { text: 'Use another image.', flags: '--image REPOSITORY:TAG' },
+    { text: 'Add a node.' },
+  ];
+  const finding: Finding = {
+    check: 'XV-301',
+    category: 'storage',
+    title: 'There is room',
+    status: 'fail',
+    message: 'No room.',
+    remedies,
+  };
+  expect(printed(findingProblems([finding])[0]?.next)).toContain('--set replicaCount=3');
+  expect(findingProblems([finding])[0]?.next).toContain('image.\n  --image REPOSITORY:TAG');
+  expect(findingProblems([finding], false)[0]?.next).toBe('Add a node.');
+});

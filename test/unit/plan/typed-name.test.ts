@@ -1,0 +1,99 @@
+import { expect, test } from 'vitest';
+import { catalogue } from '../../../src/checks/catalogue.ts';
+import type { CheckId, Finding, Status } from '../../../src/checks/types.ts';
+import { typedNameFor } from '../../../src/plan/typed-name.ts';
+import type { PlannedObject } from '../../../src/release/preview.ts';
+import type { Target } from '../../../src/release/target.ts';
+
+const target: Target = {
+  context: 'kind-dev',
+  server: 'https://127.0.0.1:6443',
+  identity: 'uid',
+  namespace: 'xerv',
+  release: 'flows',
+  flags: undefined,
+};
+const production = { ...target, context: 'eu-prod' };
+const finding = (check: CheckId, status: Status): Finding => ({
+  check,
+  status,
+  category: 'backend',
+  title: 'The title',
+  message: `${check} says so.`,
+});
+const opening = {
+  data: [],
+  objects: [{ object: 'Ingress/xerv', action: 'created', changes: [] } satisfies PlannedObject],
+};
+function object(name: string, path: string): PlannedObject {
+  return { object: name, action: 'changed', changes: [{ kind: 'changed', path }] };
+}
+const change = finding('XV-206', 'warn');
+const open = finding('XV-701', 'warn');
+
+test('y is enough where nothing asks for more', () => {
+  expect(typedNameFor([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(
+    undefined,
+  );
+});
+
+test('a cluster like production wants the name of the context', () => {
+  expect(typedNameFor([], production)).toEqual({
+    word: 'eu-prod',
+    what: "the context's name",
+    why: 'This looks like production.',
+    yesIsEnough: true,
+  });
+  expect(typedNameFor([], { ...target, namespace: 'live' })?.word).toBe('kind-dev');
+});
+
+test.each([
+  ['another backend', [change], 'XV-206 says so.'],
+  ['an open way in', [open], 'XV-701 says so.'],
+  ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
+  ['both', [change, open], 'XV-206 says so. XV-701 says so.'],
+])('%s wants the name of the release', (_, findings, why) => {
+  expect(typedNameFor(findings, target, opening)).toEqual({
+    word: 'flows',
+    what: "the release's name",
+    why,
+    yesIsEnough: false,
+  });
+});
+
+test.each<[string, PlannedObject, boolean]>([
+  ['is made', { object: 'Ingress/xerv', action: 'created', changes: [] }, true],
+  ['loses its guard', { object: 'AuthorizationPolicy/xerv', action: 'removed', changes: [] }, true],
+  ['changes', object('Service/xerv', 'spec.type'), true],
+  ['gets other labels', object('Ingress/xerv', 'metadata.labels.helm.sh/chart'), false],
+  ['stays', { object: 'Ingress/xerv', action: 'unchanged', changes: [] }, false],
+  ['is not among what changes', object('Deployment/xerv', 'spec.replicas'), false],
+])('an open way in that %s: %o wants a name: %s', (_, planned, wants) => {
+  const consent = typedNameFor([open], target, { data: [], objects: [planned] });
+  expect(consent !== undefined).toBe(wants);
+});
+
+test('data that goes wants the name of the release', () => {
+  const claim = { claim: 'data-xerv-0', size: '1Gi', message: 'goes' };
+  const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }], objects: [] });
+  expect(typedNameFor([], target, going('kept'))).toBe(undefined);
+  expect(typedNameFor([], target, going('deleted'))).toMatchObject({
+    word: 'flows',
+    why: 'This deletes data.',
+    yesIsEnough: false,
+  });
+});
+
+test('one name is typed, for every reason', () => {
+  expect(typedNameFor([open], production, opening)).toEqual({
+    word: 'eu-prod',
+    what: "the context's name",
+    why: 'This looks like production. XV-701 says so.',
+    yesIsEnough: false,
+  });
+});
+
+test('the checks that want a name typed', () => {
+  const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
+  expect(typed.sort()).toEqual(['XV-206', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+});

@@ -1,0 +1,236 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { writeValuesFile } from '../../../../src/apply/steps/write-values.ts';
+import { parseInvocation } from '../../../../src/cli/parse.ts';
+import type { CommandContext } from '../../../../src/command-context.ts';
+import { createCleanup } from '../../../../src/files/cleanup.ts';
+import { findCompleteFiles } from '../../../../src/plan/values-file/edit-files.ts';
+import { findKeptValues, planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';
+import { planValuesFile, readWritten } from '../../../../src/plan/values-file/values-file.ts';
+import type { Target } from '../../../../src/release/target.ts';
+import { ValuesDocument } from '../../../../src/values/document.ts';
+import { editText } from '../../../../src/values/edit-text.ts';
+import { formatYaml, styleOf } from '../../../../src/values/format.ts';
+import { type Layer, userValues } from '../../../../src/values/layers.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { readYaml } from '../../../../src/values/yaml.ts';
+
+let workingDirectory: string;
+let path: string;
+beforeEach(() => {
+  workingDirectory = mkdtempSync(join(tmpdir(), 'values-edits-'));
+  path = join(workingDirectory, 'xerv-values.yaml');
+});
+afterEach(() => rmSync(workingDirectory, { recursive: true }));
+
+const target = {
+  context: 'production',
+  identity: 'ca:e8d4c2881cf3e69ab5475ef166d87ff1',
+  namespace: 'flows',
+  release: 'xerv',
+} as Target;
+const contextOf = (...args: string[]) =>
+  ({
+    flags: parseInvocation(['install', ...args], {}).flags,
+    workingDirectory,
+    env: {},
+    terminal: { interactive: true },
+  }) as never as CommandContext;
+const valuesOf = (text: string) => readYaml(text)[0] as Tree;
+const headers = ['0.1.0', '0.2.0', '0.3.0'].map((version) =>
+  readFileSync(
+    new URL(`../../../fixtures/release-${version}/written-values.yaml`, import.meta.url),
+    'utf8',
+  )
+    .split('\n')
+    .slice(0, 5),
+);
+
+/** Entries before and after a change. KEY is a unique name, and a tab is one level. */
+const entries = [
+  ['KEY:   3    # do not lower', 'KEY:   5    # do not lower'],
+  ["KEY: 'a'  ", "KEY: 'b'  "],
+  ['KEY: # later', 'KEY: 1 # later'],
+  ['KEY: {a: 1,b: 0x1f }', 'KEY: {a: 2,b: 0x1f }'],
+  ['KEY: { a: 1, b: 2 } #x', 'KEY: { a: 1, c: 3 } #x'],
+  ['KEY: [\n\ta, # first\n\tb\n\t]', 'KEY: [\n\ta # first\n\t]'],
+  ['KEY: [a,  b]', 'KEY: [a,  b, c]'],
+  ['KEY:\n\ta: 1\n\n\n#b: 2\n\tc: ~', 'KEY:\n\ta: 1\n\n\n#b: 2\n\tc: ~\n\td: 4'],
+  ['KEY: # why\n\ta: 1\n\t# note\n\tb: 2', 'KEY: # why\n\t# note\n\tb: 2'],
+  [
+    'KEY:\n- name: A\n- name: B  # b\n  value: "1"',
+    'KEY:\n- name: B  # b\n  value: "2"\n- name: C',
+  ],
+  ['KEY:\n\t-   a  # one\n\t-   b', 'KEY:\n\t-   c  # one\n\t-   b'],
+  ['KEY:\n\ta: >\n\t\tone\n\t\ttwo\n\tb: 1', 'KEY:\n\ta: >\n\t\tone\n\t\ttwo\n\tb: 2'],
+  ['KEY: &KEY 1\nKEYb: *KEY # same', 'KEY: &KEY 2\nKEYb: 1 # same'],
+  [
+    'KEY: &KEY\n\ta: 1\n\tb: 1\nKEYb:\n\t<<: *KEY',
+    'KEY: &KEY\n\ta: 1\n\tb: 1\nKEYb:\n\t<<: *KEY\n\tb: 2',
+  ],
+] as const;
+
+const savedFiles = fc
+  .record({
+    header: fc.constantFrom(...headers),
+    note: fc.constantFrom('# mine', '', '# release: on Fridays'),
+    noteAt: fc.nat(5),
+    start: fc.constantFrom('', '\n', '---\n'),
+    parts: fc.array(
+      fc.tuple(
+        fc.constantFrom('', '\n\n', '# größer\n', '   #odd\n\n'),
+        fc.constantFrom(...entries),
+        fc.boolean(),
+      ),
+      { minLength: 1, maxLength: 6 },
+    ),
+    level: fc.constantFrom('  ', '   ', '    '),
+    end: fc.constantFrom('', '\n', '\n\n# end'),
+    lineBreak: fc.constantFrom('\n', '\r\n'),
+    mark: fc.constantFrom('', '\ufeff'),
+    encoding: fc.constantFrom('utf8' as const, 'utf16le' as const),
+  })
+  .map(({ header, note, noteAt, start, parts, level, end, lineBreak, mark, encoding }) => {
+    const top = [...header.slice(0, noteAt), note, ...header.slice(noteAt)].join('\n');
+    const save = (isAfter: boolean) => {
+      const body = parts.map(
+        ([gap, entry, changes], index) =>
+          gap + entry[isAfter && changes ? 1 : 0].replaceAll('KEY', `k${index}`),
+      );
+      return `${mark}${top}\n${start}${body.join('\n')}${end}`
+        .replaceAll('\t', level)
+        .replaceAll('\n', lineBreak);
+    };
+    return { before: save(false), after: save(true), encoding };
+  });
+
+describe('a values file as people save it', () => {
+  it('changes only where its values do, and gets no copy', async () => {
+    await fc.assert(
+      fc.asyncProperty(savedFiles, fc.boolean(), async ({ before, after, encoding }, isGiven) => {
+        writeFileSync(path, before, encoding);
+        for (const [live, wanted] of [
+          [before, before],
+          [before, after],
+          [after, after],
+        ] as const) {
+          const { document } = await readWritten(contextOf(), path);
+          const topmostFile = isGiven && document ? { path, document } : undefined;
+          const { file } = await planValuesFile(
+            contextOf(),
+            target,
+            { topmostFile },
+            valuesOf(wanted),
+            [],
+            { live: valuesOf(live) },
+          );
+          await writeValuesFile({ cleanup: createCleanup() }, { valuesFile: file }).next();
+          expect(readFileSync(path, encoding)).toBe(wanted);
+          expect(readdirSync(workingDirectory)).toEqual(['xerv-values.yaml']);
+        }
+      }),
+      { numRuns: 40, endOnFailure: true },
+    );
+  });
+
+  it('takes any values without being written anew', () => {
+    const key = fc.constantFrom('k0', 'k1', 'k0b', 'a', 'b', 'name');
+    const { node } = fc.letrec((tie) => ({
+      node: fc.oneof(
+        { maxDepth: 3 },
+        fc.constantFrom<unknown>(null, 1, '', 'a', 'a, #b', 'two\nlines\n'),
+        fc.array(tie('node'), { maxLength: 3 }),
+        fc.dictionary(key, tie('node'), { maxKeys: 3 }),
+      ),
+    }));
+    const tree = fc.dictionary(key, node, { minKeys: 1, maxKeys: 4 }) as fc.Arbitrary<Tree>;
+    const texts = fc.oneof(
+      savedFiles.map(({ before }) => before.replace('\ufeff', '')),
+      fc
+        .tuple(tree, fc.boolean())
+        .map(([values, flow]) => formatYaml(values, styleOf(''), { flow })),
+      tree.map((values) => JSON.stringify(values, null, 2)),
+    );
+    fc.assert(
+      fc.property(texts, tree, (text, wanted) => {
+        expect(valuesOf(editText(text, wanted) ?? '')).toEqual(wanted);
+      }),
+      { numRuns: 200, endOnFailure: true },
+    );
+  });
+
+  it('loses repeated headers, and gets a copy if a comment goes with its value', async () => {
+    const header = `${headers[2]?.join('\n')}\n`;
+    writeFileSync(path, `${header}${header}a: 1\nb: 2 # why\n`);
+    const { file } = await planValuesFile(
+      contextOf(),
+      target,
+      { topmostFile: undefined },
+      { a: 1 },
+      [],
+      { live: { a: 1, b: 2 } },
+    );
+    expect(file).toMatchObject({ text: `${header}a: 1\n`, keepsOld: true });
+  });
+});
+
+describe('the files to edit', () => {
+  const flag: Layer = { origin: { kind: 'flag', flag: '--replicas' }, values: { replicaCount: 3 } };
+  const pipeline: Layer = {
+    origin: { kind: 'secret', secret: 'p' },
+    values: { pipeline: { existingSecret: 'p' } },
+  };
+  it.each<[string, string[], Layer[], string[], boolean]>([
+    ['staging.yaml', [], [], ['base.yaml', 'staging.yaml'], false],
+    ['staging.yaml', ['--yes'], [], ['base.yaml', 'staging.yaml'], true],
+    ['staging.yaml', [], [flag], ['./xerv-values.yaml'], true],
+    ['staging.yaml', ['--values-out', '/dev/null'], [flag], [], true],
+    ['xerv-values.yaml', ['--yes'], [], ['base.yaml', 'xerv-values.yaml'], false],
+    ['staging.yaml', [], [pipeline], ['./xerv-values.yaml'], true],
+    ['-', [], [], ['./xerv-values.yaml'], true],
+  ])('reproduce the release: %s %j %j', async (top, args, others, expected, writes) => {
+    const files = ['base.yaml', top].map((name, index): Layer => {
+      writeFileSync(join(workingDirectory, name), `k${index}: 1\n`);
+      return { origin: { kind: 'file', path: name }, values: { [`k${index}`]: 1 } };
+    });
+    const layers = [...files, ...others];
+    const [context, values] = [contextOf(...args), userValues(layers)];
+    const input = { topmostFile: { path: top, document: ValuesDocument.of({ k1: 1 }) } };
+    const complete = await findCompleteFiles(context, { layers, values, taken: [] }, input);
+    const { editFiles, file } = await planValuesFile(context, target, input, values, [], {
+      complete,
+    });
+    expect([editFiles, file !== undefined]).toEqual([expected, writes]);
+  });
+});
+
+describe('the values of kept data', () => {
+  async function keep(values: Tree) {
+    const claims = [{ name: 'data-xerv-0', owner: 'stateful-set', volume: { kind: 'known' } }];
+    const kept = await planKeptValues(contextOf(), {
+      target,
+      claims,
+      secrets: [],
+      release: { values },
+    } as never);
+    if (kept.toWrite) writeFileSync(kept.toWrite.path, kept.toWrite.text);
+    return kept;
+  }
+
+  it('never replace other values in the usual file', async () => {
+    await keep({ replicaCount: 3 });
+    expect(await keep({ replicaCount: 3 })).toEqual({ valuesFile: './xerv-values.yaml' });
+    const { valuesFile } = await keep({ replicaCount: 5 });
+    expect(valuesFile).toBe('./xerv-values-production-flows-xerv-kept.yaml');
+    expect(await findKeptValues(contextOf(), target)).toBe(valuesFile);
+    expect(valuesOf(readFileSync(path, 'utf8'))).toEqual({ replicaCount: 3 });
+  });
+
+  it('are not saved with a password', async () => {
+    const kept = await keep({ extraEnv: [{ name: 'MAIL_PASSWORD', value: 'quite-secret' }] });
+    expect(kept).toEqual({ unsaved: expect.stringContaining('password') });
+  });
+});

@@ -1,0 +1,175 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Problem } from '../../../../src/base/errors.ts';
+import { parseInvocation } from '../../../../src/cli/parse.ts';
+import type { CommandContext } from '../../../../src/command-context.ts';
+import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
+import type { Target } from '../../../../src/release/target.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { parseValuesFile } from '../../../../src/values/values-file.ts';
+
+let workingDirectory: string;
+beforeEach(() => {
+  workingDirectory = mkdtempSync(join(tmpdir(), 'values-file-'));
+});
+afterEach(() => rmSync(workingDirectory, { recursive: true }));
+
+const lab = { context: 'lab', identity: 'ca:1', namespace: 'xerv', release: 'xerv' } as Target;
+const password: Tree = { extraEnv: [{ name: 'MAIL_PASSWORD', value: 'quite-secret' }] };
+
+async function plan(
+  values: Tree,
+  {
+    args = '',
+    given,
+    live,
+    target = lab,
+  }: { args?: string; given?: [string, string]; live?: Tree; target?: Target } = {},
+) {
+  const { flags } = parseInvocation(['install', ...args.split(' ').filter(Boolean)], {});
+  const context = { flags, workingDirectory, stdin: Readable.from([]) } as never as CommandContext;
+  const problems: Problem[] = [];
+  const parsed = given && parseValuesFile(given[1], given[0], true);
+  const topmostFile = parsed?.ok
+    ? { path: given?.[0] ?? '', document: parsed.document }
+    : undefined;
+  const planned = await planValuesFile(context, target, { topmostFile }, values, problems, {
+    live,
+  });
+  return { ...planned, problems };
+}
+
+const write = (name: string, text = '') => writeFileSync(join(workingDirectory, name), text);
+
+describe('the values file', () => {
+  it('says how it is used', async () => {
+    const { file } = await plan({ replicaCount: 3 });
+    expect(file?.text).toMatch(
+      /^# create-xerv-deploy: .* create-xerv-deploy install -f \.\/xerv-values\.yaml --context lab -n xerv\n/,
+    );
+  });
+
+  it('is replaced without a word only where it says what the release has', async () => {
+    const before = await plan({ replicaCount: 3 });
+    write('xerv-values.yaml', before.file?.text);
+    const live = { replicaCount: 3 };
+    expect((await plan({ replicaCount: 5 }, { live })).notices).toEqual([]);
+    write('xerv-values.yaml', before.file?.text.replace('3', '7'));
+    const { notices } = await plan({ replicaCount: 5 }, { live });
+    expect(notices).toEqual([
+      expect.stringMatching(
+        /has other values, which are not used: replicaCount\. To use them, start/,
+      ),
+    ]);
+    const given = ['xerv-values.yaml', 'replicaCount: 7\n'] as [string, string];
+    expect((await plan({ replicaCount: 7 }, { live, given })).notices).toEqual([]);
+  });
+
+  it.each([
+    ['what the release has', (text: string) => text, false],
+    ['another value', (text: string) => text.replace('3', '7'), true],
+    ['a comment that stays', (text: string) => `${text}# seven on Mondays\n`, false],
+    ['broken YAML', (text: string) => `${text}a: [`, true],
+  ])('keeps a copy of a file with more than the release has: %s', async (_, edit, keepsOld) => {
+    const before = await plan({ replicaCount: 3 });
+    write('xerv-values.yaml', edit(before.file?.text ?? ''));
+    const { file } = await plan({ replicaCount: 5 }, { live: { replicaCount: 3 } });
+    expect(file?.keepsOld).toBe(keepsOld);
+  });
+
+  it('gets no password that came on standard input or from the release', async () => {
+    const given = ['-', 'extraEnv: [{name: MAIL_PASSWORD, value: quite-secret}]'] as [
+      string,
+      string,
+    ];
+    for (const source of [{ given }, { live: password }]) {
+      const { file, notices } = await plan(password, source);
+      expect(file).toBeUndefined();
+      expect(notices).toEqual([expect.stringMatching(/no values file is written.*--values-out/)]);
+      expect(notices.join()).not.toContain('quite-secret');
+    }
+  });
+
+  it('keeps a password of a file that the user named, or asked for', async () => {
+    const text = 'extraEnv: [{name: MAIL_PASSWORD, value: quite-secret}]';
+    expect((await plan(password, { given: ['mine.yaml', text] })).file).toBeDefined();
+    expect((await plan(password, { args: '--values-out out.yaml' })).file).toBeDefined();
+  });
+
+  it('of another release stops a change, and only a note tells of it in a dry run', async () => {
+    const { file } = await plan({}, { target: { ...lab, release: 'other' } });
+    write('out.yaml', file?.text);
+    const args = '--values-out out.yaml';
+    expect((await plan({}, { args })).problems).toMatchObject([{ where: '--values-out' }]);
+    const dry = await plan({}, { args: `${args} --dry-run` });
+    expect({ problems: dry.problems, file: dry.file }).toEqual({ problems: [], file: undefined });
+    expect(dry.notices.join()).toContain('holds the values of another release: other');
+  });
+
+  it('belongs to one release of one cluster, and its name says which', async () => {
+    const install = async (change: Partial<Target>) => {
+      const { file, notices, problems } = await plan({}, { target: { ...lab, ...change } });
+      expect(problems).toEqual([]);
+      write(file?.shown ?? '', file?.text);
+      return [file?.shown, ...notices];
+    };
+    const kind = { context: 'kind-kind', identity: 'ca:2' };
+    const anew = { context: 'kind-kind', identity: 'ca:3' };
+    const flows = {
+      context: 'arn:aws:eks:eu:1:cluster/prod',
+      identity: 'ca:4',
+      namespace: 'flows',
+    };
+    expect(await install({})).toEqual(['./xerv-values.yaml']);
+    expect(await install(kind)).toEqual([
+      './xerv-values-kind-kind.yaml',
+      './xerv-values.yaml holds the values of another cluster: lab. Those of this one go to ./xerv-values-kind-kind.yaml.',
+    ]);
+    const [third] = await install(anew);
+    expect(third).toMatch(/^\.\/xerv-values-kind-kind-[0-9a-f]{6}\.yaml$/);
+    expect(await install(flows)).toContain(
+      './xerv-values-arn-aws-eks-eu-1-cluster-prod-flows-xerv.yaml',
+    );
+    // Each finds its file again.
+    expect(await install({})).toEqual(['./xerv-values.yaml']);
+    expect(await install(kind)).toEqual(['./xerv-values-kind-kind.yaml']);
+    expect(await install(anew)).toEqual([third]);
+  });
+
+  it('of an earlier release of this program is recognised, whoever wrote it', async () => {
+    const server = 'https://10.0.0.1:6443';
+    write(
+      'kubeconfig',
+      JSON.stringify({
+        contexts: [{ name: 'admin@lab', context: { cluster: 'lab' } }],
+        clusters: [{ name: 'lab', cluster: { server } }],
+      }),
+    );
+    const user = { ...lab, context: 'user@lab', server };
+    const admin = { ...user, uid: '0a86' };
+    const pathFor = async (target: Target) =>
+      (await plan({}, { target, args: `--kubeconfig ${join(workingDirectory, 'kubeconfig')}` }))
+        .file?.shown;
+    const writeOld = (name: string, cluster: string, context = 'admin@lab') =>
+      write(
+        name,
+        `# create-xerv-deploy: values of this release.
+#   context: ${context}
+#   cluster: ${cluster}
+#   namespace: xerv
+#   release: xerv
+`,
+      );
+    writeOld('xerv-values.yaml', '63d6', 'prod');
+    expect(await pathFor(admin)).toBe('./xerv-values-user-lab.yaml');
+    // An admin's file has the uid, everybody else's the hash.
+    for (const cluster of ['0a86', 'ca:1']) {
+      writeOld('xerv-values-xerv-xerv.yaml', cluster);
+      for (const target of [admin, user])
+        expect(await pathFor(target), cluster).toBe('./xerv-values-xerv-xerv.yaml');
+    }
+  });
+});

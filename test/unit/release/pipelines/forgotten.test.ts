@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
+import { describeForgotten, findForgotten } from '../../../../src/release/pipelines/forgotten.ts';
+import { makePod, makeSet } from '../../../support/snapshots.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+const containers = [{ name: 'xerv', ports: [{ name: 'http', containerPort: 8080 }] }];
+const pods = ['xerv-0', 'xerv-1', 'xerv-2'].map((name) => makePod(name, { spec: { containers } }));
+const makeOwn = (replicas: number) =>
+  makeSet({ replicas, spec: { template: { spec: { containers } } } });
+const set = makeOwn(3);
+const former = parseManifest(JSON.stringify({ apiVersion: 'apps/v1', ...set }));
+
+const message = 'error trying to reach service: dial tcp 10.0.0.3:8080: connect: refused';
+
+/** The last pod is out of reach. */
+const api = createApi(
+  fakeTransport(({ path }) => {
+    if (path.includes('/pods/xerv-2:'))
+      return { status: 503, json: { kind: 'Status', reason: 'ServiceUnavailable', message } };
+    if (path.endsWith('/status'))
+      return { json: { uptime_seconds: 5, pipelines: { ids: ['hello@v1'] } } };
+    return { body: 'name: hello' };
+  }),
+  1000,
+);
+const find = (restarts: number, wanted = former) => {
+  const runInPod = async () => ({ ran: false, why: 'exec is forbidden' }) as const;
+  return findForgotten({ api, runInPod }, { target, wanted, pods: pods.slice(3 - restarts) });
+};
+
+test('only the pods that stop forget their pipelines', async () => {
+  expect(await find(0)).toBeUndefined();
+  expect(await find(2)).toMatchObject({
+    pipelines: [
+      {
+        pod: 'xerv-1',
+        deploy: expect.stringContaining(
+          '/pods/xerv-1:8080/proxy/api/v1/pipelines -f ./xerv-1-hello@v1.yaml',
+        ),
+      },
+    ],
+    isComplete: false,
+  });
+});
+
+test('a pod that is gone afterwards leaves its pipelines to the Service', async () => {
+  const found = await find(
+    2,
+    parseManifest(JSON.stringify({ apiVersion: 'apps/v1', ...makeOwn(1) })),
+  );
+  expect(found?.pipelines[0]?.deploy).toContain('/services/xerv:http/proxy/');
+});
+
+test('without an answer, the warning names the pod and the reason', async () => {
+  const found = await find(1);
+  expect(found).toMatchObject({ pipelines: [], isComplete: false });
+  expect(found && describeForgotten(found, 'all')).toMatch(
+    /forget its pipelines.*Not all pods could be asked.*xerv-2: the API server cannot reach it/,
+  );
+});

@@ -1,0 +1,38 @@
+import { describe, expect, test } from 'vitest';
+import type { ReleaseHistory } from '../../../../src/cluster/types.ts';
+import {
+  findInContextNamespace,
+  needsContextNamespace,
+} from '../../../../src/release/record/context-namespace.ts';
+import type { TargetState } from '../../../../src/release/record/target-state.ts';
+import { memoryApi } from '../memory-api.ts';
+
+const installed = { newest: { status: 'deployed' } } as ReleaseHistory;
+const absent: TargetState = { namespace: 'absent', history: undefined, problems: [] };
+const forbidden: TargetState = { ...absent, namespace: 'unknown', problems: [{ message: 'no' }] };
+const own = { namespace: 'team-a', command: 'status -n team-a', isLikely: true };
+
+describe('the namespace of the context', () => {
+  const find = (state: TargetState, contextNamespace = own, there = installed) => {
+    const history = async ({ namespace }: { namespace: string }) =>
+      ({ ok: true, value: namespace === 'team-a' ? there : undefined }) as const;
+    return findInContextNamespace({ releases: { history }, contextNamespace }, 'xerv', state);
+  };
+
+  test('is where the release is found if the default one has none or may not be read', async () => {
+    expect(await find(absent)).toBe('team-a');
+    expect(await find(forbidden)).toBe('team-a');
+  });
+
+  test('is left alone if the default one has the release, or the user named one', async () => {
+    expect(await find({ ...absent, history: installed })).toBeUndefined();
+    expect(await find(absent, { ...own, isLikely: false })).toBeUndefined();
+  });
+
+  test('is needed by a user who can neither read nor create the default one', async () => {
+    const { api } = memoryApi({});
+    expect(await needsContextNamespace({ api, contextNamespace: own }, forbidden)).toBe(true);
+    const present: TargetState = { ...absent, namespace: 'present' };
+    expect(await needsContextNamespace({ api, contextNamespace: own }, present)).toBe(false);
+  });
+});

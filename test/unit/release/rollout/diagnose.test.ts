@@ -1,0 +1,631 @@
+import { describe, expect, test } from 'vitest';
+import { diagnose, findSuspicions } from '../../../../src/release/rollout/diagnose.ts';
+import { looksWrong } from '../../../../src/release/rollout/read-snapshot.ts';
+import { logKey, type Snapshot } from '../../../../src/release/rollout/snapshot.ts';
+import { printed } from '../../../support/printed.ts';
+import {
+  makeClaim,
+  makeEvent,
+  makePod,
+  makeSet,
+  makeSnapshot,
+} from '../../../support/snapshots.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+const now = Date.parse('2026-01-31T10:01:00Z');
+const find = (snapshot: Snapshot) => printed(findSuspicions(snapshot, { target, now }));
+const only = (snapshot: Snapshot) => {
+  const [found, ...others] = find(snapshot);
+  expect(others).toEqual([]);
+  if (!found) throw new Error('nothing was found');
+  return found;
+};
+
+const waiting = (reason: string, message = '') => ({
+  container: { state: { waiting: { reason, message } } },
+});
+
+describe('images', () => {
+  const image = 'ghcr.io/ml-rust/xerv:0.1.0';
+
+  test.each([
+    [
+      'ErrImagePull',
+      `rpc error: code = NotFound desc = ${image}: not found`,
+      'the registry has no image',
+    ],
+    [
+      'ImagePullBackOff',
+      `Back-off pulling image "${image}": ErrImagePull: manifest unknown`,
+      'the registry has no image',
+    ],
+    [
+      'ErrImagePull',
+      'pull access denied, repository does not exist or may require authorization',
+      'denies access',
+    ],
+    ['ErrImagePull', '401 Unauthorized', 'denies access'],
+    [
+      'InvalidImageName',
+      'couldn\'t parse image reference "x:y:z"',
+      'is not a valid image reference',
+    ],
+    ['ErrImagePull', 'no match for platform in manifest: not found', 'not built for this node'],
+    [
+      'ErrImageNeverPull',
+      'Container image is not present with pull policy of Never',
+      'cannot be pulled',
+    ],
+  ])('%s with “%s” is final', (reason, message, expected) => {
+    const { settles, diagnosis } = only(
+      makeSnapshot({ pods: [makePod('xerv-0', waiting(reason, message))] }),
+    );
+
+    expect(settles).toBe('now');
+    expect(diagnosis.cause).toBe('image-pull');
+    expect(diagnosis.message).toContain(expected);
+  });
+
+  test.each([
+    'toomanyrequests: You have reached your pull rate limit. Authentication required for more',
+    'dial tcp: lookup ghcr.io: i/o timeout',
+    '',
+  ])('“%s” may pass', (message) => {
+    const pods = [makePod('xerv-0', waiting('ImagePullBackOff', message))];
+
+    expect(only(makeSnapshot({ pods })).settles).toBe('image');
+  });
+
+  test.each([
+    ['dial tcp: lookup ghcr.io: i/o timeout', 'cannot reach the registry ghcr.io', /of the nodes/],
+    [
+      'proxyconnect tcp: dial tcp 10.0.0.1:3128: connect: connection refused',
+      'cannot reach the registry',
+      /proxy of the nodes/,
+    ],
+    [
+      'x509: certificate signed by unknown authority',
+      'its node does not trust the certificate of ghcr.io',
+      /certs\.d\/ghcr\.io/,
+    ],
+    [
+      'x509: certificate has expired or is not yet valid: current time 2026-01-01T00:00:00Z is before 2026-01-02T00:00:00Z',
+      'the clock of its node is behind',
+      /Set the clock of node node-1/,
+    ],
+    ['toomanyrequests: You have reached your pull rate limit', 'limits how often', /^Wait/],
+  ])('who prevents the pull: %s', (message, expected, next) => {
+    const pods = [makePod('xerv-0', waiting('ErrImagePull', message))];
+    const { diagnosis } = only(makeSnapshot({ pods }));
+    expect(diagnosis.message).toContain(expected);
+    expect(diagnosis.next).toMatch(next);
+  });
+
+  test('a registry that refuses the credentials is not told to get some', () => {
+    const spec = {
+      imagePullSecrets: [{ name: 'login' }],
+      containers: [{ name: 'xerv', image: 'registry.example/xerv:1' }],
+    };
+    const pods = [makePod('xerv-0', { ...waiting('ErrImagePull', '403 Forbidden'), spec })];
+    expect(only(makeSnapshot({ pods })).diagnosis.next).toMatch(/describe secret login$/);
+  });
+
+  test.each(['403 Forbidden', 'not found', ''])(
+    'the default image may not be published: %s',
+    (said) => {
+      const { diagnosis } = only(
+        makeSnapshot({ pods: [makePod('xerv-0', waiting('ErrImagePull', said))] }),
+      );
+      expect(diagnosis.message).toContain('may not be published');
+      expect(diagnosis.next).toContain('--image REPOSITORY:TAG');
+    },
+  );
+
+  test('explains a crash on another architecture', () => {
+    const pods = [makePod('xerv-0', waiting('CrashLoopBackOff'))];
+    const logs = new Map([[logKey('xerv-0', 'xerv'), ['exec /usr/bin/xerv: exec format error']]]);
+    const { diagnosis } = only(makeSnapshot({ pods, logs }));
+    expect(diagnosis.message).toContain(`${image} is not built for this node’s architecture`);
+    expect(diagnosis.next).toContain('--image REPOSITORY:TAG');
+  });
+
+  test('takes the cause from the events where the back-off hides it', () => {
+    const snapshot = makeSnapshot({
+      pods: [makePod('xerv-0', waiting('ImagePullBackOff', `Back-off pulling image "${image}"`))],
+      events: [makeEvent('xerv-0', 'Failed', `Failed to pull image "${image}": not found`)],
+    });
+
+    expect(only(snapshot).settles).toBe('now');
+  });
+
+  test('quotes one of the reports that the kubelet repeats', () => {
+    const why = `failed to pull and unpack image "${image}": dial tcp: network is unreachable`;
+    const snapshot = makeSnapshot({
+      pods: [
+        makePod(
+          'xerv-0',
+          waiting('ImagePullBackOff', `Back-off pulling image "${image}": ErrImagePull: ${why}`),
+        ),
+      ],
+      events: [
+        makeEvent('xerv-0', 'BackOff', `Back-off pulling image "${image}"`),
+        makeEvent('xerv-0', 'Failed', 'Error: ImagePullBackOff'),
+        makeEvent('xerv-0', 'Failed', `Failed to pull image "${image}": ${why}`),
+      ],
+    });
+
+    expect(only(snapshot).diagnosis.evidence).toEqual([
+      `image ${image}, on node node-1`,
+      `ImagePullBackOff: Back-off pulling image "${image}": ErrImagePull: ${why}`,
+    ]);
+  });
+
+  test('several pods with one image are told once', () => {
+    const pods = ['xerv-0', 'xerv-1', 'xerv-2'].map((name) =>
+      makePod(name, waiting('ErrImagePull', 'not found')),
+    );
+
+    const [first, ...others] = diagnose(makeSnapshot({ pods }), { target, now });
+
+    expect(others).toEqual([]);
+    expect(first?.object).toBe('Pod xerv-0');
+    expect(first?.evidence.at(-1)).toBe('the same with xerv-1, xerv-2');
+  });
+});
+
+describe('containers', () => {
+  test.each([
+    ['secret "login" not found', 'Create the secret login in namespace xerv'],
+    ["couldn't find key url in Secret xerv/login", 'Add the key url to the Secret login'],
+  ])('a missing reference: %s', (message, next) => {
+    const { settles, diagnosis } = only(
+      makeSnapshot({ pods: [makePod('xerv-0', waiting('CreateContainerConfigError', message))] }),
+    );
+
+    expect(settles).toBe('config');
+    expect(diagnosis.cause).toBe('config');
+    expect(diagnosis.message).toBe(`xerv-0 cannot start: ${message}`);
+    expect(diagnosis.next).toContain(next);
+  });
+
+  test('a volume whose ConfigMap is missing', () => {
+    const message =
+      'MountVolume.SetUp failed for volume "config" : configmap "xerv-config" not found';
+    const { settles, diagnosis } = only(
+      makeSnapshot({
+        pods: [makePod('xerv-0', waiting('ContainerCreating'))],
+        events: [makeEvent('xerv-0', 'FailedMount', message)],
+      }),
+    );
+
+    expect(settles).toBe('config');
+    expect(diagnosis.cause).toBe('config');
+  });
+
+  test('a container that ended once may find its backend the next time', () => {
+    const container = {
+      restartCount: 1,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
+    };
+
+    expect(only(makeSnapshot({ pods: [makePod('xerv-0', { container })] })).settles).toBe('crash');
+    const thrice = { ...container, restartCount: 3 };
+    expect(only(makeSnapshot({ pods: [makePod('xerv-0', { container: thrice })] })).settles).toBe(
+      'now',
+    );
+  });
+
+  test('one that runs for a moment between two ends is not well', () => {
+    const container = {
+      restartCount: 4,
+      lastState: { terminated: { exitCode: 137, reason: 'Error' } },
+    };
+
+    const { diagnosis } = only(makeSnapshot({ pods: [makePod('xerv-0', { container })] }));
+
+    expect(diagnosis.message).toContain('4 restarts, exit code 137: killed');
+  });
+
+  test('quotes the log without what is secret in it', () => {
+    const container = {
+      restartCount: 3,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
+    };
+    const logs = new Map([
+      [
+        logKey('xerv-0', 'xerv'),
+        [
+          'cannot reach redis://:hunter22@redis:6379',
+          'config: password="hunter22" retries=3',
+          'got s3cr3t',
+        ],
+      ],
+    ]);
+
+    const [diagnosis] = diagnose(makeSnapshot({ pods: [makePod('xerv-0', { container })], logs }), {
+      target,
+      now,
+      secrets: ['s3cr3t'],
+    });
+
+    expect(diagnosis?.evidence.filter((line) => line.startsWith('log: '))).toEqual([
+      'log: cannot reach redis://:[secret]@redis:6379',
+      'log: config: password="[secret]" retries=3',
+      'log: got [secret]',
+    ]);
+  });
+
+  test('out of memory names the limit', () => {
+    const { settles, diagnosis } = only(
+      makeSnapshot({
+        pods: [
+          makePod('xerv-0', {
+            container: {
+              restartCount: 1,
+              lastState: { terminated: { exitCode: 137, reason: 'OOMKilled' } },
+            },
+            spec: { containers: [{ name: 'xerv', resources: { limits: { memory: '1Gi' } } }] },
+          }),
+        ],
+      }),
+    );
+
+    expect(settles).toBe('now');
+    expect(diagnosis).toMatchObject({
+      cause: 'out-of-memory',
+      message: expect.stringContaining('(1Gi)'),
+      next: expect.stringContaining('resources.limits.memory'),
+    });
+  });
+});
+
+describe('before the containers', () => {
+  const creating = makePod('xerv-0', waiting('ContainerCreating'));
+  const noPath =
+    'MountVolume.NewMounter initialization failed for volume "pv-1" : path "/data/1" does not exist';
+  const noRuntime =
+    'Failed to create pod sandbox: rpc error: code = Unknown desc = failed to get sandbox runtime: no runtime for "gvisor" is configured';
+  const failing = (reason: string, message: string) =>
+    makeSnapshot({ pods: [creating], events: [makeEvent('xerv-0', reason, message)] });
+
+  test.each([
+    ['FailedMount', noPath, 'unmounted-volume', 'its volume cannot be mounted'],
+    ['FailedCreatePodSandBox', noRuntime, 'no-sandbox', 'its sandbox cannot be created on node-1'],
+  ])('%s ends the rollout after a while, with the kubelet’s words', (reason, said, cause, why) => {
+    expect(only(failing(reason, said))).toMatchObject({
+      settles: 'preparation',
+      diagnosis: {
+        cause,
+        message: `xerv-0 cannot start: ${why}`,
+        evidence: [`${reason}: ${said}`],
+      },
+    });
+  });
+
+  test.each([
+    'Multi-Attach error for volume "pv-1" Volume is already used by pod(s) xerv-0',
+    'AttachVolume.Attach failed for volume "pv-1" : timed out waiting for external-attacher',
+    'MountVolume.MountDevice failed: driver name ebs.csi.aws.com not found in the list of registered CSI drivers',
+  ])('waits while it may pass: %s', (message) => {
+    expect(only(failing('FailedAttachVolume', message)).settles).toBe('never');
+  });
+
+  test('a failure counts no longer once the containers are being started', () => {
+    const events = [
+      makeEvent('xerv-0', 'FailedMount', noPath, 10),
+      makeEvent('xerv-0', 'Pulling', 'Pulling image', 12),
+    ];
+
+    expect(only(makeSnapshot({ pods: [creating], events })).diagnosis.cause).toBe('not-ready');
+  });
+});
+
+describe('nodes', () => {
+  const pending = (message: string) =>
+    makePod('xerv-0', {
+      node: null,
+      phase: 'Pending',
+      container: { state: {} },
+      conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
+    });
+
+  test.each([
+    ['0/3 nodes are available: 3 Insufficient memory.', 'lower resources.requests'],
+    ["0/3 nodes are available: 3 node(s) didn't match pod anti-affinity rules.", 'anti-affinity'],
+    ['0/3 nodes are available: 3 node(s) had untolerated taint {gpu: true}.', 'tolerations'],
+    [
+      '0/3 nodes are available: 3 node(s) had untolerated taint {node.cilium.io/agent-not-ready: true}.',
+      'get pods -l k8s-app=cilium',
+    ],
+    [
+      '0/3 nodes are available: 3 node(s) had untolerated taint {CriticalAddonsOnly: true}.',
+      'Add a node pool',
+    ],
+    [
+      "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.",
+      'nodeSelector',
+    ],
+  ])('%s', (message, next) => {
+    const { settles, diagnosis } = only(makeSnapshot({ pods: [pending(message)] }));
+
+    expect(settles).toBe('unschedulable');
+    expect(diagnosis.next).toContain(next);
+    expect(diagnosis.evidence).toEqual([message]);
+  });
+
+  test.each(['TriggeredScaleUp', 'Nominated'])(
+    'an autoscaler at work (%s) is waited for',
+    (reason) => {
+      const snapshot = makeSnapshot({
+        pods: [pending('0/3 nodes are available: 3 Insufficient cpu.')],
+        events: [makeEvent('xerv-0', reason, 'pod triggered scale-up')],
+      });
+
+      expect(only(snapshot).settles).toBe('never');
+    },
+  );
+
+  test('a pod that waits for its claim is the claim’s matter', () => {
+    const pods = [pending('pod has unbound immediate PersistentVolumeClaims')];
+
+    expect(find(makeSnapshot({ pods })).map(({ settles }) => settles)).toEqual(['never']);
+  });
+});
+
+describe('claims', () => {
+  test.each([
+    [
+      'ProvisioningFailed',
+      'storageclass.storage.k8s.io "nope" not found',
+      'now',
+      'no StorageClass nope',
+    ],
+    [
+      'FailedBinding',
+      'no persistent volumes available for this claim and no storage class is set',
+      'now',
+      'no default',
+    ],
+    [
+      'ProvisioningFailed',
+      'failed to provision volume: quota exceeded',
+      'claim',
+      'the provisioner failed',
+    ],
+  ])('%s: %s', (reason, message, settles, expected) => {
+    const found = only(
+      makeSnapshot({
+        claims: [
+          makeClaim('data-xerv-0', { phase: 'Pending', spec: { storageClassName: 'nope' } }),
+        ],
+        events: [makeEvent('data-xerv-0', reason, message)],
+      }),
+    );
+
+    expect(found.settles).toBe(settles);
+    expect(found.diagnosis.message).toContain(expected);
+  });
+
+  const advice = (storageClassName: string | undefined, message: string, classes: string[]) =>
+    only(
+      makeSnapshot({
+        claims: [makeClaim('data-xerv-0', { phase: 'Pending', spec: { storageClassName } })],
+        events: [makeEvent('data-xerv-0', 'FailedBinding', message)],
+        storageClasses: classes,
+      }),
+    ).diagnosis.next;
+  const noClass = 'no persistent volumes available for this claim and no storage class is set';
+
+  test.each([
+    [['gp3'], 'kubectl annotate storageclass gp3 storageclass.kubernetes.io/is-default-class=true'],
+    [['gp2', 'gp3'], 'kubectl annotate storageclass NAME storageclass.kubernetes.io/'],
+    [[], 'Install a storage provisioner'],
+  ])('PVCs that wait for a default StorageClass bind once there is one (%s)', (classes, next) => {
+    const said = advice(undefined, noClass, classes);
+    expect(said).toContain('bind by themselves');
+    expect(said?.replace(' --context lab', '')).toContain(next);
+    expect(said).not.toMatch(/delete|uninstall/);
+  });
+
+  test('a PVC that wants no class waits for a PersistentVolume, not for a default class', () => {
+    expect(advice('', noClass, ['gp3'])).toContain('Create a PersistentVolume');
+  });
+
+  test('another class for a PVC costs no data of the other PVCs', () => {
+    const said = advice('nope', 'storageclass.storage.k8s.io "nope" not found', ['gp3']);
+    expect(said).toContain('Create StorageClass nope');
+    expect(said).toContain('uninstall --keep-data');
+    expect(said).toContain('delete pvc data-xerv-0');
+    expect(said).not.toContain('--delete-data');
+  });
+
+  test('a missing class is seen from the list of classes alone', () => {
+    const found = only(
+      makeSnapshot({
+        claims: [
+          makeClaim('data-xerv-0', { phase: 'Pending', spec: { storageClassName: 'nope' } }),
+        ],
+        storageClasses: ['standard'],
+      }),
+    );
+
+    expect(found.settles).toBe('now');
+    expect(found.diagnosis.evidence).toContain('StorageClasses: standard');
+  });
+
+  test('a claim that waits for its pod is healthy', () => {
+    const snapshot = makeSnapshot({
+      claims: [makeClaim('data-xerv-0', { phase: 'Pending' })],
+      events: [makeEvent('data-xerv-0', 'WaitForFirstConsumer', 'waiting for first consumer')],
+      storageClasses: ['standard'],
+    });
+
+    expect(find(snapshot)).toEqual([]);
+  });
+});
+
+describe('controllers', () => {
+  const set = (changed: string) => ({
+    ...makeSet({ replicas: 3 }),
+    metadata: {
+      ...makeSet().metadata,
+      managedFields: [{ time: changed }, { time: '2027-01-01T00:00:00Z', subresource: 'status' }],
+    },
+  });
+  const refusal = makeEvent(
+    'xerv',
+    'FailedCreate',
+    'create Pod xerv-0 in StatefulSet xerv failed error: pods "xerv-0" is forbidden: violates PodSecurity "restricted:latest"',
+  );
+
+  test('Pod Security refuses for ever', () => {
+    const snapshot = makeSnapshot({ live: set('2026-01-31T10:00:29Z'), events: [refusal] });
+
+    expect(only(snapshot)).toMatchObject({ settles: 'now', diagnosis: { cause: 'pods-refused' } });
+  });
+
+  test.each([
+    [
+      'exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1',
+      'quota small has too little room',
+      /or have it raised\.\nkubectl --context lab -n xerv describe resourcequota$/,
+    ],
+    [
+      'failed quota: small: must specify limits.cpu for: xerv',
+      'quota small requires requests or limits that the pods do not set',
+      /set the requests and limits/,
+    ],
+    [
+      'no PriorityClass with name nope was found',
+      'there is no PriorityClass nope',
+      /\nkubectl --context lab get priorityclass$/,
+    ],
+    [
+      'no idea',
+      'see the message below',
+      /\nkubectl --context lab -n xerv describe statefulset xerv$/,
+    ],
+  ])('explains refused pods: %s', (words, why, next) => {
+    const message = `create Pod xerv-0 in StatefulSet xerv failed error: pods "xerv-0" is forbidden: ${words}`;
+    const events = [makeEvent('xerv', 'FailedCreate', message)];
+    expect(only(makeSnapshot({ live: set('2026-01-31T10:00:29Z'), events }))).toMatchObject({
+      settles: 'refused',
+      diagnosis: {
+        message: `the cluster refuses pods of xerv: ${why}`,
+        next: expect.stringMatching(next),
+      },
+    });
+  });
+
+  test('one that was deleted is told, once it may be taken for gone', () => {
+    const found = only(makeSnapshot({ live: undefined, pods: [makePod('xerv-0')] }));
+    expect(found).toMatchObject({ settles: 'gone', diagnosis: { cause: 'gone' } });
+    expect(found.diagnosis.message).toContain('or its namespace was deleted');
+    expect(looksWrong(makeSnapshot({ live: undefined }), now)).toBe(true);
+  });
+
+  test('an event from before the specification changed does not count', () => {
+    const snapshot = makeSnapshot({ live: set('2026-01-31T10:05:00Z'), events: [refusal] });
+
+    expect(find(snapshot)).toEqual([]);
+  });
+
+  test('nor one after which all pods were made', () => {
+    const pods = ['xerv-0', 'xerv-1', 'xerv-2'].map((name) => makePod(name, { ready: true }));
+
+    expect(
+      find(makeSnapshot({ live: set('2026-01-31T10:00:00Z'), pods, events: [refusal] })),
+    ).toEqual([]);
+  });
+});
+
+describe('rolling updates', () => {
+  const broken = makePod('xerv-1', { revision: 'old', ...waiting('ErrImagePull', 'not found') });
+
+  test('an old pod that is broken is no cause where pods are replaced in parallel', () => {
+    const live = makeSet({ replicas: 2, spec: { podManagementPolicy: 'Parallel' } });
+
+    expect(find(makeSnapshot({ live, pods: [broken] }))).toEqual([]);
+  });
+
+  test('where they are replaced in order it holds the update up', () => {
+    const live = makeSet({ replicas: 2, spec: { podManagementPolicy: 'OrderedReady' } });
+    const { settles, diagnosis } = only(makeSnapshot({ live, pods: [broken] }));
+
+    expect(settles).toBe('blocked');
+    expect(diagnosis.next).toContain('kubectl --context lab -n xerv delete pod xerv-1');
+  });
+
+  test('nothing is concluded before the controller has seen the change', () => {
+    const live = makeSet({ generation: 3, spec: { podManagementPolicy: 'Parallel' } });
+    const pods = [makePod('xerv-0', waiting('ErrImagePull', 'not found'))];
+
+    expect(find(makeSnapshot({ live, pods }))).toEqual([]);
+  });
+});
+
+test('names the probe that fails', () => {
+  const said = 'Startup probe failed: HTTP probe failed with statuscode: 503';
+  const events = [makeEvent('xerv-0', 'Unhealthy', said)];
+
+  expect(only(makeSnapshot({ pods: [makePod('xerv-0')], events })).diagnosis).toMatchObject({
+    message: 'xerv-0 is not ready: its startup probe fails',
+    evidence: [`Unhealthy: ${said}`],
+  });
+});
+
+test('a pod that does not stop is told once it has outstayed its time', () => {
+  const stopping = (deleted: string) =>
+    makeSnapshot({ pods: [makePod('xerv-0', { deleted, revision: 'old' })] });
+
+  expect(find(stopping('2026-01-31T10:00:55Z'))).toEqual([]);
+  expect(only(stopping('2026-01-31T10:00:30Z'))).toMatchObject({
+    settles: 'blocked',
+    diagnosis: { message: 'xerv-0 was told to stop but is still running' },
+  });
+});
+
+test('certain causes come before those that may pass', () => {
+  const snapshot = makeSnapshot({
+    pods: [makePod('xerv-0'), makePod('xerv-1', waiting('ErrImagePull', 'not found'))],
+  });
+
+  expect(diagnose(snapshot, { target, now }).map(({ cause }) => cause)).toEqual([
+    'image-pull',
+    'not-ready',
+  ]);
+});
+
+describe('a pod that no node with its volume can take', () => {
+  const said =
+    "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) didn't match PersistentVolume's node affinity.";
+  const pod = makePod('xerv-2', {
+    node: null,
+    phase: 'Pending',
+    conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: said }],
+    spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data-xerv-2' } }] },
+  });
+  const claims = [makeClaim('data-xerv-2', { spec: { volumeName: 'pv-2' } })];
+  const next = (snapshot: Snapshot) => only(snapshot).diagnosis.next;
+
+  test('is not told to change nodeSelector', () => {
+    expect(next(makeSnapshot({ pods: [pod], claims }))).toMatch(
+      /Make room on a node .* describe pv pv-2$/,
+    );
+  });
+
+  test('needs that node or a new volume, if the node is gone', () => {
+    const others = ['xerv-0', 'xerv-1'].map((name) => makePod(name, { ready: true }));
+    const snapshot = makeSnapshot({
+      pods: [...others, pod],
+      claims,
+      live: makeSet({ replicas: 3 }),
+    });
+    const lostVolumes = [{ claim: 'data-xerv-2', boundTo: 'node', places: ['node-3'] }] as const;
+    expect(next({ ...snapshot, lostVolumes })).toMatch(
+      /^Bring node node-3 back\.\n.*copies the data from the others:\nkubectl --context lab -n xerv delete pvc\/data-xerv-2 pod\/xerv-2/,
+    );
+  });
+});

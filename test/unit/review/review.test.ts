@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest';
+import type { UninstallPlan } from '../../../src/apply/uninstall/plan-uninstall.ts';
+import type { Finding } from '../../../src/checks/types.ts';
+import { startedAs } from '../../../src/cli/own-command.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/review.ts';
+
+const finding = (check: string, status: string, more: object = {}) =>
+  ({ check, status, message: `about ${check}`, ...more }) as Finding;
+const lines = ['1', '2', '3', '4', '5', '6'];
+const plan = {
+  choices: [{ label: 'Backend', text: 'Raft' }],
+  otherValues: lines,
+  notices: ['a notice'],
+  findings: [
+    ...['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5'].map((check) => finding(check, 'warn')),
+    finding('XV-6', 'pass'),
+    finding('XV-7', 'fail', { evidence: lines, remedies: [{ text: 'Do it.' }] }),
+    finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
+  ],
+  steps: [{ writes: true }],
+  createNamespace: false,
+  preview: {
+    objects: lines.map((name) => ({ object: `Secret/${name}`, action: 'changed' })),
+    data: [{ claim: 'data-0', size: '1Gi', fate: 'deleted' }],
+    disruption: [{ workload: 'Deployment/xerv', message: '1 pod to restart' }],
+    steps: [{ step: 'helm upgrade' }],
+  },
+} as unknown as Plan;
+
+test('the wizard’s review begins with what stops or worries the user, and cuts long lists', () => {
+  const texts = reviewScreen(plan).map(({ text }) => text);
+  expect(texts).toEqual([
+    'about XV-7 (XV-7)',
+    ...['1', '2', '3', '4', '2 more', 'Do it.', 'about XV-8 (XV-8)'],
+    '1 volume of 1Gi: DELETED with all data',
+    'Deployment/xerv: 1 pod to restart',
+    ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
+    '2 more: see the details',
+    '1 checks passed',
+    '',
+    ...['Raft', '1, 2, 3, 4, 2 more'],
+    '',
+    'Secret/1, Secret/2, Secret/3, Secret/4, 2 more',
+    '1. helm upgrade',
+  ]);
+  expect(reviewScreen(plan, { hasKey: true }).map(({ text }) => text)).not.toContain('Do it.');
+});
+
+test('the wizard’s review names what to do without a command, which its keys and options replace', () => {
+  const notices = [`To start anew, roll back: ${startedAs(undefined, 'rollback', '2')}`];
+  const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);
+  expect(shown(reviewScreen)).toContain('To start anew, roll back.');
+  expect(shown(reviewLines)).toContain(notices[0]);
+});
+
+test('the review of a command is complete, and ends with what to know before the answer', () => {
+  const texts = reviewLines(plan).map(({ text }) => text);
+  expect(texts[0]).toBe('Raft');
+  expect(texts).toContain(lines.join(', '));
+  expect(texts.slice(-6)).toEqual(
+    [
+      'a notice',
+      ...['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5'].map((check) => `about ${check} (${check})`),
+      '1 checks passed',
+    ].slice(-6),
+  );
+});
+
+test('the second uninstall, for the data, lists no objects to remove', () => {
+  const volume = { kind: 'known', name: 'pv-1', reclaimPolicy: 'Delete' };
+  const claim = { name: 'data-xerv-0', size: '1Gi', owner: 'stateful-set', volume };
+  const plan = { removes: [], secrets: [], claims: [claim], warnings: [] };
+  const shown = uninstallLines(plan as unknown as UninstallPlan, true);
+  expect(shown.map(({ label }) => label)).toEqual(['Deletes']);
+});
+
+test('without a planned restart, XERV may forget its pipelines but need not', () => {
+  const forgotten = { pipelines: [], unsaved: [], unasked: [], isComplete: false };
+  const warningFor = (restarts: number) => {
+    const disruption = [{ workload: 'StatefulSet/xerv', restarts, atOnce: 1, message: '' }];
+    const preview = { ...plan.preview, disruption, forgotten };
+    return reviewLines({ ...plan, preview }).find(({ text }) => text.includes('forget'))?.text;
+  };
+  expect(warningFor(1)).toMatch(/^This makes XERV forget/);
+  expect(warningFor(0)).toMatch(/^If a pod must restart for its volume to grow, XERV forgets/);
+});

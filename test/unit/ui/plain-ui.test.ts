@@ -1,0 +1,83 @@
+import { PassThrough } from 'node:stream';
+import { expect, test } from 'vitest';
+import { createPalette } from '../../../src/plain/palette.ts';
+import { openPlainUi } from '../../../src/ui/plain-ui.ts';
+import type { ChoiceScreen, Reply, Ui } from '../../../src/wizard/ui.ts';
+
+async function answer(keys: string, ask: (ui: Ui) => Promise<Reply>) {
+  let said = '';
+  const ui = openPlainUi({
+    stdin: new PassThrough().end(keys) as never,
+    say: (text) => {
+      said += text;
+    },
+    palette: createPalette({ colors: false, unicode: true }),
+    signal: new AbortController().signal,
+    interrupt: () => {},
+  });
+  const reply = await ask(ui);
+  await ui.close();
+  return { reply, said };
+}
+
+const chooseWith = (keys: string, screen: Partial<ChoiceScreen> = {}) =>
+  answer(keys, (ui) =>
+    ui.choose({ title: 'Which?', options: [{ value: 'a', label: 'A' }], ...screen }),
+  );
+
+test.each([
+  [undefined, 'Number, or b to go back [1]: '],
+  ['quit', 'Number, or b to quit [1]: '],
+])('the plain wizard names what b does: %s', async (backLabel, prompt) => {
+  const { reply, said } = await chooseWith('b\n', backLabel ? { backLabel } : {});
+  expect(reply).toEqual({ kind: 'back' });
+  expect(said).toContain(prompt);
+});
+
+test('? explains the words of the question, which stays open', async () => {
+  const { reply, said } = await chooseWith('?\n1\n', { title: 'How many replicas?' });
+  expect(reply).toEqual({ kind: 'chosen', value: 'a' });
+  expect(said).toMatch(/replica +one copy of XERV/);
+});
+
+test('y says why a change cannot start yet', async () => {
+  const refusal = 'Not yet: 1 check failed.';
+  const { reply, said } = await answer('y\nb\n', (ui) =>
+    ui.review({ title: 'Install?', verb: 'install', refusal }),
+  );
+  expect(reply).toEqual({ kind: 'back' });
+  expect(said).toContain(` ✗ ${refusal}\n`);
+});
+
+test('a part of a name shortens a long list', async () => {
+  const options = Array.from({ length: 20 }, (_, index) => ({
+    value: `${index}`,
+    label: `job-${index}`,
+  }));
+  const { reply, said } = await chooseWith('job-1\n12\n', { options });
+  expect(reply).toEqual({ kind: 'chosen', value: '11' });
+  const [, shortened] = said.split('Number, part of a name, or b to go back [1]: ');
+  expect(shortened?.match(/job-\d+/g)).toEqual(
+    [1, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19].map((index) => `job-${index}`),
+  );
+});
+
+test.each([
+  ['b', { kind: 'back' }],
+  ['', { kind: 'chosen', value: 'xerv.dev' }],
+  ["''", { kind: 'chosen', value: '' }],
+  ['xerv.io', { kind: 'chosen', value: 'xerv.io' }],
+])('a text that stands can be kept, emptied or left: %j', async (typed, expected) => {
+  const { reply, said } = await answer(`${typed}\n`, (ui) =>
+    ui.type({ title: 'Which host?', value: 'xerv.dev', check: () => undefined }),
+  );
+  expect(reply).toEqual(expected);
+  expect(said).toContain("Text, '' for none, or b to go back [xerv.dev]: ");
+});
+
+test('an example does not look like the answer that stands', async () => {
+  const { said } = await answer('b\n', (ui) =>
+    ui.type({ title: 'Which URL?', placeholder: 'redis://redis:6379', check: () => undefined }),
+  );
+  expect(said).toContain('Text, or b to go back (e.g. redis://redis:6379): ');
+});

@@ -1,0 +1,67 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { expect, test } from 'vitest';
+
+/** What `src` holds. Each imports only from those before it. */
+const layers = [
+  'base',
+  'shell',
+  'files',
+  'values',
+  'cluster',
+  'facts',
+  'questions',
+  'cli',
+  'checks',
+  'release',
+  'apply',
+  'plain',
+  'command-context.ts',
+  'plan',
+  'review',
+  'commands',
+  'wizard',
+  'ui',
+  'main.ts',
+];
+
+const source = join(import.meta.dirname, '../../src');
+const imports = readdirSync(source, { recursive: true, encoding: 'utf8' })
+  .filter((file) => /\.tsx?$/.test(file))
+  .map((file) => file.replaceAll('\\', '/'))
+  .flatMap((from) =>
+    [...readFileSync(join(source, from), 'utf8').matchAll(/(?:from |import\()'([^']+)'/g)].map(
+      ([, name = '']) => ({ from, to: name.startsWith('.') ? posix.join(from, '..', name) : name }),
+    ),
+  );
+
+test('everything in src has its place in the order', () => {
+  expect(readdirSync(source).toSorted()).toEqual(layers.toSorted());
+  expect(imports).toContainEqual({ from: 'main.ts', to: 'ui/open.tsx' });
+});
+
+test('no import runs against the order', () => {
+  const rank = (path: string) => layers.indexOf(path.split('/')[0] ?? '');
+  expect(imports.filter(({ from, to }) => rank(to) > rank(from))).toEqual([]);
+});
+
+test.each([
+  [
+    'values, questions, cli and checks are pure',
+    /^(values|questions|cli|checks)\//,
+    /^(files\/|node:(fs|child_process|http|net|os))/,
+  ],
+  [
+    'only two files start processes',
+    /^(?!cluster\/(process\/exec|api\/proxy)\.ts)/,
+    /^(execa|node:child_process)$/,
+  ],
+  ['plain only formats', /^plain\//, /^(files|cluster|facts|apply)\//],
+  [
+    'ui only draws',
+    /^ui\//,
+    /^(node:|(files|cluster|facts|questions|apply|plan|review|commands)\/)/,
+  ],
+])('%s', (_, files, forbidden) => {
+  expect(imports.filter(({ from, to }) => files.test(from) && forbidden.test(to))).toEqual([]);
+});

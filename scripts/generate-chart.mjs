@@ -96,10 +96,10 @@ async function loadSources() {
     stdin: {
       contents: `export * from './src/values/schema/index.ts';
         export * from './src/values/schema/describe.ts';
-        export * from './src/bundled-chart.ts';
-        export * from './src/values/servers.ts';
-        export * from './src/deploy/preset-files.ts';
-        export * from './src/repository.ts';
+        export * from './src/base/bundled-chart.ts';
+        export * from './src/base/servers.ts';
+        export * from './src/plan/input/preset-files.ts';
+        export * from './src/base/repository.ts';
         export { toJSONSchema } from 'zod/mini';`,
       resolveDir: root,
     },

@@ -28,7 +28,7 @@ export interface CommandContext {
   /** Text for people on standard output, wrapped to the terminal's width. */
   readonly show: (text: string) => void;
   /** The same on standard error, for warnings beside data. */
-  readonly say: (text: string) => void;
+  readonly showOnStderr: (text: string) => void;
   readonly ask: Ask;
   /** Aborts on Ctrl+C, SIGTERM and SIGHUP. */
   readonly signal: AbortSignal;

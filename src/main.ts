@@ -37,7 +37,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const parsed = parseInvocation(args, proc.env, findOwnProgram(packageRoot, proc.env));
   const terminal = detectTerminal(proc, parsed.flags);
   const palette = createPalette(terminal);
-  const say = sayOn(proc.stderr, terminal);
+  const showOnStderr = sayOn(proc.stderr, terminal);
   proc.stderr.on('error', () => {});
   const answer = ['--version', '-V', 'version'].includes(args[0] ?? '')
     ? `${version}\n`
@@ -45,12 +45,12 @@ async function main(proc: NodeJS.Process): Promise<void> {
   // The exit code of a change describes the cluster, even if its output is lost.
   const changes =
     answer === undefined && changesCluster(parsed.command) && !parsed.flags.isOn('dry-run');
-  watchOutput(proc, { say, palette }, changes ? undefined : exitCodes.failure);
+  watchOutput(proc, { showOnStderr, palette }, changes ? undefined : exitCodes.failure);
   if (answer !== undefined) {
     proc.stdout.write(answer);
     return;
   }
-  for (const notice of parsed.notices) say(`${notice}\n`);
+  for (const notice of parsed.notices) showOnStderr(`${notice}\n`);
   const cancellation = listenForSignals(proc);
   const cleanup = createCleanup();
   proc.on('exit', () => cleanup.run());
@@ -77,7 +77,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     print: printOn(proc.stdout),
     printYaml: printYamlOn(proc.stdout),
     show,
-    say,
+    showOnStderr,
     ask: terminal.draws
       ? createAsk(signal, terminal.shell)
       : createLineAsk({ stdin: proc.stdin, write: show, signal }),
@@ -143,7 +143,7 @@ function untilWritten(stream: NodeJS.WriteStream): Promise<void> {
  */
 function watchOutput(
   proc: NodeJS.Process,
-  { say, palette }: Pick<CommandContext, 'say' | 'palette'>,
+  { showOnStderr, palette }: Pick<CommandContext, 'showOnStderr' | 'palette'>,
   exitCode: ExitCode | undefined,
 ): void {
   let isReported = false;
@@ -151,7 +151,7 @@ function watchOutput(
     if (isReported || errorCode(error) === 'EPIPE') return;
     isReported = true;
     const problem = describeFileProblem('write', 'standard output', error);
-    for (const line of formatProblems([problem], palette)) say(`${line}\n`);
+    for (const line of formatProblems([problem], palette)) showOnStderr(`${line}\n`);
     proc.once('exit', () => {
       proc.exitCode ||= exitCode;
     });

@@ -5,7 +5,7 @@ import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../release/outcome.ts';
 import { describeState, isUntouched, recoveryCommands } from '../release/record/describe-state.ts';
-import type { ReleaseDependencies } from '../release/types.ts';
+import type { ReleaseWriter } from '../release/types.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Conflict, concludeConflict, findConflict } from './find-conflict.ts';
 import { concludeRollout } from './follow-rollout.ts';
@@ -13,7 +13,7 @@ import { deleteSecrets } from './secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { restoreStatefulSets } from './steps/replace-stateful-set.ts';
 import { runHelm } from './steps/run-helm.ts';
-import type { Change, SteppedPlan } from './steps/step.ts';
+import type { StepContext, SteppedPlan } from './steps/step.ts';
 
 /**
  * Runs the steps of a confirmed install, upgrade or rollback. An abort sends helm SIGTERM while it
@@ -21,7 +21,7 @@ import type { Change, SteppedPlan } from './steps/step.ts';
  * @returns how it ended, after the outcome event; it throws only for bugs
  */
 export async function* applyRelease(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   plan: SteppedPlan,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
@@ -33,7 +33,7 @@ export async function* applyRelease(
       conflict,
       'Nothing was changed, neither on disk nor in the cluster.',
     );
-  const change: Change = {
+  const change: StepContext = {
     deps,
     plan,
     signal,
@@ -54,7 +54,7 @@ export async function* applyRelease(
 }
 
 async function findOutdatedStep(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   { steps }: SteppedPlan,
 ): Promise<Conflict | undefined> {
   for (const precondition of new Set(steps.map((one) => one.precondition))) {
@@ -65,7 +65,7 @@ async function findOutdatedStep(
 }
 
 async function* runSteps(
-  change: Change,
+  change: StepContext,
   steps: SteppedPlan['steps'],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { signal } = change;
@@ -89,10 +89,10 @@ async function* runSteps(
   return yield* concludeRollout(change);
 }
 
-const beforeHelm = ({ plan }: Change) =>
+const beforeHelm = ({ plan }: StepContext) =>
   plan.action === 'restart' ? '' : ' before helm was started';
 
-async function* cancelBeforeHelm(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+async function* cancelBeforeHelm(change: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
   return yield* concludeCancelled({
     message: `Cancelled${beforeHelm(change)}.`,
     state: describeChange(change, await undoSteps(change)),
@@ -100,7 +100,10 @@ async function* cancelBeforeHelm(change: Change): AsyncGenerator<ReleaseEvent, O
 }
 
 /** The running pods have changed; others were still to join them. */
-function cancelHalfway({ plan: { target }, done }: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+function cancelHalfway({
+  plan: { target },
+  done,
+}: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
   return concludeCancelled({
     message: 'Stopped before all pods were added.',
     state: `Release ${target.release} is deployed at revision ${done.halfway}.`,
@@ -109,7 +112,7 @@ function cancelHalfway({ plan: { target }, done }: Change): AsyncGenerator<Relea
 }
 
 async function* failBeforeHelm(
-  change: Change,
+  change: StepContext,
   problem: Problem,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const left = await undoSteps(change);
@@ -122,7 +125,7 @@ async function* failBeforeHelm(
 
 /** helm is done and the pods run; only a later step failed. */
 function failAfterHelm(
-  { deps, plan: { action, target } }: Change,
+  { deps, plan: { action, target } }: StepContext,
   problem: Problem,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   return concludeFailed(deps.writes.any(), {
@@ -135,7 +138,7 @@ function failAfterHelm(
 
 /** Reads the release again, because helm's error does not say what it has changed. */
 async function* failInHelm(
-  change: Change,
+  change: StepContext,
   failure: HelmFailure,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, plan, done } = change;
@@ -201,7 +204,7 @@ interface UndoResult {
 }
 
 /** Undoes steps: creates removed StatefulSets again, and deletes the Secrets that nothing uses. */
-async function undoSteps(change: Change, { keepsSecrets = false } = {}): Promise<UndoResult> {
+async function undoSteps(change: StepContext, { keepsSecrets = false } = {}): Promise<UndoResult> {
   const { deps, plan, done } = change;
   const sets = await restoreStatefulSets(change);
   const secrets = keepsSecrets
@@ -210,7 +213,7 @@ async function undoSteps(change: Change, { keepsSecrets = false } = {}): Promise
   return { secrets, sets };
 }
 
-function describeChange({ deps, plan, done }: Change, left: UndoResult): string {
+function describeChange({ deps, plan, done }: StepContext, left: UndoResult): string {
   const { target, live, valuesFile } = plan;
   const release = live
     ? `Release ${target.release} is ${deps.writes.any() ? 'still' : 'unchanged'} at revision ${live.revision}.`

@@ -4,7 +4,7 @@ import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import type { ApiFailure, Release } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
-import type { ChangePlan, ReleaseDependencies, ReleaseReader } from '../release/types.ts';
+import type { ChangePlan, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 
 /** Why a change must not start. */
 export interface Conflict {
@@ -59,7 +59,7 @@ export async function findConflict(
  * @param untouched the state, if nothing was written before
  */
 export const concludeConflict = (
-  { writes }: Pick<ReleaseDependencies, 'writes'>,
+  { writes }: Pick<ReleaseWriter, 'writes'>,
   message: string,
   { why, problem }: Conflict,
   untouched: string,

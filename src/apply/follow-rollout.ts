@@ -24,15 +24,15 @@ import { objectProblems, readObjectStates } from '../release/status/object-state
 import { type Addresses, readAddresses } from '../release/status/read-addresses.ts';
 import type { ChangePlan } from '../release/types.ts';
 import { concludeReplaced, findReplacement, guardRevision, ownRevision } from './own-revision.ts';
-import { tryData } from './probe-volume.ts';
-import type { Change, StepEnd } from './steps/step.ts';
+import { probeVolume } from './probe-volume.ts';
+import type { StepContext, StepEnd } from './steps/step.ts';
 
 /**
  * Watches the rollout until all pods are ready. It never rolls back.
  * @param isLast false while helm has yet to run again: a rollback does not stop there
  */
 export async function* watchPods(
-  change: Change,
+  change: StepContext,
   { isLast = true } = {},
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal, done } = change;
@@ -91,14 +91,14 @@ export async function* watchPods(
 }
 
 /** The record to keep notes on. A command that changes nothing has no consent, so it leaves none. */
-function writableRecord(change: Change): RevisionName | undefined {
+function writableRecord(change: StepContext): RevisionName | undefined {
   const own = ownRevision(change);
   if (!own || !(change.done.startedHelm || change.deps.writes.any())) return undefined;
   const { namespace, release: name } = change.plan.target;
   return { namespace, name, revision: own.revision };
 }
 
-async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
+async function markRevision(change: StepContext, mark: RevisionMark): Promise<void> {
   const record = writableRecord(change);
   // A restart keeps manual changes, so its pods say nothing about the revision.
   if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
@@ -106,12 +106,12 @@ async function markRevision(change: Change, mark: RevisionMark): Promise<void> {
 
 /** XERV becomes ready even if it cannot write its data. */
 async function* tryReady(
-  deps: Change['deps'],
+  deps: StepContext['deps'],
   target: ChangePlan['target'],
   ready: Extract<WatchResult, { kind: 'ready' }>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
-  const data = await tryData(deps, target, ready.pods, signal);
+  const data = await probeVolume(deps, target, ready.pods, signal);
   if (data.kind === 'unwritable')
     return { kind: 'failing', state: ready.state, diagnoses: [data.diagnosis] };
   if (data.kind === 'unknown' && !signal.aborted)
@@ -120,7 +120,7 @@ async function* tryReady(
 }
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
-export async function* concludeRollout(change: Change): AsyncGenerator<ReleaseEvent, Outcome> {
+export async function* concludeRollout(change: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
   // Steps after the watch can take minutes.
   const replacement = await findReplacement(change);
   if (replacement) return yield* concludeReplaced(change, replacement);
@@ -185,7 +185,7 @@ function failureMessage(
   return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
 }
 
-function rollbackSteps(change: Change): string[] {
+function rollbackSteps(change: StepContext): string[] {
   const { action, target, live, ranBefore } = change.plan;
   // Without a new revision, the one that ran may be the one that fails now.
   if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
@@ -202,7 +202,10 @@ function rollbackSteps(change: Change): string[] {
 /** `status` names those that do not fit. */
 const mostCommands = 4;
 
-function nextSteps({ plan, done }: Pick<Change, 'plan' | 'done'>, addresses: Addresses): string[] {
+function nextSteps(
+  { plan, done }: Pick<StepContext, 'plan' | 'done'>,
+  addresses: Addresses,
+): string[] {
   const { target, manifest, closedWays: closed, forgotten } = plan;
   const isPastFirst = forgotten !== undefined || hasPipelines(done.xerv ?? []);
   const first =

@@ -8,7 +8,7 @@ import {
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult, ReadApi, Release } from '../cluster/types.ts';
 import { keepClaimsOf } from '../release/record/stored-manifest.ts';
-import type { ReleaseDependencies } from '../release/types.ts';
+import type { ReleaseWriter } from '../release/types.ts';
 
 type Sleep = (milliseconds: number) => Promise<void>;
 
@@ -41,7 +41,7 @@ const success: ApiResult<void> = { ok: true, value: undefined };
  *   uninstalled
  */
 export async function keepOnUninstall(
-  { api, releases }: Pick<ReleaseDependencies, 'api' | 'releases'>,
+  { api, releases }: Pick<ReleaseWriter, 'api' | 'releases'>,
   release: Release,
   claims: readonly string[],
   signal?: AbortSignal,

@@ -4,15 +4,15 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
-import type { Change } from './steps/step.ts';
+import type { StepContext } from './steps/step.ts';
 
 /** The revision whose pods decide about a change: the one that it made, or else the one that it found. */
-export function ownRevision({ plan, done }: Change): Change['done']['made'] {
+export function ownRevision({ plan, done }: StepContext): StepContext['done']['made'] {
   return done.made ?? (done.startedHelm ? undefined : plan.live);
 }
 
 /** @returns what has replaced the change's revision in helm's records, as a sentence */
-export async function findReplacement(change: Change): Promise<string | undefined> {
+export async function findReplacement(change: StepContext): Promise<string | undefined> {
   const own = ownRevision(change);
   if (!own) return undefined;
   const { namespace, release: name } = change.plan.target;
@@ -32,7 +32,9 @@ export async function findReplacement(change: Change): Promise<string | undefine
 const recordPause = 2000;
 
 /** Makes the function that says, for each snapshot of a watch, why its pods are no longer this change's. */
-export function guardRevision(change: Change): (snapshot: Snapshot) => Promise<string | undefined> {
+export function guardRevision(
+  change: StepContext,
+): (snapshot: Snapshot) => Promise<string | undefined> {
   const { deps, plan } = change;
   const wanted = allWorkloadsOf(plan.manifest.objects);
   const templates = new Map<string, string>();
@@ -58,7 +60,7 @@ export function guardRevision(change: Change): (snapshot: Snapshot) => Promise<s
 
 /** Offers no rollback: that would undo the other change. */
 export function concludeReplaced(
-  change: Change,
+  change: StepContext,
   how: string,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, plan } = change;

@@ -2,11 +2,11 @@ import { ownCommand } from '../cli/own-command.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import type { Diagnosis } from '../release/events.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
-import type { ReleaseDependencies } from '../release/types.ts';
+import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** Whether XERV can write its data; `unknown` if that could not be tried. */
-export type DataTrial =
+export type VolumeProbe =
   | { readonly kind: 'writable' }
   | { readonly kind: 'unwritable'; readonly diagnosis: Diagnosis }
   | { readonly kind: 'unknown'; readonly why: string };
@@ -15,12 +15,12 @@ export type DataTrial =
  * Tries whether XERV can write to its volume. Without this right it becomes ready all the same, and
  * fails when somebody deploys a pipeline. One pod is enough, since the volumes are alike.
  */
-export async function tryData(
-  { runInPod }: Pick<ReleaseDependencies, 'runInPod'>,
+export async function probeVolume(
+  { runInPod }: Pick<ReleaseWriter, 'runInPod'>,
   target: CommandTarget,
   pods: readonly Pod[],
   signal?: AbortSignal,
-): Promise<DataTrial> {
+): Promise<VolumeProbe> {
   // The last member has the newest volume.
   const newest = pods
     .filter(isPodReady)

@@ -11,7 +11,7 @@ import { repairCommand } from '../release/record/repair-command.ts';
 import { withoutObjects } from '../release/record/stored-manifest.ts';
 import { readKind } from '../release/status/read-kind.ts';
 import type { Target } from '../release/target.ts';
-import type { ReleaseDependencies } from '../release/types.ts';
+import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** Damage in helm's record of a release, which makes helm refuse a change. */
@@ -92,7 +92,7 @@ export function describeRepair({ isLocked, unserved }: Damage): string {
  * @returns why the repair failed
  */
 export async function* repairRecord(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   target: Target,
   history: ReleaseHistory,
   damage: Damage,
@@ -135,7 +135,7 @@ export async function* repairRecord(
 
 /** Whether another helm process changes the record within a minute. */
 async function isHelmRunning(
-  { releases, now, sleep }: ReleaseDependencies,
+  { releases, now, sleep }: ReleaseWriter,
   { namespace, release: name }: Target,
   { newest }: ReleaseHistory,
   signal: AbortSignal,

@@ -14,7 +14,7 @@ import {
   type PlannedSecret,
 } from '../values/secrets.ts';
 import { getNode, type Tree } from '../values/tree.ts';
-import type { Change } from './steps/step.ts';
+import type { StepContext } from './steps/step.ts';
 
 /** Labels of the Secrets that this program creates. */
 function secretLabels(release: string): Readonly<Record<string, string>> {
@@ -156,7 +156,7 @@ function supersededSecrets(names: readonly string[], manifests: readonly string[
 export async function* removeSupersededSecrets({
   deps: { api, releases },
   plan: { target },
-}: Change): AsyncGenerator<ReleaseEvent, undefined> {
+}: StepContext): AsyncGenerator<ReleaseEvent, undefined> {
   const { namespace, release: name } = target;
   const ours = await listOurSecrets(api, target);
   if (!ours.ok || ours.value.length < 2) return undefined;

@@ -15,7 +15,7 @@ export function bundledChart(packageRoot: string): string {
 }
 
 /** Compares chart versions in SemVer order. */
-export function isNewerChart(version: string, other: string): boolean {
+export function isNewer(version: string, other: string): boolean {
   const [one, two] = [splitVersion(version), splitVersion(other)];
   const order = compare(one.numbers, two.numbers);
   if (order !== 0) return order > 0;

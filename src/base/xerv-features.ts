@@ -1,4 +1,4 @@
-import { bundledServerVersion, isNewerChart } from './bundled-chart.ts';
+import { bundledServerVersion, isNewer } from './bundled-chart.ts';
 
 interface Feature {
   /** The first XERV version that has it; absent while there is none. */
@@ -60,7 +60,7 @@ export function hasFeature(
 ): boolean {
   const { since }: Feature = xervFeatures[name];
   const version = String(tag) || bundledServerVersion;
-  return since !== undefined && /^v?\d+\.\d+\.\d+/.test(version) && !isNewerChart(since, version);
+  return since !== undefined && /^v?\d+\.\d+\.\d+/.test(version) && !isNewer(since, version);
 }
 
 /** The limits that everybody should know before an install, the largest first. */

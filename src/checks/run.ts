@@ -1,5 +1,5 @@
-import type { Deployment } from '../facts/check-input.ts';
-import { type Cluster, Unread } from '../facts/reads.ts';
+import type { CheckInput } from '../facts/check-input.ts';
+import { type Cluster, ReadError } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import type { Check, Finding, Remedy, Verdict } from './types.ts';
@@ -8,14 +8,14 @@ import { unknown, unread } from './verdicts.ts';
 /** Runs the checks that apply, side by side: what they read is read once. */
 export async function runChecks(
   checks: readonly Check[],
-  deployment: Deployment,
+  input: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Finding[]> {
-  const applicable = checks.filter((check) => check.applies(deployment));
+  const applicable = checks.filter((check) => check.applies(input));
   const findings = await Promise.all(
     applicable.map(async (check) => {
       const { id, category, title } = check;
-      const verdicts = await runCheck(check, deployment, cluster);
+      const verdicts = await runCheck(check, input, cluster);
       return verdicts.map((verdict) => ({
         check: id,
         category,
@@ -33,7 +33,7 @@ export async function runChecks(
       ? remedy
       : {
           ...remedy,
-          command: onCluster(deployment.target, withNamespace(command, deployment)),
+          command: onCluster(input.target, withNamespace(command, input)),
         };
   }
 }
@@ -41,7 +41,7 @@ export async function runChecks(
 /** Before the first install, a command that writes to the namespace must create it. */
 function withNamespace(
   command: Command,
-  { target: { namespace }, namespaceState }: Deployment,
+  { target: { namespace }, namespaceState }: CheckInput,
 ): Command {
   const writes = [
     ['-n', namespace, 'create'],
@@ -61,7 +61,7 @@ function withNamespace(
  */
 export async function runCheck(
   check: Check,
-  deployment: Deployment,
+  input: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Verdict[]> {
   const missed = new Map<string, Verdict>();
@@ -71,11 +71,11 @@ export async function runCheck(
       return undefined;
     });
   try {
-    const verdicts = [await check.run(deployment, { ...cluster, ifKnown })].flat();
+    const verdicts = [await check.run(input, { ...cluster, ifKnown })].flat();
     if (missed.size === 0 || !isPassed(verdicts)) return verdicts;
     return [...missed.keys()].sort().flatMap((name) => missed.get(name) ?? []);
   } catch (error) {
-    if (error instanceof Unread) return [unread(error)];
+    if (error instanceof ReadError) return [unread(error)];
     const words = error instanceof Error ? error.message : String(error);
     return [unknown(`The check itself broke: ${words}.`)];
   }

@@ -1,4 +1,4 @@
-import type { Deployment } from '../facts/check-input.ts';
+import type { CheckInput } from '../facts/check-input.ts';
 import type { Cluster } from '../facts/reads.ts';
 import type { Command } from '../shell/command.ts';
 import type { Path } from '../values/tree.ts';
@@ -78,8 +78,8 @@ export interface Check {
    */
   readonly needsTypedName?: 'always' | { readonly changing: readonly string[] };
   /** Whether the check applies to these values. */
-  readonly applies: (deployment: Deployment) => boolean;
-  readonly run: (deployment: Deployment, cluster: Cluster) => Verdicts | Promise<Verdicts>;
+  readonly applies: (input: CheckInput) => boolean;
+  readonly run: (input: CheckInput, cluster: Cluster) => Verdicts | Promise<Verdicts>;
 }
 
 export interface Finding extends Verdict {

@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import type { ApiResult } from '../cluster/types.ts';
-import { toUnread, Unread } from '../facts/reads.ts';
+import { ReadError, toReadError } from '../facts/reads.ts';
 import type { Remedy, Status, Verdict } from './types.ts';
 
 type Details = Omit<Verdict, 'status' | 'message'>;
@@ -20,14 +20,14 @@ export const unknown = verdict('unknown');
  * @throws every other error
  */
 export function unread(error: unknown): Verdict {
-  if (!(error instanceof Unread)) throw error;
+  if (!(error instanceof ReadError)) throw error;
   return unknown(error.message, error.detail ? { evidence: [error.detail] } : {});
 }
 
 /** An unknown for the first of these requests that failed, so that the check can report the others. */
 export function unanswered(words: string, results: readonly ApiResult<unknown>[]): Verdict[] {
   const failed = results.find((result) => !result.ok);
-  return failed ? [unread(toUnread(failed.failure, words))] : [];
+  return failed ? [unread(toReadError(failed.failure, words))] : [];
 }
 
 /** Passes if there is nothing else to say. */

@@ -29,7 +29,7 @@ export const exclusions: readonly Exclusion[] = [
  * @param problems receives the refused pairs
  * @returns a notice for each removed variable
  */
-export function settleExclusions(
+export function resolveFlagConflicts(
   given: Map<string, readonly (string | boolean)[]>,
   fromEnvironment: Set<string>,
   problems: Problem[],

@@ -5,7 +5,7 @@ import { type CommandName, commandNames, type GivenFlags } from '../shell/typed-
 import { findPasswordsInArguments } from '../values/credentials.ts';
 import { commandTable } from './command-table.ts';
 import { readEnvironment } from './environment-flags.ts';
-import { settleExclusions } from './exclusive-flags.ts';
+import { resolveFlagConflicts } from './exclusive-flags.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagTable } from './flag-table.ts';
 import { type FlagValues, readFlagValues } from './flag-values.ts';
@@ -95,7 +95,7 @@ function parseOwn(
     values.set(flag.name, fromVariable);
     fromEnvironment.add(flag.name);
   }
-  const notices = settleExclusions(values, fromEnvironment, problems);
+  const notices = resolveFlagConflicts(values, fromEnvironment, problems);
   const operands = positionals.slice(1).map((token) => token.value);
   const allowed = commandTable[command].operand ? 1 : 0;
   const unexpected = operands.slice(allowed);

@@ -5,7 +5,7 @@ import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { factsOf, writeFactsFile } from '../facts/facts-file.ts';
 import { allReads, type Cluster } from '../facts/reads.ts';
-import { judge } from '../plan/check-draft.ts';
+import { checkDraft } from '../plan/check-draft.ts';
 import type { Draft } from '../plan/draft.ts';
 import { type Request, readRequest } from '../plan/input/request.ts';
 import { skipFindings } from '../plan/input/skips.ts';
@@ -64,9 +64,9 @@ async function findAndFix(
 ): Promise<readonly Finding[]> {
   const file = context.flags.text('facts-out');
   const look = async (of: Draft) => {
-    const judgement = await judge(context, of, draft.live ? 'upgrade' : 'install');
-    refuseProblems(exitCodes.usage, judgement.problems);
-    return { ...judgement, findings: skipFindings(judgement.findings, skips) };
+    const report = await checkDraft(context, of, draft.live ? 'upgrade' : 'install');
+    refuseProblems(exitCodes.usage, report.problems);
+    return { ...report, findings: skipFindings(report.findings, skips) };
   };
   const { findings, cluster } = await look(draft);
   if (file !== undefined) await saveFacts(context, draft.session.target, cluster, file);
@@ -80,7 +80,7 @@ async function findAndFix(
  * @throws DeployError if the file cannot be written
  */
 async function saveFacts(
-  { cleanup, say }: CommandContext,
+  { cleanup, showOnStderr }: CommandContext,
   target: Target,
   cluster: Cluster,
   path: string,
@@ -97,5 +97,5 @@ async function saveFacts(
     },
     cleanup,
   );
-  say(`Cluster facts saved to ${path}\n`);
+  showOnStderr(`Cluster facts saved to ${path}\n`);
 }

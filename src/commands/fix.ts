@@ -27,7 +27,9 @@ export async function fixValues(
   const fixes = fixesOf(findings);
   if (fixes.length === 0) {
     const hasFailed = findings.some(({ status }) => status === 'fail');
-    context.say(hasFailed ? 'No change of values fixes what failed.\n' : 'Nothing to fix.\n');
+    context.showOnStderr(
+      hasFailed ? 'No change of values fixes what failed.\n' : 'Nothing to fix.\n',
+    );
     return undefined;
   }
   const values = applyChanges(draft.values, fixes);
@@ -40,8 +42,8 @@ export async function fixValues(
   });
   refuseProblems(exitCodes.usage, problems);
   for (const line of formatChanges(diffTrees(draft.values, values)))
-    context.say(`${line}${reason(line, fixes)}\n`);
-  for (const notice of notices) context.say(`${notice}\n`);
+    context.showOnStderr(`${line}${reason(line, fixes)}\n`);
+  for (const notice of notices) context.showOnStderr(`${notice}\n`);
   if (file?.path === '-') context.printYaml(file.text);
   else if (file) {
     const { cleanup } = context;
@@ -54,7 +56,7 @@ export async function fixValues(
     const kept = written.backup
       ? ` (old content kept in ${written.backup.replace(file.path, file.shown)})`
       : '';
-    context.say(`Values written to ${file.shown}${kept}\n\n`);
+    context.showOnStderr(`Values written to ${file.shown}${kept}\n\n`);
   }
   return { ...draft, values, effective: coalesce(draft.chartDefaults, values) };
 }

@@ -16,7 +16,7 @@ export async function history(context: CommandContext): Promise<ExitCode> {
     let state = await readTargetState(session, target, signal);
     const namespace = await findInContextNamespace(session, target.release, state, signal);
     if (namespace !== undefined) {
-      context.say(`${contextNamespaceNotice(target, namespace)}\n`);
+      context.showOnStderr(`${contextNamespaceNotice(target, namespace)}\n`);
       target = { ...target, namespace };
       state = await readTargetState(session, target, signal);
     }

@@ -14,7 +14,7 @@ import { findDrift, otherTarget } from '../plan/plan-file/drift.ts';
 import type { PlanFile } from '../plan/plan-file/schema.ts';
 import { readPlanFile } from '../plan/plan-file/store.ts';
 import { openSession } from '../plan/session.ts';
-import { applyPlan } from '../review/confirm-and-apply.ts';
+import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { parseDocument } from '../values/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
@@ -77,7 +77,7 @@ async function applySaved(
       ...findDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),
     ]);
-    return await applyPlan(planned, plan);
+    return await confirmAndApply(planned, plan);
   } finally {
     await session.close();
   }
@@ -88,7 +88,7 @@ const valueFlag = (name: string) =>
 
 /** Problems of flags that set values: the saved plan has its own. */
 function valueFlags(
-  { invocation, flags, say }: CommandContext,
+  { invocation, flags, showOnStderr }: CommandContext,
   saved: PlanFile | undefined,
 ): Problem[] {
   const given = flagsOf(['values', 'questions'])
@@ -98,7 +98,9 @@ function valueFlags(
   const isVariable = ({ name }: { readonly name: string }) => invocation.fromEnvironment.has(name);
   const ignored = given.filter((flag) => isVariable(flag) && !flag.name.endsWith('-url'));
   if (ignored.length > 0)
-    say(`The values are those of the plan, not ${ignored.map(environmentVariable).join(', ')}.\n`);
+    showOnStderr(
+      `The values are those of the plan, not ${ignored.map(environmentVariable).join(', ')}.\n`,
+    );
   return given
     .filter((flag) => !isVariable(flag))
     .map(({ name }) => ({

@@ -5,9 +5,9 @@ import { readRequest } from '../plan/input/request.ts';
 import { makePlan, type PlanInput } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
-import { applyPlan } from '../review/confirm-and-apply.ts';
+import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
-import { settlePlan } from '../review/plan-with-prompts.ts';
+import { planWithPrompts } from '../review/plan-with-prompts.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
@@ -34,10 +34,10 @@ async function changeRelease(
   try {
     await refuseOtherRelease(context, request.files, session);
     const input = { ...request, ...how, writesValuesFile: true, findsNoEffect: false };
-    const plan = await settlePlan(context, (manualChanges) =>
+    const plan = await planWithPrompts(context, (manualChanges) =>
       makePlan(context, session, { ...input, manualChanges }),
     );
-    return await applyPlan(context, plan);
+    return await confirmAndApply(context, plan);
   } finally {
     await session.close();
   }

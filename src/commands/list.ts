@@ -11,7 +11,7 @@ const parallelNamespaces = 4;
 
 /** `list`: the XERV releases that the user may see. */
 export async function list(context: CommandContext): Promise<ExitCode> {
-  const { flags, print, say } = context;
+  const { flags, print, showOnStderr } = context;
   const session = await openSession(context, context.invocation.problems);
   try {
     const namespace = flags.isOn('all-namespaces') ? undefined : flags.text('namespace');
@@ -30,9 +30,9 @@ export async function list(context: CommandContext): Promise<ExitCode> {
     if (releases.length > 0) print(formatTable(heading, releases.map(toCells), context.palette));
     else {
       const scope = `${only ? ` named ${only}` : ''}${namespace ? ` in namespace ${namespace}` : ''}`;
-      say(`Found no XERV release${scope} on ${session.target.context}.\n`);
+      showOnStderr(`Found no XERV release${scope} on ${session.target.context}.\n`);
     }
-    for (const notice of notices) say(`${notice}\n`);
+    for (const notice of notices) showOnStderr(`${notice}\n`);
     return exitCodes.done;
   } finally {
     await session.close();

@@ -24,7 +24,7 @@ export async function logs(context: CommandContext): Promise<ExitCode> {
   const problems = [...context.invocation.problems];
   const request = readRequest(flags, problems);
   const session = await openSession(context, problems);
-  const notify = (notice: string) => context.say(`${notice}\n`);
+  const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
   const onLine = (line: LogLine) =>
     context.print(`${stdout.isTerminal ? formatLog(line, palette) : formatRawLog(line)}\n`);
   try {

@@ -36,12 +36,12 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
       findsNoEffect: true,
     });
     const write = wantsJson(context) ? context.print : context.show;
-    const show = out === '-' ? context.say : write;
+    const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
     const code = exitCodeOf(context, plan);
     if (out === undefined) return code;
     if (code === exitCodes.unfit)
-      context.say('A plan with failed checks cannot be applied, so none was saved.\n');
+      context.showOnStderr('A plan with failed checks cannot be applied, so none was saved.\n');
     else await savePlan(context, plan, request, out);
     return code;
   } finally {

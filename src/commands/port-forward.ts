@@ -16,7 +16,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
   const { invocation, palette, show, signal } = context;
   const [port] = invocation.operands;
   const session = await openSession(context, [...invocation.problems, ...checkPort(port)]);
-  const notify = (notice: string) => context.say(`${notice}\n`);
+  const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
   try {
     const release = await findPods(session, notify, signal);
     const kubectl = createStreamKubectl(context.env, session.access, (line) => {

@@ -52,28 +52,28 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   });
   sayWarnings(context, input);
   for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
-    context.say(`Warning: ${message} ${next}\n`);
+    context.showOnStderr(`Warning: ${message} ${next}\n`);
   warnOfOtherRelease(context, files, { namespace, release });
   for (const pending of secrets.pending) {
     const target = commandTarget(context.invocation);
     if (pending.backend === 'pipeline') {
-      context.say(
+      context.showOnStderr(
         `Warning: the pipeline may hold passwords and is not rendered. Create its Secret yourself, and restart the pods when it changes:\n    ${pipelineCommand(target, pending)}\n`,
       );
       continue;
     }
     const { text, how } = secretCommand(target, pending);
-    context.say(
+    context.showOnStderr(
       `Warning: the ${pending.backend} URL has a password and is not rendered. Create its Secret yourself. ${how}\n    ${text}\n`,
     );
   }
   const password = defaultPasswordSecret(values, release);
   if (password)
-    context.say(
+    context.showOnStderr(
       `Warning: the password of ${servers[password.backend].product} is not rendered. Create its Secret yourself, once:\n    ${passwordCommand(commandTarget(context.invocation), password.name)}\n`,
     );
   for (const { path } of findCredentials(values))
-    context.say(
+    context.showOnStderr(
       `Warning: there is a password at ${printPath(path)}, and it is rendered. Keep the output out of version control, or put the password into a Secret and refer to it with valueFrom.secretKeyRef.\n`,
     );
   const text = ValuesDocument.of(values).toString();

@@ -12,7 +12,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 
 interface Output {
   /** To standard error. */
-  readonly say: (text: string) => void;
+  readonly showOnStderr: (text: string) => void;
   /** To standard output. */
   readonly print: (text: string) => void;
   readonly palette: Palette;
@@ -29,7 +29,7 @@ type Outcome = Extract<ReleaseEvent, { type: 'outcome' }>;
  */
 export function reportFailure(
   error: unknown,
-  { say, print, palette, writes }: Output,
+  { showOnStderr, print, palette, writes }: Output,
   { flags }: Invocation,
   signalled: ExitCode | undefined,
 ): ExitCode {
@@ -43,20 +43,20 @@ export function reportFailure(
       print(outcomeLine({ outcome, message, state, problems, next: [] }));
   };
   if (error instanceof AskCancelled || (signalled !== undefined && isBeforeChange(error))) {
-    say(`Cancelled. ${writes.describe()}\n`);
+    showOnStderr(`Cancelled. ${writes.describe()}\n`);
     conclude('cancelled', 'Cancelled.', writes.describe());
     return signalled ?? exitCodes.cancelled;
   }
   if (error instanceof DeployError) {
-    for (const line of formatProblems(error.problems, palette)) say(`${line}\n`);
-    if (writes.any()) say(`${writes.describe()}\n`);
+    for (const line of formatProblems(error.problems, palette)) showOnStderr(`${line}\n`);
+    if (writes.any()) showOnStderr(`${writes.describe()}\n`);
     conclude('failed', error.message, writes.describe(), error.problems);
     return error.exitCode;
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const isBug = 'This is a bug in create-xerv-deploy';
   const state = 'the cluster may or may not have been changed.';
-  say(
+  showOnStderr(
     [
       `${isBug}; ${state}`,
       stack,
@@ -81,13 +81,13 @@ function isBeforeChange(error: unknown): boolean {
  * Reports that a second signal ended the process in the middle of a change. Must be synchronous:
  * the process is exiting.
  */
-export function reportForcedExit({ say, print }: Output, invocation: Invocation): void {
+export function reportForcedExit({ showOnStderr, print }: Output, invocation: Invocation): void {
   if (!changesCluster(invocation.command)) return;
   const target = commandTarget(invocation);
   const message = 'Ended at once by a second signal, without waiting for work in progress.';
   const state = `It is not known whether release ${target.release} was changed; helm may still be stopping.`;
   const next = [`See the state: ${ownCommand(target, 'status')}`];
-  say(`${[message, state, ...next].join('\n')}\n`);
+  showOnStderr(`${[message, state, ...next].join('\n')}\n`);
   if (wantsOutcome(invocation))
     print(outcomeLine({ outcome: 'cancelled', message, state, problems: [], next }));
 }

@@ -2,7 +2,7 @@ import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { makeRestartPlan } from '../plan/restart.ts';
 import { openSession } from '../plan/session.ts';
-import { applyPlan } from '../review/confirm-and-apply.ts';
+import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 
 /** `restart`: replaces the pods, so that they read their Secrets again. */
@@ -12,7 +12,7 @@ export async function restart(context: CommandContext): Promise<ExitCode> {
     ...misnamedConsent(context),
   ]);
   try {
-    return await applyPlan(context, await makeRestartPlan(context, session));
+    return await confirmAndApply(context, await makeRestartPlan(context, session));
   } finally {
     await session.close();
   }

@@ -4,9 +4,9 @@ import type { CommandContext } from '../command-context.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
 import { openSession } from '../plan/session.ts';
-import { applyPlan } from '../review/confirm-and-apply.ts';
+import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
-import { settlePlan } from '../review/plan-with-prompts.ts';
+import { planWithPrompts } from '../review/plan-with-prompts.ts';
 
 /** `rollback [REVISION]`: returns to an earlier revision, by default to the last one that ran. */
 export async function rollback(context: CommandContext): Promise<ExitCode> {
@@ -16,11 +16,11 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
   const skips = readSkips(context, problems);
   const session = await openSession(context, problems);
   try {
-    const onWait = (message: string) => context.say(`${message}\n`);
-    const plan = await settlePlan(context, (manualChanges) =>
+    const onWait = (message: string) => context.showOnStderr(`${message}\n`);
+    const plan = await planWithPrompts(context, (manualChanges) =>
       makeRollbackPlan(context, session, { revision, manualChanges, skips, onWait }),
     );
-    return await applyPlan(context, plan);
+    return await confirmAndApply(context, plan);
   } finally {
     await session.close();
   }

@@ -43,7 +43,7 @@ export async function savePlan(
     backup: true,
     cleanup,
   });
-  context.say(`Plan saved to ${path}. Apply it: ${apply}\n`);
+  context.showOnStderr(`Plan saved to ${path}. Apply it: ${apply}\n`);
 }
 
 /** Everything that the plan depends on; `install --plan` compares it with the cluster. */

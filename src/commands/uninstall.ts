@@ -13,7 +13,7 @@ import { uninstallEffects } from '../plan/typed-name.ts';
 import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import { conclude, notice } from '../release/outcome.ts';
 import { askToChange, misnamedConsent, unconfirmed } from '../review/consent.ts';
-import { repairRelease } from '../review/offer-repair.ts';
+import { offerRepair } from '../review/offer-repair.ts';
 import { createReporter, reportAll, showReview } from '../review/report.ts';
 import { uninstallLines } from '../review/review.ts';
 
@@ -26,7 +26,7 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
   const reporter = createReporter(context);
   try {
     let plan = await planUninstall(session, session.target, context.signal);
-    if (plan.problems.length > 0 && (await repairRelease(context, session, 'uninstall')))
+    if (plan.problems.length > 0 && (await offerRepair(context, session, 'uninstall')))
       plan = await planUninstall(session, session.target, context.signal);
     context.signal.throwIfAborted();
     refuseProblems(exitCodes.unfit, plan.problems);

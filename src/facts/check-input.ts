@@ -21,7 +21,7 @@ export interface ContextNamespace {
 export type ManualChoice = 'keep' | 'overwrite';
 
 /** What shall run where. Made once for each draft; checks and reads only look at it. */
-export interface Deployment {
+export interface CheckInput {
   readonly target: CommandTarget;
   /** Undefined if it is unknown whether the release exists. A rollback is an upgrade, too. */
   readonly action: 'install' | 'upgrade' | undefined;

@@ -4,7 +4,7 @@ import { getChild, getNode, isList, isTree, type Tree } from '../values/tree.ts'
 import { type ScheduledWorkload, scheduledWorkloads } from './scheduling/workloads.ts';
 
 /** What to read of the cluster. Depends on the values and the rendered objects. */
-export interface Subject {
+export interface ReadScope {
   readonly namespace: string;
   readonly release: string;
   /** Name of the workload and of most objects. */
@@ -24,7 +24,7 @@ export interface Subject {
 }
 
 /** Derives from the values and the rendered objects what to read of the cluster. */
-export function subjectOf({
+export function readScopeOf({
   target,
   objects,
   effective,
@@ -37,7 +37,7 @@ export function subjectOf({
   readonly effective: Tree;
   /** The Secrets that the installer creates before it runs helm. */
   readonly plannedSecrets?: readonly { readonly name: string }[] | undefined;
-}): Subject {
+}): ReadScope {
   const workloads = scheduledWorkloads(objects);
   const [main] = workloads;
   const namesOf = (kind: string) =>
@@ -66,7 +66,7 @@ export function subjectOf({
   };
 }
 
-function uniqueKinds(objects: readonly ManifestObject[]): Subject['kinds'] {
+function uniqueKinds(objects: readonly ManifestObject[]): ReadScope['kinds'] {
   const kinds = objects.map(({ apiVersion, kind }) => ({ apiVersion, kind }));
   return [...new Map(kinds.map((one) => [`${one.apiVersion}/${one.kind}`, one])).values()];
 }
@@ -103,7 +103,7 @@ const addresses: readonly {
   },
 ];
 
-function servicesIn(values: Tree, namespace: string): Subject['services'] {
+function servicesIn(values: Tree, namespace: string): ReadScope['services'] {
   const read = (...path: string[]): unknown => getNode(values, path);
   const found = addresses
     .filter(({ isUsed }) => isUsed(read))

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import * as z from 'zod/mini';
 import type { ApiFailure, ApiResult, ReadApi } from '../cluster/types.ts';
-import type { Subject } from './read-scope.ts';
+import type { ReadScope } from './read-scope.ts';
 
 /** Why something could not be read. */
 export const unreadReasons = [
@@ -47,7 +47,7 @@ export type ValueOf<Of> = Of extends Read<infer T> ? T : never;
 export interface ReadContext {
   /** Its requests end with the command. */
   readonly api: ReadApi;
-  readonly subject: Subject;
+  readonly subject: ReadScope;
   /** For what another read has found. */
   readonly cluster: Cluster;
 }
@@ -56,7 +56,7 @@ export interface ReadContext {
 export interface Cluster {
   /**
    * @param words replace those of the read in "Could not look at …"
-   * @throws Unread, which makes a check unknown
+   * @throws ReadError, which makes a check unknown
    */
   read<T>(what: Read<T>, words?: string): Promise<T>;
   /** Undefined where it cannot be read. The check can then still warn or fail, but not pass. */
@@ -66,7 +66,7 @@ export interface Cluster {
   /**
    * Asks the API server about the objects of one change, which no facts file holds.
    * @param words for "Could not look at …"
-   * @throws Unread without a cluster, or if `find` unwraps a failed request
+   * @throws ReadError without a cluster, or if `find` unwraps a failed request
    */
   ask<T>(words: string, find: (api: ReadApi) => Promise<T>): Promise<T>;
   /** Never fails: the value, or why there is none. */
@@ -74,7 +74,7 @@ export interface Cluster {
 }
 
 /** Something of the cluster that could not be read. */
-export class Unread extends Error {
+export class ReadError extends Error {
   readonly reason: UnreadReason;
   readonly detail: string;
 
@@ -107,7 +107,7 @@ export function defineRead<T>(read: Read<T>): Read<T> {
 interface OpenOptions {
   /** Should share reads, because several checks need the same object. */
   readonly api: ReadApi;
-  readonly subject: Subject;
+  readonly subject: ReadScope;
   readonly signal: AbortSignal;
 }
 
@@ -132,7 +132,7 @@ async function toFact<T>(find: () => Promise<T>): Promise<Fact<T>> {
   try {
     return known(await find());
   } catch (error) {
-    if (error instanceof Unread)
+    if (error instanceof ReadError)
       return { state: 'unknown', reason: error.reason, detail: error.detail };
     // Not the error's own message: it could quote a Secret.
     return { state: 'unknown', reason: 'failed', detail: 'the answer has an unexpected format' };
@@ -141,7 +141,7 @@ async function toFact<T>(find: () => Promise<T>): Promise<Fact<T>> {
 
 function unwrapFact<T>(fact: Fact<T>, words: string): T {
   if (fact.state === 'known') return fact.value;
-  throw new Unread(fact.reason, fact.detail, words);
+  throw new ReadError(fact.reason, fact.detail, words);
 }
 
 /** Ends all requests with the signal, so that no read has to pass it on. */
@@ -197,15 +197,15 @@ function readOnce(find: (what: Read<unknown>) => Promise<Fact<unknown>>, api?: R
 
 /**
  * Returns the value of a successful request. Only for use within a {@link Read} or `ask`.
- * @throws Unread for a failed request
+ * @throws ReadError for a failed request
  */
 export function unwrap<T>(result: ApiResult<T>): T {
   if (result.ok) return result.value;
-  throw toUnread(result.failure);
+  throw toReadError(result.failure);
 }
 
-export function toUnread(failure: ApiFailure, words?: string): Unread {
-  return new Unread(reasonOf(failure), failure.message, words);
+export function toReadError(failure: ApiFailure, words?: string): ReadError {
+  return new ReadError(reasonOf(failure), failure.message, words);
 }
 
 /** Like {@link unwrap}, but returns undefined for an object or API that does not exist. */

@@ -1,7 +1,7 @@
 import { confirm, input, select } from '@inquirer/prompts';
 import { toTerminal } from '../base/printable.ts';
 import type { Shell } from '../shell/dialects.ts';
-import { fold } from './wrap.ts';
+import { wrap } from './wrap.ts';
 
 /** Questions on a terminal. */
 export interface Ask {
@@ -34,7 +34,7 @@ export function createAsk(signal: AbortSignal, shell: Shell): Ask {
 
 /** Inquirer neither cleans its text nor wraps it between words. */
 function toMessage(question: string, shell: Shell): string {
-  return fold(toTerminal(question), process.stdout.columns - '? '.length, shell);
+  return wrap(toTerminal(question), process.stdout.columns - '? '.length, shell);
 }
 
 async function answered<T>(question: Promise<T>): Promise<T> {

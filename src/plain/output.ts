@@ -1,7 +1,7 @@
 import { toAscii, toTerminal } from '../base/printable.ts';
 import type { Shell } from '../shell/dialects.ts';
 import { printCommands } from '../shell/print.ts';
-import { fold } from './wrap.ts';
+import { wrap } from './wrap.ts';
 
 /** Standard output or standard error. */
 interface Stream {
@@ -26,7 +26,7 @@ export function sayOn(
   return (text) => {
     const safe = toTerminal(text);
     const shown = unicode ? safe : toAscii(safe);
-    stream.write(fold(shown, stream.isTTY ? stream.columns : undefined, shell));
+    stream.write(wrap(shown, stream.isTTY ? stream.columns : undefined, shell));
   };
 }
 

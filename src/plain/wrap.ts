@@ -21,25 +21,25 @@ function isCommandRow(line: string): boolean {
  * @param text lines, with colours or without
  * @param columns how wide the terminal is; undefined where the output is none, and nothing is wrapped
  */
-export function fold(text: string, columns: number | undefined, shell: Shell = 'posix'): string {
+export function wrap(text: string, columns: number | undefined, shell: Shell = 'posix'): string {
   if (columns === undefined || columns < 20) return printCommands(text, shell);
   return text
     .split('\n')
     .map((line) => {
       const whole = printCommands(line, shell);
       return widthOf(whole) > columns && !isCommandRow(line)
-        ? foldLine(line, columns, shell)
+        ? wrapLine(line, columns, shell)
         : whole;
     })
     .join('\n');
 }
 
 /**
- * As `fold`, for a screen that is drawn row by row: there, long commands continue on the next row as a
+ * As `wrap`, for a screen that is drawn row by row: there, long commands continue on the next row as a
  * shell reads it, so that they can be copied.
  */
-export function foldRows(text: string, columns: number, shell: Shell): string {
-  return fold(breakCommands(text, columns, shell), columns);
+export function wrapRows(text: string, columns: number, shell: Shell): string {
+  return wrap(breakCommands(text, columns, shell), columns);
 }
 
 /** Writes out commands, long ones on rows of their own. Leaves all other lines alone. */
@@ -55,7 +55,7 @@ export function breakCommands(text: string, columns: number, shell: Shell): stri
   return rows.join('\n');
 }
 
-function foldLine(text: string, columns: number, shell: Shell): string {
+function wrapLine(text: string, columns: number, shell: Shell): string {
   const [lead = ''] = indent.exec(text) ?? [];
   const hanging = ' '.repeat(widthOf(lead) + hangs(text, withoutColours(lead), columns));
   const lines: string[] = [];

@@ -6,10 +6,10 @@ import type { Check, Finding } from '../checks/types.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
-import type { Deployment } from '../facts/check-input.ts';
-import { subjectOf } from '../facts/read-scope.ts';
+import type { CheckInput } from '../facts/check-input.ts';
+import { readScopeOf } from '../facts/read-scope.ts';
 import { releaseFact } from '../facts/reads/release.ts';
-import { type Cluster, openCluster, Unread } from '../facts/reads.ts';
+import { type Cluster, openCluster, ReadError } from '../facts/reads.ts';
 import type { ChangePlan, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
@@ -22,7 +22,7 @@ import { renderValues } from './render.ts';
 import { isSetAnew } from './values/manual-values.ts';
 
 /** The findings for a draft, and the cluster behind them. */
-export interface Judgement {
+export interface CheckReport {
   readonly findings: readonly Finding[];
   readonly cluster: Cluster;
   /** Undefined if the chart refuses the values; `problems` say why. */
@@ -34,7 +34,7 @@ export interface Judgement {
   readonly serverSide: boolean;
 }
 
-export interface JudgeOptions {
+export interface CheckDraftOptions {
   /** Whether the API server tries the objects in a dry run; without it, checks that need its answer are unknown. */
   readonly dryRun?: boolean;
   /** Runs these instead of all. */
@@ -47,24 +47,24 @@ export interface JudgeOptions {
  * Renders the values, reads the cluster and runs every check that applies.
  * @param action `upgrade` needs an installed release
  */
-export async function judge(
+export async function checkDraft(
   context: CommandContext,
   draft: Draft,
   action: ChangePlan['action'],
-  { dryRun = true, checks: chosen, revision }: JudgeOptions = {},
-): Promise<Judgement> {
+  { dryRun = true, checks: chosen, revision }: CheckDraftOptions = {},
+): Promise<CheckReport> {
   const { signal } = context;
   const problems: Problem[] = [];
   const manifest =
     revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
   const objects = manifest?.objects ?? [];
   const serverSide = usesServerSideApply(draft.session.helmVersion, revision ?? draft.live);
-  const input = { ...toDeployment(draft, objects, action), serverSide };
+  const input = { ...toCheckInput(draft, objects, action), serverSide };
   const tried = manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
   const cluster = openCluster(
     {
       api: draft.api,
-      subject: subjectOf(input),
+      subject: readScopeOf(input),
       signal,
     },
     {
@@ -106,7 +106,7 @@ export async function renderDraft(
 
 function releaseOf({ problems, history }: Draft['state']) {
   const [unread] = problems;
-  if (unread) throw new Unread('failed', unread.message);
+  if (unread) throw new ReadError('failed', unread.message);
   return releaseFact(history);
 }
 
@@ -192,11 +192,11 @@ export function checksFor({ bundled }: Chart): readonly Check[] {
   return bundled ? catalogue : catalogue.filter(({ anyChart }) => anyChart);
 }
 
-function toDeployment(
+function toCheckInput(
   { session, state, secrets, effective, values, live, chart, manualChanges }: Draft,
   objects: readonly ManifestObject[],
   action: ChangePlan['action'],
-): Deployment {
+): CheckInput {
   return {
     target: session.target,
     action: live ? 'upgrade' : 'install',

@@ -24,7 +24,7 @@ import {
 import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
 import { findMemberChange, scaleMembers } from '../apply/steps/scale-members.ts';
-import type { Change, Step } from '../apply/steps/step.ts';
+import type { Step, StepContext } from '../apply/steps/step.ts';
 import { writeValues } from '../apply/steps/write-values.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
@@ -33,7 +33,7 @@ import type { StoppingPods } from './compare/stopping-pods.ts';
 import type { ObjectDryRun } from './dry-run/dry-run.ts';
 
 export interface StepsInput {
-  readonly plan: Change['plan'];
+  readonly plan: StepContext['plan'];
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];

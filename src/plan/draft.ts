@@ -1,5 +1,5 @@
 import { planSecrets } from '../apply/secrets.ts';
-import { bundledChartVersion, bundledServerVersion, isNewerChart } from '../base/bundled-chart.ts';
+import { bundledChartVersion, bundledServerVersion, isNewer } from '../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
@@ -123,7 +123,7 @@ export async function makeDraft(
   const values = userValues(complete);
   if (chart.bundled && problems.length === 0) {
     const invalid = validateLayers(complete);
-    if (invalid.length > 0 && live && isNewerChart(live.chartVersion, described.version))
+    if (invalid.length > 0 && live && isNewer(live.chartVersion, described.version))
       refuseProblems(exitCodes.unfit, [tooOldFor(live, described.version, invalid)]);
     problems.push(...invalid);
   }

@@ -1,6 +1,6 @@
 import { runHelm } from '../apply/steps/run-helm.ts';
 import type { SteppedPlan } from '../apply/steps/step.ts';
-import { isNewerChart } from '../base/bundled-chart.ts';
+import { isNewer } from '../base/bundled-chart.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
@@ -23,7 +23,7 @@ import {
 } from '../release/record/working-revisions.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
-import type { ApplyPlan } from '../release/types.ts';
+import type { InstallPlan } from '../release/types.ts';
 import { notesBetween, versionOf } from '../release/upgrade-notes.ts';
 import { claimsToProtect } from '../release/volumes/claims.ts';
 import { type Difference, diffTrees } from '../values/diff.ts';
@@ -31,7 +31,7 @@ import { coalesce, mergeTrees } from '../values/merge.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { ExtractedSecrets } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
-import { type Judgement, judge } from './check-draft.ts';
+import { type CheckReport, checkDraft } from './check-draft.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
 import type { Draft, DraftInput } from './draft.ts';
@@ -53,7 +53,7 @@ export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState
   readonly input: ValuesInput;
   readonly skips: Skips;
   /** `upgrade` refuses if nothing is installed; undefined chooses by what is installed. */
-  readonly action: ApplyPlan['action'] | undefined;
+  readonly action: InstallPlan['action'] | undefined;
   /** Whether the change also writes a values file. */
   readonly writesValuesFile: boolean;
   /** Whether to look for values that change no object: up to eight more renderings. */
@@ -86,7 +86,7 @@ export type Plan = SteppedPlan & {
 };
 
 /** The plan of an install or upgrade, which can also be saved. */
-export interface DraftPlan extends Extract<Plan, ApplyPlan> {
+export interface DraftPlan extends Extract<Plan, InstallPlan> {
   readonly draft: Draft;
   /** The live objects that the plan was compared with, by `Kind/name`. */
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
@@ -113,24 +113,24 @@ export async function makePlan(
   const action = live ? 'upgrade' : 'install';
   const problems: Problem[] = [];
   const complete = await findCompleteFiles(context, draft, input.input);
-  const [judgement, others, written] = await Promise.all([
-    judge(context, draft, input.action ?? action),
+  const [report, others, written] = await Promise.all([
+    checkDraft(context, draft, input.action ?? action),
     live || isTargetTyped(context) ? [] : describeOtherInstalls(draft.api, target, context.signal),
     input.writesValuesFile
       ? planValuesFile(context, target, input.input, values, problems, { live: before, complete })
       : undefined,
   ]);
-  refuseProblems(exitCodes.usage, [...judgement.problems, ...problems]);
-  const findings = skipFindings(judgement.findings, input.skips);
-  const plan = toApplyPlan(draft, judgement, findings, written?.file);
+  refuseProblems(exitCodes.usage, [...report.problems, ...problems]);
+  const findings = skipFindings(report.findings, input.skips);
+  const plan = toInstallPlan(draft, report, findings, written?.file);
   const changes = diffTrees(before ?? {}, values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
       { ...session, api: draft.api },
       {
         plan,
-        tried: judgement.tried,
-        serverSide: judgement.serverSide,
+        tried: report.tried,
+        serverSide: report.serverSide,
         changesValues: changes.length > 0,
       },
       context.signal,
@@ -169,7 +169,7 @@ export async function makePlan(
     choices: choicesOf(draft),
     otherValues: otherValues(draft),
     ...(outdated?.isOutdated && { outdated: outdated.notices }),
-    totals: await describeTotals(plan.manifest.objects, judgement.cluster),
+    totals: await describeTotals(plan.manifest.objects, report.cluster),
     ...(!live &&
       draft.chart.bundled && {
         limits: limitsNote(typedValuesFor(draft.chart, draft.effective)),
@@ -217,12 +217,12 @@ function withTag(values: Values, version: string): Values {
   return image.tag || image.digest ? values : { ...values, image: { ...image, tag: version } };
 }
 
-function toApplyPlan(
+function toInstallPlan(
   { session, chart, values, secrets, live, copy, state }: Draft,
-  { manifest = new Manifest(''), tried }: Judgement,
+  { manifest = new Manifest(''), tried }: CheckReport,
   findings: readonly Finding[],
-  valuesFile: ApplyPlan['valuesFile'],
-): ApplyPlan {
+  valuesFile: InstallPlan['valuesFile'],
+): InstallPlan {
   const { objects } = manifest;
   const description = recordSkips(findings);
   return {
@@ -255,7 +255,7 @@ function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: 
 
 /** For another chart a notice is enough, since the user chose it. For ours, XV-904 needs consent. */
 function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
-  if (chart.bundled || !live || !isNewerChart(live.chartVersion, chartVersion)) return [];
+  if (chart.bundled || !live || !isNewer(live.chartVersion, chartVersion)) return [];
   return [
     `This takes the release back from chart ${live.chartVersion} to ${chartVersion}. An older XERV may not read the data of a newer one.`,
   ];

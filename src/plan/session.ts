@@ -15,7 +15,7 @@ import type { HelmResult, HelmVersion } from '../cluster/types.ts';
 import { forbiddenWrites, noteApiWrites, noteHelmWrites, type Writes } from '../cluster/writes.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Target } from '../release/target.ts';
-import type { ReleaseDependencies, ReleaseReader } from '../release/types.ts';
+import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { defaultNamespace, readTargetFlags } from './input/target-flags.ts';
 
 /** An open connection to one cluster, for one release. It only reads; changes need the user's consent. */
@@ -23,9 +23,9 @@ export interface Session extends ReleaseReader {
   readonly target: Target;
   readonly timeoutSeconds: number | undefined;
   readonly helmVersion: HelmVersion;
-  readonly withConsent: (consent: Consent) => ReleaseDependencies;
+  readonly withConsent: (consent: Consent) => ReleaseWriter;
   /** For steps that write nothing, and so need no consent. A write through it throws. */
-  readonly withoutConsent: ReleaseDependencies;
+  readonly withoutConsent: ReleaseWriter;
   readonly close: () => Promise<void>;
 }
 
@@ -39,12 +39,12 @@ export async function openSession(
   context: CommandContext,
   earlier: readonly Problem[],
 ): Promise<Session> {
-  const { flags, invocation, env, signal, cleanup, say } = context;
+  const { flags, invocation, env, signal, cleanup, showOnStderr } = context;
   const { targetFlags, helmPath, kubectl, resolved } = await findAccess(context, earlier);
   const { namespace, release, timeoutSeconds } = targetFlags;
   const { access } = resolved;
   const exec = createExec();
-  const onStderrLine = (line: string) => say(`${line}\n`);
+  const onStderrLine = (line: string) => showOnStderr(`${line}\n`);
   const api = openApi(access, { kubectl, exec, env, onStderrLine });
   const forget = cleanup.add(() => void api.close());
   const close = async () => {
@@ -67,7 +67,7 @@ export async function openSession(
     ]);
     signal.throwIfAborted();
     const target: Target = { ...named, server: access.server ?? 'unknown address', ...identity };
-    const noting = (writes: Writes): ReleaseDependencies => {
+    const noting = (writes: Writes): ReleaseWriter => {
       const noted = noteApiWrites(api, writes);
       const releases = openReleaseStorage(noted, helmDependencies);
       return {
@@ -104,7 +104,7 @@ export async function openSession(
  * @throws DeployError with all problems
  */
 async function findAccess(context: CommandContext, earlier: readonly Problem[]) {
-  const { flags, env, homeDirectory, say } = context;
+  const { flags, env, homeDirectory, showOnStderr } = context;
   const targetFlags = readTargetFlags(flags, context.invocation);
   const problems = [...earlier, ...targetFlags.problems];
   const [helm, kubectl] = [findProgram('helm', env), findProgram('kubectl', env)];
@@ -128,7 +128,7 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
       ...unfit,
       ...missing,
     ]);
-  if (resolved.notice) say(`${resolved.notice}\n`);
+  if (resolved.notice) showOnStderr(`${resolved.notice}\n`);
   return { targetFlags, helmPath: helm.path, kubectl: kubectl.path, resolved };
 }
 

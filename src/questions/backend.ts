@@ -41,7 +41,7 @@ export const backendQuestions: readonly Question[] = [
       'storage-size',
       'persistence',
     ],
-    judgedBy: ['XV-203', 'XV-204', 'XV-401'],
+    checkedBy: ['XV-203', 'XV-204', 'XV-401'],
     read: ({ dispatch }) => dispatch.backend,
     write: (answer) => ({ dispatch: { backend: answer } }),
   }),
@@ -56,7 +56,7 @@ export const backendQuestions: readonly Question[] = [
     when: (values) => scalerOf(values) === undefined,
     needs: ['nodes'],
     options: ({ values }) => counts(values),
-    judgedBy: ['XV-203', 'XV-205'],
+    checkedBy: ['XV-203', 'XV-205'],
     suggest: ({ values: { dispatch }, given, facts }) => {
       // Assume three nodes if the cluster has none yet: an autoscaler will add them.
       const nodes = knownFact(facts, 'nodes')?.total || 3;

@@ -26,7 +26,7 @@ export const meshQuestions: readonly Question[] = [
         description: 'encrypted, with retries only where safe',
       },
     ],
-    judgedBy: ['XV-501', 'XV-502', 'XV-520', 'XV-540', 'XV-541'],
+    checkedBy: ['XV-501', 'XV-502', 'XV-520', 'XV-540', 'XV-541'],
     read: ({ serviceMesh: { enabled, provider } }) => (enabled ? provider || undefined : 'none'),
     write: (answer) =>
       answer === 'none'
@@ -48,7 +48,7 @@ export const meshQuestions: readonly Question[] = [
         description: 'no sidecars; retries and timeouts need a waypoint',
       },
     ],
-    judgedBy: ['XV-503'],
+    checkedBy: ['XV-503'],
     read: ({ serviceMesh: { istio } }) => (istio.ambient.enabled ? 'ambient' : 'sidecar'),
     write: (answer) => ({
       serviceMesh: {
@@ -69,7 +69,7 @@ export const meshQuestions: readonly Question[] = [
     when: (values) => isIstio(values) && !values.serviceMesh.istio.ambient.enabled,
     needs: ['istio'],
     options: revisionOptions,
-    judgedBy: ['XV-502'],
+    checkedBy: ['XV-502'],
     suggest: suggestRevision,
     read: ({ serviceMesh }) => serviceMesh.istio.injection.revision,
     write: (answer) =>

@@ -20,7 +20,7 @@ export const networkQuestions: readonly Question[] = [
       `only ${words(dispatch.backend === 'raft' && 'the other replicas', metrics.enabled && 'Prometheus', 'the namespaces that you name')}`,
     no: 'anything in the cluster may connect',
     followedBy: ['api-clients'],
-    judgedBy: ['XV-710'],
+    checkedBy: ['XV-710'],
     read: ({ networkPolicy }) => networkPolicy.enabled,
     write: (enabled) => ({ networkPolicy: { enabled } }),
   }),
@@ -66,7 +66,7 @@ export const networkQuestions: readonly Question[] = [
       { value: 'node-port', label: 'Node port', description: 'a port on each node, unencrypted' },
     ],
     followedBy: ['ingress-host', 'ingress-class', 'ingress-tls-secret', 'gateway', 'gateway-host'],
-    judgedBy: ['XV-704'],
+    checkedBy: ['XV-704'],
     read: readExposure,
     write: (answer) => ({
       ingress: { enabled: answer === 'ingress' },

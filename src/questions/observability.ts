@@ -21,7 +21,7 @@ export const observabilityQuestions: readonly Question[] = [
     help: 'a port for Prometheus; alerts and scaling by workflow runs need it',
     yes: 'a port for Prometheus on the pods and the Service',
     no: (values) => `none; ${whatNeeds(values)} them`,
-    judgedBy: ['XV-604', 'XV-605'],
+    checkedBy: ['XV-604', 'XV-605'],
     read: ({ metrics }) => metrics.enabled,
     write: (enabled) => ({ metrics: { enabled } }),
   }),
@@ -34,7 +34,7 @@ export const observabilityQuestions: readonly Question[] = [
     yes: 'a ServiceMonitor for the API port, where XERV 0.1.0 serves them',
     no: 'not collected unless your Prometheus is configured to',
     when: ({ metrics }) => metrics.enabled,
-    judgedBy: ['XV-601'],
+    checkedBy: ['XV-601'],
     read: ({ metrics }) => metrics.serviceMonitor.enabled,
     write: (enabled) => ({
       // XERV 0.1.0 does not listen on the metrics port (XV-606).
@@ -50,7 +50,7 @@ export const observabilityQuestions: readonly Question[] = [
     yes: 'on errors, long queues, slow workflow runs and missing pods',
     no: 'none',
     when: ({ metrics }) => metrics.enabled,
-    judgedBy: ['XV-601'],
+    checkedBy: ['XV-601'],
     read: (values) => values.monitoring.alerts.enabled,
     write: (enabled) => monitoring({ alerts: { enabled } }),
   }),

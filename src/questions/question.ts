@@ -84,7 +84,7 @@ export interface Question {
    * They must not need rendered objects. A check that fails with every option is not about this
    * question.
    */
-  readonly judgedBy?: readonly string[];
+  readonly checkedBy?: readonly string[];
   /**
    * The preselected answer for a new release. Undefined if the user already answered or the chart
    * computes the value. Computed again when the facts change. For an existing release the live

@@ -44,7 +44,7 @@ export const scalingQuestions: readonly Question[] = [
       },
     ],
     followedBy: ['min-replicas', 'max-replicas'],
-    judgedBy: ['XV-203', 'XV-401', 'XV-404', 'XV-405', 'XV-406', 'XV-409', 'XV-410'],
+    checkedBy: ['XV-203', 'XV-401', 'XV-404', 'XV-405', 'XV-406', 'XV-409', 'XV-410'],
     read: ({ keda, autoscaling }) => (keda.enabled ? 'keda' : autoscaling.enabled ? 'hpa' : 'none'),
     write: (answer) => ({
       autoscaling: { enabled: answer === 'hpa' },
@@ -65,7 +65,7 @@ export const scalingQuestions: readonly Question[] = [
         plainOption(String(count), minimumHints[count] ?? `${count} are always up`),
       ),
     implied: { by: 'autoscaling', answer: startingMinimum },
-    judgedBy: ['XV-204', 'XV-403'],
+    checkedBy: ['XV-204', 'XV-403'],
     read: (values) =>
       String(values.keda.enabled ? values.keda.minReplicaCount : values.autoscaling.minReplicas),
     write: (answer) =>
@@ -97,7 +97,7 @@ export const scalingQuestions: readonly Question[] = [
         .map((count) => plainOption(String(count), ''));
     },
     implied: { by: 'autoscaling', answer: startingMaximum },
-    judgedBy: ['XV-203', 'XV-403', 'XV-411'],
+    checkedBy: ['XV-203', 'XV-403', 'XV-411'],
     read: (values) =>
       String(values.keda.enabled ? values.keda.maxReplicaCount : values.autoscaling.maxReplicas),
     write: (answer) =>
@@ -119,7 +119,7 @@ export const scalingQuestions: readonly Question[] = [
       plainOption('60', 'earlier, with room for load spikes'),
       plainOption('80', 'later, with fewer pods'),
     ],
-    judgedBy: ['XV-404', 'XV-410', 'XV-420'],
+    checkedBy: ['XV-404', 'XV-410', 'XV-420'],
     read: ({ autoscaling }) => String(autoscaling.targetCPUUtilizationPercentage || 0),
     write: (answer) =>
       /^(0|[1-9]\d{0,2})$/.test(answer)
@@ -143,7 +143,7 @@ export const scalingQuestions: readonly Question[] = [
         description: 'without a restart where possible; needs Kubernetes 1.33',
       },
     ],
-    judgedBy: ['XV-410', 'XV-415', 'XV-416', 'XV-417', 'XV-420'],
+    checkedBy: ['XV-410', 'XV-415', 'XV-416', 'XV-417', 'XV-420'],
     read: ({ vpa: { enabled, updateMode } }) => {
       if (!enabled) return 'none';
       const mode = updateMode === 'Auto' ? 'Recreate' : updateMode;

@@ -32,7 +32,7 @@ export const storageQuestions: readonly Question[] = [
     title: 'How large should each volume be?',
     help: "size of each of raft's volumes; many classes can grow, none can shrink",
     when: isRaft,
-    judgedBy: ['XV-307'],
+    checkedBy: ['XV-307'],
     read: ({ storage }) => String(storage.size),
     write: (size) => ({ storage: { size } }),
   }),
@@ -66,7 +66,7 @@ export const storageQuestions: readonly Question[] = [
     title: 'How large should the volume be?',
     help: 'size of that volume; many classes can grow, none can shrink',
     when: (values) => isKept(values) && !values.persistence.existingClaim,
-    judgedBy: ['XV-307'],
+    checkedBy: ['XV-307'],
     read: ({ persistence }) => String(persistence.size),
     write: (size) => ({ persistence: { size } }),
   }),
@@ -74,7 +74,7 @@ export const storageQuestions: readonly Question[] = [
 
 type StorageParts = Pick<
   Question,
-  'id' | 'short' | 'title' | 'help' | 'when' | 'judgedBy' | 'read'
+  'id' | 'short' | 'title' | 'help' | 'when' | 'checkedBy' | 'read'
 > & {
   readonly write: (answer: string) => Tree;
 };

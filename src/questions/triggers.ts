@@ -44,7 +44,7 @@ export const triggerQuestions: readonly Question[] = [
     help: `what keda scales on: ${names.join(', ')}`,
     when: isKeda,
     options: triggerOptions,
-    judgedBy: ['XV-404', 'XV-409', 'XV-410', 'XV-420', 'XV-605'],
+    checkedBy: ['XV-404', 'XV-409', 'XV-410', 'XV-420', 'XV-605'],
     suggest: ({ values: { dispatch, image }, given }) => {
       if (isGiven(given, 'keda', 'triggers')) return undefined;
       if (dispatch.backend === 'memory' || !hasFeature('sharedQueue', image)) return 'cpu';

@@ -50,7 +50,7 @@ export interface ReleaseReader {
 /**
  * Everything needed to change a release. A session provides it only after the user has confirmed.
  */
-export interface ReleaseDependencies extends ReleaseReader {
+export interface ReleaseWriter extends ReleaseReader {
   readonly api: Api;
   readonly helm: Helm;
   readonly releases: ReleaseStorage;
@@ -93,7 +93,7 @@ export interface ChangePlan {
 }
 
 /** An install or upgrade. `helm template` renders its manifest for this cluster. */
-export interface ApplyPlan extends ChangePlan {
+export interface InstallPlan extends ChangePlan {
   readonly action: 'install' | 'upgrade';
   readonly chart: Chart;
   /** Values for helm: every layer except the chart's defaults, without secrets. */
@@ -110,7 +110,7 @@ export interface RollbackPlan extends ChangePlan {
   /** Whether helm's record of the revision lacks the number of pods, which the manifest has. */
   readonly lacksReplicas?: boolean;
   /** Set if its values are not quite those of the revision: then helm applies them as an upgrade. */
-  readonly changed?: Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
+  readonly changed?: Pick<InstallPlan, 'chart' | 'values' | 'description'>;
 }
 
 /** A restart of the pods, without helm. */

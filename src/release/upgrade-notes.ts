@@ -1,5 +1,5 @@
 import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' };
-import { isNewerChart } from '../base/bundled-chart.ts';
+import { isNewer } from '../base/bundled-chart.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import { areEqual, getNode, type Node, type Tree } from '../values/tree.ts';
@@ -53,7 +53,7 @@ export function notesBetween(
   const comes = ({ of, version }: CarriedNote): boolean => {
     const [before, after] = versions[of];
     if (!before || !after) return false;
-    return isNewerChart(version, before) && !isNewerChart(version, after);
+    return isNewer(version, before) && !isNewer(version, after);
   };
   // The values must match before and after: what this change itself turns on or off is not news.
   const isFor = ({ when = {} }: CarriedNote): boolean =>
@@ -73,7 +73,7 @@ export function notesBetween(
     .map(({ of, version, note }) => ({ of, version, note }));
   const [before, after] = versions.server;
   const isUndescribed =
-    before && after && isNewerChart(after, before) && !found.some(({ of }) => of === 'server');
+    before && after && isNewer(after, before) && !found.some(({ of }) => of === 'server');
   return isUndescribed ? [...found, undescribed(after)] : found;
 }
 

@@ -13,7 +13,7 @@ import { createReporter, reportAll, showReview } from './report.ts';
 import { reviewLines } from './review.ts';
 
 /** Shows a plan, asks for consent and applies it. The session stays open. */
-export async function applyPlan(context: CommandContext, plan: Plan): Promise<ExitCode> {
+export async function confirmAndApply(context: CommandContext, plan: Plan): Promise<ExitCode> {
   const { session, findings, preview } = plan;
   const reporter = createReporter(context);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);

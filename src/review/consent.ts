@@ -10,7 +10,7 @@ import { type PlannedEffects, typedNameFor } from '../plan/typed-name.ts';
 import type { Action } from '../release/events.ts';
 import type { Target } from '../release/target.ts';
 
-/** Only code that asked the user may use it: `askToChange`, `repairRelease`, and the wizard after its review. */
+/** Only code that asked the user may use it: `askToChange`, `offerRepair`, and the wizard after its review. */
 export const consentGiven = {} as Consent;
 
 /**

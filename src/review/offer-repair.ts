@@ -21,7 +21,7 @@ export function isOnlyRecord(findings: readonly Finding[]): boolean {
  * @returns whether the record was repaired
  * @throws DeployError (3) if the repair fails
  */
-export async function repairRelease(
+export async function offerRepair(
   context: CommandContext,
   session: Session,
   action: Action,

@@ -10,20 +10,20 @@ import { formatLines } from '../plain/line.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
-import { isOnlyRecord, repairRelease } from './offer-repair.ts';
+import { isOnlyRecord, offerRepair } from './offer-repair.ts';
 import { findingLines } from './review.ts';
 
 /**
  * Makes a command's plan. If a damaged record or manual changes stop it, asks the user and plans again.
  * @throws DeployError (3) with the checks that still fail
  */
-export async function settlePlan(
+export async function planWithPrompts(
   context: CommandContext,
   make: (manualChanges: ManualChoice | undefined) => Promise<Plan>,
 ): Promise<Plan> {
   const flagged = readManualChoice(context.flags);
   let plan = await make(flagged);
-  if (isOnlyRecord(plan.findings) && (await repairRelease(context, plan.session, plan.action)))
+  if (isOnlyRecord(plan.findings) && (await offerRepair(context, plan.session, plan.action)))
     plan = await make(flagged);
   const answered = await askAboutManualChanges(context, plan.findings);
   if (answered) plan = await make(answered);

@@ -12,7 +12,7 @@ import type { Target } from '../release/target.ts';
  */
 export function createReporter(context: CommandContext): Reporter {
   if (wantsJson(context)) return createJsonReporter(context.print);
-  const write = context.flags.text('values-out') === '-' ? context.say : context.show;
+  const write = context.flags.text('values-out') === '-' ? context.showOnStderr : context.show;
   return createTextReporter(write, context.palette);
 }
 
@@ -23,8 +23,8 @@ export function showReview(
   target: Target,
   lines: readonly Line[],
 ): void {
-  const { flags, palette, show, say } = context;
-  const write = flags.text('values-out') === '-' ? say : show;
+  const { flags, palette, show, showOnStderr } = context;
+  const write = flags.text('values-out') === '-' ? showOnStderr : show;
   const heading = palette.strong(`XERV ${action}: ${describeTarget(target)}`);
   const shown = [heading, '', ...formatLines(lines, palette), ''];
   write(`${shown.join('\n')}\n`);

@@ -1,6 +1,6 @@
 import { useWindowSize } from 'ink';
 import { useContext, useState } from 'react';
-import { foldRows } from '../plain/wrap.ts';
+import { wrapRows } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
 import type { Reply } from '../wizard/ui.ts';
 import { Look } from './Look.ts';
@@ -47,7 +47,7 @@ export function Reader({ title, text, onReply }: ReaderProps) {
 /** Each line takes one row. */
 function breakLines(text: string, width: number, shell: Shell): readonly string[] {
   const row = new RegExp(`.{1,${width}}`, 'gu');
-  return foldRows(text, width, shell)
+  return wrapRows(text, width, shell)
     .split('\n')
     .flatMap((line) => line.match(row) ?? ['']);
 }

@@ -8,7 +8,7 @@ import { originOf } from '../values/layers.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
 import { whyBlocked } from './blocked-options.ts';
-import { judgeOptions } from './check-options.ts';
+import { checkOptions } from './check-options.ts';
 import { checkAgain, checkAgainKey } from './connect.ts';
 import { act, actionsFor, isFixedByKey } from './fixes.ts';
 import { categories, type Decision, dependentIds, listsNames, selectedOption } from './path.ts';
@@ -60,7 +60,7 @@ export async function askOption(
     const unanswered = withoutAnswers(now, [question.id]);
     const start = selectedOption(options, currentValues(unanswered));
     const typed = !selected && standing ? answerOf(question, values.values) : undefined;
-    const findFailures = judgeOptions(now, categories[decision.section]);
+    const findFailures = checkOptions(now, categories[decision.section]);
     let failed: readonly Finding[] = [];
     const reply = await now.ui.choose({
       title: decision.title,

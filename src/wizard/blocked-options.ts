@@ -23,7 +23,9 @@ export async function failuresWith(
   state: WizardState,
   answers: DecisionOption['answers'],
 ): Promise<readonly Finding[]> {
-  const ids = questions.filter(({ id }) => id in answers).flatMap(({ judgedBy = [] }) => judgedBy);
+  const ids = questions
+    .filter(({ id }) => id in answers)
+    .flatMap(({ checkedBy = [] }) => checkedBy);
   if (ids.length === 0) return [];
   const { values, effective, given } = currentValues(withAnswers(state, answers));
   const { live } = knownOf(state);

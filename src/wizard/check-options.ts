@@ -2,7 +2,7 @@ import { DeployError } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Category, Finding } from '../checks/types.ts';
 import { endingWith } from '../facts/reads.ts';
-import { checksFor, judge } from '../plan/check-draft.ts';
+import { checkDraft, checksFor } from '../plan/check-draft.ts';
 import { makeDraft } from '../plan/draft.ts';
 import { type LiveState, readLiveState } from '../plan/live-state.ts';
 import { contextFor } from './context-for.ts';
@@ -13,7 +13,7 @@ import type { WizardState } from './state.ts';
 type FindFailures = (withOption: WizardState, signal: AbortSignal) => Promise<readonly Finding[]>;
 
 /** Judges the options of one screen. They share what they read; the next screen reads anew. */
-export function judgeOptions(
+export function checkOptions(
   { context, cluster, choices }: WizardState,
   categories: readonly Category[],
 ): FindFailures {
@@ -30,7 +30,7 @@ export function judgeOptions(
       const checks = checksFor(draft.chart).filter(
         ({ id, category }) => categories.includes(category) && !(id in choices.skips),
       );
-      const { findings } = await judge(here, draft, 'install', { dryRun: false, checks });
+      const { findings } = await checkDraft(here, draft, 'install', { dryRun: false, checks });
       return byCause(findings).filter(({ status }) => status === 'fail');
     } catch (error) {
       // The review reports problems of the values as a whole.

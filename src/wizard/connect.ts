@@ -8,7 +8,7 @@ import { persistentVolumeClaim } from '../cluster/objects/objects.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readFacts } from '../facts/facts.ts';
-import { subjectOf } from '../facts/read-scope.ts';
+import { readScopeOf } from '../facts/read-scope.ts';
 import { openCluster } from '../facts/reads.ts';
 import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
@@ -41,8 +41,8 @@ export async function connect(
   for (;;) {
     const { choices } = now;
     const name = choices.context ?? currentContext(context);
-    const result = await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (say) =>
-      connectTo({ ...contextFor(context, choices), say }, mayOffer).catch(problemsOf),
+    const result = await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (showOnStderr) =>
+      connectTo({ ...contextFor(context, choices), showOnStderr }, mayOffer).catch(problemsOf),
     );
     if ('session' in result) {
       await state.cluster?.session.close();
@@ -196,7 +196,7 @@ async function countVolumes(
 }
 
 async function readCluster({ target }: Session, api: ReadApi, signal: AbortSignal) {
-  const subject = subjectOf({ target, objects: [], effective: {} });
+  const subject = readScopeOf({ target, objects: [], effective: {} });
   const reads = openCluster({ api, subject, signal });
   const needed = questions.flatMap(({ needs = [] }) => needs);
   return { reads, facts: await readFacts(reads, ['server', ...needed]) };

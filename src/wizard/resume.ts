@@ -26,7 +26,7 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
     });
   });
   if (!kept) {
-    context.say('There is no session to resume: starting over.\n');
+    context.showOnStderr('There is no session to resume: starting over.\n');
     return start;
   }
   const startsAnew = given.presets.length > 0 || given.files.length > 0 || given.resetValues;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { anyObject } from '../../src/cluster/objects/objects.ts';
 import { typedNameFor } from '../../src/plan/typed-name.ts';
-import type { ReleaseDependencies } from '../../src/release/types.ts';
+import type { ReleaseWriter } from '../../src/release/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import {
   describeCluster,
@@ -33,7 +33,7 @@ describeCluster('rollback', (cluster) => {
 
   /** A change that fails after helm has ended. */
   async function failChange(
-    deps: ReleaseDependencies,
+    deps: ReleaseWriter,
     target: ReturnType<typeof targetOf>,
     values: Tree,
   ) {
@@ -46,7 +46,7 @@ describeCluster('rollback', (cluster) => {
   }
 
   /** Makes helm itself fail at a Service of that type. */
-  async function forbidLoadBalancers(deps: ReleaseDependencies, namespace: string) {
+  async function forbidLoadBalancers(deps: ReleaseWriter, namespace: string) {
     await deps.api.post(
       `/api/v1/namespaces/${namespace}/resourcequotas`,
       {
@@ -86,7 +86,7 @@ describeCluster('rollback', (cluster) => {
   });
 
   /** To the last revision that ran. */
-  async function goBack(deps: ReleaseDependencies, target: ReturnType<typeof targetOf>) {
+  async function goBack(deps: ReleaseWriter, target: ReturnType<typeof targetOf>) {
     const plan = await planRollback(deps, target);
     const { events } = await run(applyRelease(deps, plan, new AbortController().signal));
     return { plan, events };

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { planUninstall } from '../../src/apply/uninstall/plan-uninstall.ts';
 import { uninstallRelease } from '../../src/apply/uninstall/uninstall.ts';
-import type { ReleaseDependencies } from '../../src/release/types.ts';
+import type { ReleaseWriter } from '../../src/release/types.ts';
 import {
   describeCluster,
   eventually,
@@ -27,7 +27,7 @@ describeCluster('PVCs that are created while an uninstall deletes the data', (cl
   const never = new AbortController().signal;
 
   /** Acts as soon as PVC `data-xerv-0` is gone, before the uninstall learns of it. */
-  function onceGone(deps: ReleaseDependencies, act: () => Promise<void>): ReleaseDependencies {
+  function onceGone(deps: ReleaseWriter, act: () => Promise<void>): ReleaseWriter {
     let isDone = false;
     const get: typeof deps.api.get = async (path, ...rest) => {
       const answer = await deps.api.get(path, ...rest);

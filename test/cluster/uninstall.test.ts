@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { planUninstall } from '../../src/apply/uninstall/plan-uninstall.ts';
 import { uninstallRelease } from '../../src/apply/uninstall/uninstall.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
-import type { ReleaseDependencies } from '../../src/release/types.ts';
+import type { ReleaseWriter } from '../../src/release/types.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { apply } from '../support/pods.ts';
 import {
@@ -23,7 +23,7 @@ describeCluster('uninstall', (cluster) => {
   const never = new AbortController().signal;
 
   const uninstall = async (
-    deps: ReleaseDependencies,
+    deps: ReleaseWriter,
     target: ReturnType<typeof targetOf>,
     options: { deleteData: boolean; timeoutSeconds?: number },
   ) => {

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -29,7 +30,9 @@ export async function recordOffered(
   place: Workplace,
   source: string,
 ): Promise<Record<string, unknown>> {
-  const contents = ['cli/command-table', 'cli/flag-table', 'exit-codes']
+  // Up to 0.3.0, the exit codes stood directly in src.
+  const contents = ['cli/command-table', 'cli/flag-table', 'base/exit-codes', 'exit-codes']
+    .filter((name) => existsSync(`${source}/src/${name}.ts`))
     .map((name) => `export * from './src/${name}.ts';`)
     .join('');
   const tables: Tables = await importBundled({ stdin: { contents, resolveDir: source } });

@@ -4,8 +4,8 @@ import { applyChanges } from '../../src/checks/fixes.ts';
 import { runCheck as run } from '../../src/checks/run.ts';
 import type { CheckId, Verdict } from '../../src/checks/types.ts';
 import { createApi } from '../../src/cluster/api/api.ts';
-import type { Deployment } from '../../src/facts/check-input.ts';
-import { subjectOf } from '../../src/facts/read-scope.ts';
+import type { CheckInput } from '../../src/facts/check-input.ts';
+import { readScopeOf } from '../../src/facts/read-scope.ts';
 import { type Cluster, known, openCluster, savedCluster } from '../../src/facts/reads.ts';
 import { typedValues } from '../../src/values/chart-values.ts';
 import { coalesce } from '../../src/values/merge.ts';
@@ -26,10 +26,10 @@ export interface CheckSituation {
   readonly answers?: Readonly<Record<string, object | number>>;
   /** Parts that could not be seen. */
   readonly unknown?: readonly FactName[];
-  readonly objects?: Deployment['objects'];
+  readonly objects?: CheckInput['objects'];
   readonly live?: Tree;
-  readonly action?: Deployment['action'];
-  readonly target?: Partial<Deployment['target']>;
+  readonly action?: CheckInput['action'];
+  readonly target?: Partial<CheckInput['target']>;
   readonly helm?: string;
 }
 
@@ -41,7 +41,7 @@ export function checkInput({
   action = live ? 'upgrade' : 'install',
   target = {},
   helm = '4.1.4',
-}: CheckSituation): Deployment {
+}: CheckSituation): CheckInput {
   const effective = coalesce(z.parse(valuesSchema, {}) as Tree, values);
   // Throws where a test gives what the chart refuses.
   z.parse(valuesSchema, effective);
@@ -74,7 +74,7 @@ export function clusterOf(situation: CheckSituation): Cluster {
   });
   const { ask } = openCluster({
     api: createApi(transport, 1_000),
-    subject: subjectOf(checkInput(situation)),
+    subject: readScopeOf(checkInput(situation)),
     signal: new AbortController().signal,
   });
   return { ...saved, ask };

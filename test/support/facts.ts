@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest';
 import { openApi } from '../../src/cluster/api/connection.ts';
 import { createExec } from '../../src/cluster/process/exec.ts';
 import type { Api } from '../../src/cluster/types.ts';
-import type { Subject } from '../../src/facts/read-scope.ts';
+import type { ReadScope } from '../../src/facts/read-scope.ts';
 import { openCluster } from '../../src/facts/reads.ts';
 import { scheduledWorkloads } from '../../src/facts/scheduling/workloads.ts';
 import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
@@ -15,7 +15,7 @@ export const makeWorkloads = (options: WorkloadOptions = {}) =>
   scheduledWorkloads([makeWorkload({ requests: { cpu: '100m', memory: '256Mi' }, ...options })]);
 
 /** A release of one small pod, of which nothing is there yet. */
-export function makeSubject(parts: Partial<Subject> = {}): Subject {
+export function makeSubject(parts: Partial<ReadScope> = {}): ReadScope {
   return {
     namespace: 'xerv',
     release: 'xerv',
@@ -71,7 +71,7 @@ export const gatheredParts = (Object.keys(reads) as FactName[]).filter((name) =>
 export async function seeFacts<Name extends FactName>(
   cluster: SharedCluster,
   names: readonly Name[],
-  { subject = makeSubject(), ...options }: ConnectOptions & { readonly subject?: Subject } = {},
+  { subject = makeSubject(), ...options }: ConnectOptions & { readonly subject?: ReadScope } = {},
 ): Promise<Required<Pick<ClusterFacts, Name>>> {
   const api = await connectAs(cluster, options);
   const { signal } = new AbortController();

@@ -1,8 +1,8 @@
 import { catalogue } from '../../src/checks/catalogue.ts';
 import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding } from '../../src/checks/types.ts';
-import type { Deployment } from '../../src/facts/check-input.ts';
-import { subjectOf } from '../../src/facts/read-scope.ts';
+import type { CheckInput } from '../../src/facts/check-input.ts';
+import { readScopeOf } from '../../src/facts/read-scope.ts';
 import { openCluster } from '../../src/facts/reads.ts';
 import { recordProblems } from '../../src/plan/record-problems.ts';
 import type { TargetState } from '../../src/release/record/target-state.ts';
@@ -34,7 +34,7 @@ export const liveChecks: readonly CheckId[] = [
 export async function runLiveChecks(
   deps: Pick<ReleaseReader, 'api' | 'releases' | 'now' | 'contextNamespace'>,
   state: TargetState,
-  deployment: Deployment & { readonly target: Target },
+  deployment: CheckInput & { readonly target: Target },
   wanted: 'install' | 'upgrade' = 'install',
   tried?: FactValue<'dryRun'>,
 ): Promise<readonly Finding[]> {
@@ -43,7 +43,7 @@ export async function runLiveChecks(
   const { target, objects } = deployment;
   const record = { target, action: wanted, state, chartName: 'xerv', objects };
   const cluster = openCluster(
-    { api, subject: subjectOf(deployment), signal },
+    { api, subject: readScopeOf(deployment), signal },
     { dryRun: async () => tried, releaseRecord: () => recordProblems(deps, record, signal) },
   );
   const found = await runChecks(

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Finding } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
-import { subjectOf } from '../../src/facts/read-scope.ts';
+import { readScopeOf } from '../../src/facts/read-scope.ts';
 import { known, openCluster } from '../../src/facts/reads.ts';
 import { dryRunObjects } from '../../src/plan/dry-run/dry-run.ts';
 import { isInstalled } from '../../src/release/record/release-state.ts';
@@ -67,7 +67,7 @@ export async function record(
   const live = newest?.values as Tree | undefined;
   const look = (names: readonly FactName[], objects: ReturnType<typeof parseManifest>) => {
     const { effective } = checkInput({ values, objects });
-    const subject = subjectOf({ target, objects, effective });
+    const subject = readScopeOf({ target, objects, effective });
     return readFacts(openCluster({ api: deps.api, subject, signal }), names);
   };
   const first = await look(['server', 'apis'], []);

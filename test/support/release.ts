@@ -32,7 +32,7 @@ import { lastWorkingRevision } from '../../src/release/record/working-revisions.
 import type { Graces } from '../../src/release/rollout/causes/possible-cause.ts';
 import { expectedSeconds } from '../../src/release/rollout/expected-seconds.ts';
 import type { Target } from '../../src/release/target.ts';
-import type { ApplyPlan, ReleaseDependencies } from '../../src/release/types.ts';
+import type { InstallPlan, ReleaseWriter } from '../../src/release/types.ts';
 import { claimsToProtect } from '../../src/release/volumes/claims.ts';
 import type { PendingSecret } from '../../src/values/secrets.ts';
 import type { Tree } from '../../src/values/tree.ts';
@@ -52,7 +52,7 @@ export interface DependencyOptions {
 export async function openDependencies(
   cluster: SharedCluster,
   { user = 'admin', helm = 'helm4' }: DependencyOptions = {},
-): Promise<ReleaseDependencies> {
+): Promise<ReleaseWriter> {
   // kubectl and helm keep caches at home, which without HOME is the working directory.
   const env = { PATH: process.env.PATH, HOME: tmpdir() };
   const exec = createExec();
@@ -95,9 +95,9 @@ export interface PlanOptions {
   readonly createNamespace?: boolean;
   readonly pending?: readonly PendingSecret[];
   /** Those of an earlier plan, which the values name. */
-  readonly secrets?: ApplyPlan['secrets'];
+  readonly secrets?: InstallPlan['secrets'];
   readonly timeoutSeconds?: number;
-  readonly valuesFile?: ApplyPlan['valuesFile'];
+  readonly valuesFile?: InstallPlan['valuesFile'];
 }
 
 /** Short ones, where a test need not wait as long as a user would want it to. */
@@ -115,10 +115,10 @@ export const shortGraces: Graces = {
 
 /** What the commands do before consent: looks at what is live, renders and plans. */
 export async function makePlan(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   target: Target,
   options: PlanOptions = {},
-): Promise<Extract<SteppedPlan, ApplyPlan>> {
+): Promise<Extract<SteppedPlan, InstallPlan>> {
   const { chart = bundledChart, pending = [] } = options;
   const state = await readTargetState(deps, target);
   if (state.problems.length > 0) throw new Error(state.problems[0]?.message);
@@ -142,7 +142,7 @@ export async function makePlan(
   });
   if (!rendered.ok) throw new Error(rendered.failure.detail);
   const objects = parseManifest(rendered.value);
-  const plan: ApplyPlan = {
+  const plan: InstallPlan = {
     action: live ? 'upgrade' : 'install',
     target,
     chart: { reference: chart, bundled: chart === bundledChart },
@@ -171,7 +171,7 @@ export async function makePlan(
 
 /** Plans a rollback as the command does, with a values file in a folder of its own. */
 export async function planRollback(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   target: Target,
   revision?: number,
 ): Promise<Plan> {
@@ -220,7 +220,7 @@ export async function runHelm(
 
 /** Installs with the program's own parts, and expects it to end well. */
 export async function install(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   target: Target,
   options: PlanOptions = {},
 ): Promise<readonly ReleaseEvent[]> {

@@ -6,7 +6,7 @@ import { writeFileAtomically } from '../../files/write-file.ts';
 import { fileOf, readPipeline } from '../../release/pipelines/forgotten.ts';
 import { processOf, type SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { ForgottenPipelines } from '../../release/preview.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 
 const forgets = 'XERV forgets it when the pod stops.';
 
@@ -16,7 +16,7 @@ const forgets = 'XERV forgets it when the pod stops.';
  * @returns all of them, or why one could not be saved
  */
 export async function savePipelines(
-  { cleanup, ...access }: Pick<ReleaseDependencies, 'api' | 'runInPod' | 'cleanup'>,
+  { cleanup, ...access }: Pick<ReleaseWriter, 'api' | 'runInPod' | 'cleanup'>,
   namespace: string,
   pipelines: ForgottenPipelines['pipelines'],
   earlier: readonly SavedPipeline[] = [],

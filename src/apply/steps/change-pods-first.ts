@@ -4,10 +4,10 @@ import { changesPods, type PlannedObject } from '../../release/preview.ts';
 import { getNode, setNode } from '../../values/tree.ts';
 import { dropEarlyNote, noteChange } from './note-change.ts';
 import { applyWithHelm } from './run-helm.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 interface GrowthInput {
-  readonly plan: Change['plan'];
+  readonly plan: StepContext['plan'];
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
@@ -45,7 +45,7 @@ function keepsOthersAway(running: Workload | undefined): boolean {
 
 /** Runs helm with everything that changes but the number of pods. */
 export async function changePodsFirst(
-  change: Change,
+  change: StepContext,
   replicas: number,
 ): Promise<StepEnd | undefined> {
   const { plan, done } = change;

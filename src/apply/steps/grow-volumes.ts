@@ -17,7 +17,7 @@ import { ownFields } from '../field-manager.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import { restartPod } from './restart-pods.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 /** A StatefulSet's PVC that is smaller than in the manifest. */
 interface SmallClaim {
@@ -26,7 +26,7 @@ interface SmallClaim {
 }
 
 /** Requests larger volumes for PVCs that have not requested them yet. */
-export async function growVolumes(change: Change): Promise<StepEnd | undefined> {
+export async function growVolumes(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   const small = await findSmall(change, ({ spec }) => spec.resources.requests.storage);
   if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
@@ -56,7 +56,7 @@ const pauseMilliseconds = 1000;
  * PVC then stays at FileSystemResizePending, and we restart the pods one at a time.
  */
 export async function* awaitVolumes(
-  change: Change,
+  change: StepContext,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal } = change;
   const { namespace, release } = plan.target;
@@ -104,7 +104,7 @@ export async function* awaitVolumes(
 
 /** @param sizeOf reads the requested or the actual size of a PVC */
 async function findSmall(
-  { deps: { api }, plan }: Change,
+  { deps: { api }, plan }: StepContext,
   sizeOf: (claim: PersistentVolumeClaim) => string | number | undefined,
 ): Promise<ApiResult<SmallClaim[]>> {
   const small: SmallClaim[] = [];

@@ -9,7 +9,7 @@ import { anyObject, workload } from '../../cluster/objects/objects.ts';
 import { editObjects } from '../../release/record/stored-manifest.ts';
 import { freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 /** A workload whose number of replicas gets a new owner: helm or an autoscaler. */
 export type HandOver = ManifestWorkload & { readonly to: 'autoscaler' | 'helm' };
@@ -33,7 +33,7 @@ export function findHandOvers(
  * in helm's last manifest and not in the new one, helm removes it, and Kubernetes then sets
  * replicas to 1. So we first remove the field from helm's record, and its field manager.
  */
-export async function handOverReplicas(change: Change): Promise<StepEnd | undefined> {
+export async function handOverReplicas(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   const { live, target } = plan;
   if (!live) return undefined;
@@ -82,7 +82,7 @@ export function withReplicas(manifest: Manifest, count: number): Manifest {
 const autoscalers = ['HorizontalPodAutoscaler', 'ScaledObject'];
 
 /** Enters the number of pods into helm's record of the revision that a rollback restores. */
-export async function enterReplicas(change: Change): Promise<StepEnd | undefined> {
+export async function enterReplicas(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   if (plan.action !== 'rollback') return undefined;
   const { live, revision, manifest } = plan;
@@ -110,7 +110,7 @@ export function autoscalersForKeda(
 /**
  * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes that last.
  */
-export async function allowKeda(change: Change): Promise<StepEnd | undefined> {
+export async function allowKeda(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   const former = plan.live?.manifest.objects ?? [];
   for (const name of autoscalersForKeda(former, plan.manifest.objects)) {
@@ -131,7 +131,7 @@ export async function allowKeda(change: Change): Promise<StepEnd | undefined> {
  * Starts the first pod. KEDA may have scaled to zero, and a HorizontalPodAutoscaler never starts
  * from there.
  */
-export async function startFirstPods(change: Change): Promise<StepEnd | undefined> {
+export async function startFirstPods(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   for (const { kind, name } of workloadsOf(plan.manifest.objects)) {
     const path = `${collectionOf(kind, plan.target.namespace)}/${name}`;

@@ -20,7 +20,7 @@ import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { redeploy } from '../pipelines/redeploy.ts';
 import { removeFiles, savePipelines } from '../pipelines/save.ts';
-import type { Change, Step, StepEnd } from './step.ts';
+import type { Step, StepContext, StepEnd } from './step.ts';
 
 export interface PipelineInput {
   readonly forgotten: ForgottenPipelines | undefined;
@@ -64,7 +64,7 @@ export function pipelineSteps(
 }
 
 async function* saveAll(
-  { deps, plan: { target }, done }: Change,
+  { deps, plan: { target }, done }: StepContext,
   pipelines: ForgottenPipelines['pipelines'],
   earlier: readonly SavedPipeline[],
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
@@ -79,7 +79,7 @@ async function* saveAll(
   return undefined;
 }
 
-async function deployAgain({ deps, plan, done }: Change): Promise<StepEnd | undefined> {
+async function deployAgain({ deps, plan, done }: StepContext): Promise<StepEnd | undefined> {
   const { target } = plan;
   const { namespace } = target;
   const { saved = [] } = done.pipelines ?? {};
@@ -115,7 +115,7 @@ async function deployAgain({ deps, plan, done }: Change): Promise<StepEnd | unde
 /** However a change ends, it says where the pipelines are that XERV no longer has. */
 export async function withSavedPipelines(
   event: ReleaseEvent,
-  { deps, plan, done }: Change,
+  { deps, plan, done }: StepContext,
 ): Promise<ReleaseEvent> {
   if (event.type !== 'outcome' || !done.pipelines) return event;
   const { target, forgotten } = plan;

@@ -8,11 +8,11 @@ import {
   unfinishedChange,
 } from '../../release/record/unfinished-change.ts';
 import { giveUpFields, ownFields } from '../field-manager.ts';
-import type { Change } from './step.ts';
+import type { StepContext } from './step.ts';
 
 /** Notes an unfinished change. Without the note, the same command still finishes it. */
 export async function noteChange(
-  { deps: { api }, plan }: Pick<Change, 'deps' | 'plan'>,
+  { deps: { api }, plan }: Pick<StepContext, 'deps' | 'plan'>,
   wanted: UnfinishedChange,
   revision = plan.live?.revision,
 ): Promise<void> {
@@ -25,7 +25,7 @@ export async function noteChange(
 }
 
 /** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
-export async function dropEarlyNote({ deps, plan, done }: Change): Promise<void> {
+export async function dropEarlyNote({ deps, plan, done }: StepContext): Promise<void> {
   const [main] = workloadsOf(plan.manifest.objects);
   if (!main || !plan.live || done.halfway) return;
   const { namespace, name, revision } = plan.live;

@@ -10,13 +10,13 @@ import { giveUpFields, ownFields } from '../field-manager.ts';
 import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecrets } from '../secrets.ts';
 import { takeOver } from '../take-over.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 type Ended = Promise<StepEnd | undefined>;
 
 /** Ends the change with the API server's error. */
 export function stepFailure(
-  { deps: { access } }: Change,
+  { deps: { access } }: StepContext,
   failure: ApiFailure,
   doing: string,
 ): StepEnd {
@@ -27,7 +27,7 @@ export function stepFailure(
  * Creates the namespace ourselves: `helm --create-namespace` fails without permission to create
  * namespaces, even if the namespace exists.
  */
-export async function createNamespace(change: Change): Ended {
+export async function createNamespace(change: StepContext): Ended {
   const { deps, plan, done } = change;
   const name = plan.target.namespace;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
@@ -40,14 +40,14 @@ export async function createNamespace(change: Change): Ended {
 }
 
 /** Makes objects that no helm release manages part of this one. */
-export async function takeOverObjects(change: Change): Ended {
+export async function takeOverObjects(change: StepContext): Ended {
   const { deps, plan } = change;
   const taken = await takeOver(deps.api, plan.target, plan.manifest.objects);
   if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
   return undefined;
 }
 
-export async function removeCopiedRecord(change: Change): Ended {
+export async function removeCopiedRecord(change: StepContext): Ended {
   const { release: name, namespace } = change.plan.target;
   const removed = await change.deps.releases.forget({ name, namespace });
   return removed.ok
@@ -56,7 +56,7 @@ export async function removeCopiedRecord(change: Change): Ended {
 }
 
 /** Annotates PVCs that helm would otherwise delete. */
-export async function keepClaims(change: Change): Ended {
+export async function keepClaims(change: StepContext): Ended {
   const { deps, plan } = change;
   const claims = plan.claimsToKeep.join(', ');
   const kept = await keepOnUpgrade(deps.api, plan.target.namespace, plan.claimsToKeep);
@@ -69,7 +69,7 @@ export async function keepClaims(change: Change): Ended {
  * `rollingUpdate` settings that no field manager owns. A server-side apply (helm 4) keeps them, and
  * the server refuses them together with Recreate. This change alone replaces no pod.
  */
-export async function allowRecreate(change: Change): Ended {
+export async function allowRecreate(change: StepContext): Ended {
   const { deps, plan } = change;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
@@ -85,7 +85,7 @@ export async function allowRecreate(change: Change): Ended {
   return undefined;
 }
 
-export async function makeSecrets(change: Change): Ended {
+export async function makeSecrets(change: StepContext): Ended {
   const { deps, plan, done } = change;
   const secrets = await createSecrets(deps.api, plan.target, plan.secrets);
   if (!secrets.ok)
@@ -111,7 +111,7 @@ export function keptObjects(
  * 4).
  */
 export async function recordKeptObjects(
-  change: Change,
+  change: StepContext,
   kept: readonly string[],
 ): Promise<StepEnd | undefined> {
   const { deps, plan } = change;

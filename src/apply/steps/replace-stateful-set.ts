@@ -8,7 +8,7 @@ import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
 import { fieldManager, giveUpFields, ownFields } from '../field-manager.ts';
 import { untilUnowned } from '../keep-claims.ts';
 import { stepFailure } from './prepare.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 /** Without a schema: its defaults would change the pod template, and so restart the pods. */
 const anyTree = z.record(z.string(), z.unknown());
@@ -22,7 +22,7 @@ const deleteAttempts = 5;
  * Deletes StatefulSets whose immutable fields change, but keeps their pods and PVCs. helm creates
  * the StatefulSets again right after.
  */
-export async function replaceStatefulSets(change: Change): Promise<StepEnd | undefined> {
+export async function replaceStatefulSets(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan, done } = change;
   const { namespace } = plan.target;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
@@ -45,7 +45,7 @@ export async function replaceStatefulSets(change: Change): Promise<StepEnd | und
 
 /** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
 async function keepItsClaims(
-  { deps: { api, sleep }, plan }: Change,
+  { deps: { api, sleep }, plan }: StepContext,
   path: string,
   { metadata, spec }: Workload,
 ): Promise<ApiResult<void>> {
@@ -62,7 +62,7 @@ async function keepItsClaims(
 
 /** @param uid deletes only this StatefulSet, not a new one of the same name */
 async function removeWithoutPods(
-  { deps: { api, sleep } }: Change,
+  { deps: { api, sleep } }: StepContext,
   path: string,
   uid = '',
 ): Promise<ApiResult<void>> {
@@ -93,7 +93,7 @@ const notGone: ApiFailure = {
  * Restores the removed StatefulSets after a failed change.
  * @returns what happened to each, one sentence each
  */
-export async function restoreStatefulSets({ deps, plan, done }: Change): Promise<string[]> {
+export async function restoreStatefulSets({ deps, plan, done }: StepContext): Promise<string[]> {
   const { api } = deps;
   const collection = paths.statefulSets(plan.target.namespace);
   const results = await Promise.all(

@@ -9,7 +9,7 @@ import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { isPodReady, type WorkloadSnapshot } from '../../release/rollout/snapshot.ts';
 import { ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 const pauseMilliseconds = 1000;
 
@@ -23,7 +23,7 @@ export function rollsByItself({ live }: WorkloadSnapshot): boolean {
 
 /** Restarts pods as `kubectl rollout restart` does, or else by evicting one after the other. */
 export async function restartWorkload(
-  change: Change,
+  change: StepContext,
   workload: WorkloadSnapshot,
 ): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
@@ -46,7 +46,10 @@ export async function restartWorkload(
 }
 
 /** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
-export async function restartPod(change: Change, { metadata }: Pod): Promise<StepEnd | undefined> {
+export async function restartPod(
+  change: StepContext,
+  { metadata }: Pod,
+): Promise<StepEnd | undefined> {
   const { deps, plan, signal, done } = change;
   const { name, uid } = metadata;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;

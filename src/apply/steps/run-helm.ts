@@ -1,12 +1,12 @@
-import type { ApplyPlan } from '../../release/types.ts';
+import type { InstallPlan } from '../../release/types.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { dropEarlyNote } from './note-change.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
-type HelmInput = Pick<ApplyPlan, 'chart' | 'values' | 'description'>;
+type HelmInput = Pick<InstallPlan, 'chart' | 'values' | 'description'>;
 
 /** Runs helm, which applies the objects but does not wait for pods. */
-export async function runHelm(change: Change): Promise<StepEnd | undefined> {
+export async function runHelm(change: StepContext): Promise<StepEnd | undefined> {
   change.done.startedHelm = true;
   await dropEarlyNote(change);
   return applyWithHelm(change);
@@ -18,7 +18,7 @@ export async function applyWithHelm({
   plan,
   signal,
   done,
-}: Change): Promise<StepEnd | undefined> {
+}: StepContext): Promise<StepEnd | undefined> {
   if (plan.action === 'restart') return undefined;
   const { release, namespace } = plan.target;
   const common = { release, namespace, forceConflicts: plan.forceConflicts, signal };

@@ -10,7 +10,7 @@ import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { freeReplicas, giveUpFields, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 /** A cluster of two members cannot lose any, so no step stops at two. */
 const fewestMembers = 3;
@@ -49,7 +49,7 @@ export function findMemberChange(
 
 /** Adds or removes raft members one at a time, and waits each time until all are ready. */
 export async function* scaleMembers(
-  change: Change,
+  change: StepContext,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal, done } = change;
   const { target, live } = plan;
@@ -95,7 +95,7 @@ export async function* scaleMembers(
  * @param isBefore whether none has been told to leave yet, so that those that leave need not be ready
  */
 async function* awaitMembers(
-  { deps, plan, signal }: Change,
+  { deps, plan, signal }: StepContext,
   staying: readonly string[],
   isBefore: boolean,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {

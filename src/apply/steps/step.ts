@@ -6,12 +6,7 @@ import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { XervAnswer } from '../../release/pods/ask-xerv.ts';
 import type { PlanStep } from '../../release/preview.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
-import type {
-  ApplyPlan,
-  ReleaseDependencies,
-  RestartPlan,
-  RollbackPlan,
-} from '../../release/types.ts';
+import type { InstallPlan, ReleaseWriter, RestartPlan, RollbackPlan } from '../../release/types.ts';
 
 /** What the steps of a change have done so far, to report or undo it after a failure. */
 export interface Done {
@@ -36,14 +31,14 @@ export interface Done {
 }
 
 /** A plan with its steps in order. */
-export type SteppedPlan = (ApplyPlan | RollbackPlan | RestartPlan) & {
+export type SteppedPlan = (InstallPlan | RollbackPlan | RestartPlan) & {
   readonly steps: readonly Step[];
 };
 
 /** A running change. */
-export interface Change {
-  readonly deps: ReleaseDependencies;
-  readonly plan: ApplyPlan | RollbackPlan | RestartPlan;
+export interface StepContext {
+  readonly deps: ReleaseWriter;
+  readonly plan: InstallPlan | RollbackPlan | RestartPlan;
   readonly signal: AbortSignal;
   readonly done: Done;
 }
@@ -59,10 +54,10 @@ export interface Step extends PlanStep {
   /** Set for steps besides helm. They need a release that no other tool manages. */
   readonly isGuided?: true;
   /** Asked before the first step of all. @returns why the review of this one no longer holds */
-  readonly precondition?: (deps: ReleaseDependencies) => Promise<Problem | undefined>;
+  readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
   /** @returns undefined to continue with the next step */
   readonly run: (
-    change: Change,
+    change: StepContext,
   ) => AsyncGenerator<ReleaseEvent, StepEnd | undefined> | Promise<StepEnd | undefined>;
 }
 

@@ -5,15 +5,15 @@ import { writeFileAtomically } from '../../files/write-file.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { conclude, notice } from '../../release/outcome.ts';
 import type { Target } from '../../release/target.ts';
-import type { ChangePlan, ReleaseDependencies } from '../../release/types.ts';
-import type { Change, StepEnd } from './step.ts';
+import type { ChangePlan, ReleaseWriter } from '../../release/types.ts';
+import type { StepContext, StepEnd } from './step.ts';
 
 /** The first step, so that the user can repeat the change whatever happens next. */
 export async function* writeValues({
   deps,
   plan,
   done,
-}: Change): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+}: StepContext): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const problems = yield* writeValuesFile(deps, plan);
   if (problems)
     return yield* conclude('failed', exitCodes.failure, {
@@ -33,7 +33,7 @@ const withoutFile = (target: Target) =>
 
 /** @returns the problems if it could not be written */
 export async function* writeValuesFile(
-  { cleanup }: Pick<ReleaseDependencies, 'cleanup'>,
+  { cleanup }: Pick<ReleaseWriter, 'cleanup'>,
   { valuesFile }: Pick<ChangePlan, 'valuesFile'>,
 ): AsyncGenerator<ReleaseEvent, readonly Problem[] | undefined> {
   if (!valuesFile) return undefined;

@@ -9,7 +9,7 @@ import {
 import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import type { Target } from '../../release/target.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 
@@ -33,7 +33,7 @@ const pauseMilliseconds = 250;
  * Kubernetes keeps a PVC until no pod mounts it.
  */
 export async function deleteClaims(
-  { api, now, sleep }: Pick<ReleaseDependencies, 'api' | 'now' | 'sleep'>,
+  { api, now, sleep }: Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>,
   target: Target,
   entries: readonly DeletedClaim[],
   timeoutSeconds = defaultTimeoutSeconds,
@@ -106,7 +106,7 @@ function unreadable({ name }: DeletedClaim, target: Target, why: string): Proble
 
 /** Names of all pods that mount the PVC, of any release. */
 async function podsUsing(
-  api: ReleaseDependencies['api'],
+  api: ReleaseWriter['api'],
   { namespace }: Target,
   { name }: DeletedClaim,
 ): Promise<string[]> {

@@ -5,7 +5,7 @@ import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import { claimNames, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
 import type { Target } from '../../release/target.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type Deletion, deleteClaims } from './delete-claims.ts';
@@ -20,7 +20,7 @@ const settleMilliseconds = 1000;
  * each name only once: a PVC that comes back may hold someone's data, so it stays and is reported.
  */
 export async function eraseClaims(
-  deps: Pick<ReleaseDependencies, 'api' | 'now' | 'sleep'>,
+  deps: Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>,
   plan: UninstallPlan,
   timeoutSeconds: number | undefined,
   signal: AbortSignal,
@@ -42,7 +42,7 @@ export async function eraseClaims(
 
 /** PVCs that appeared during the deletion: late ones of the removed StatefulSet, and those to keep. */
 async function findNewClaims(
-  { api }: Pick<ReleaseDependencies, 'api'>,
+  { api }: Pick<ReleaseWriter, 'api'>,
   { target, release, manifest }: UninstallPlan,
   deletions: ReadonlyMap<string, Deletion>,
 ): Promise<{ readonly late: readonly ReleaseClaim[]; readonly kept: readonly Deletion[] }> {

@@ -8,7 +8,7 @@ import {
   type ObjectState,
   readObjectStates,
 } from '../../release/status/object-states.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 import type { UninstallPlan } from './plan-uninstall.ts';
 
 /** How long Kubernetes may take to delete the objects, in milliseconds. */
@@ -19,7 +19,7 @@ const letGoMilliseconds = 10_000;
  * @returns the objects that still exist, or whose state is unknown
  */
 export async function* waitForRemoval(
-  { api, sleep }: Pick<ReleaseDependencies, 'api' | 'sleep'>,
+  { api, sleep }: Pick<ReleaseWriter, 'api' | 'sleep'>,
   { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
@@ -37,7 +37,7 @@ export async function* waitForRemoval(
 
 /** @returns the outcome if helm failed or was cancelled */
 export async function* uninstallWithHelm(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   { target, removes }: UninstallPlan,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome | undefined> {

@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import type { ReleaseDependencies, ReleaseReader } from '../../release/types.ts';
+import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
 import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
 import type { UninstallChoices } from './messages.ts';
 import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
@@ -32,7 +32,7 @@ export async function missingDeletePermission(
  * @returns the problem if that fails; then nothing may be removed
  */
 export async function protect(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   { release, manifest, target, claims }: UninstallPlan,
   { deleteData }: UninstallChoices,
 ): Promise<Problem | undefined> {

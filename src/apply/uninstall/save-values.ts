@@ -1,6 +1,6 @@
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 import { writeValuesFile } from '../steps/write-values.ts';
 import type { UninstallChoices } from './messages.ts';
 
@@ -9,7 +9,7 @@ import type { UninstallChoices } from './messages.ts';
  * @returns the file that has them
  */
 export async function* saveValues(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   { deleteData, toWrite, valuesFile }: UninstallChoices,
 ): AsyncGenerator<ReleaseEvent, string | undefined> {
   if (deleteData || !toWrite) return valuesFile;

@@ -11,7 +11,7 @@ import { fileOf, findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import { describeState } from '../../release/record/describe-state.ts';
 import { leftProblems, nameObject, readObjectStates } from '../../release/status/object-states.ts';
-import type { ReleaseDependencies } from '../../release/types.ts';
+import type { ReleaseWriter } from '../../release/types.ts';
 import { concludeConflict, findConflict } from '../find-conflict.ts';
 import { savePipelines } from '../pipelines/save.ts';
 import { deleteSecrets, listOurSecrets } from '../secrets.ts';
@@ -42,7 +42,7 @@ import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
  * @returns how it ended, after the outcome event
  */
 export async function* uninstallRelease(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   plan: UninstallPlan,
   options: UninstallChoices,
   signal: AbortSignal,
@@ -138,7 +138,7 @@ export async function* uninstallRelease(
 
 /** Checks what could stop the uninstall halfway, and saves the pipelines unless the data goes, too. */
 async function prepare(
-  deps: ReleaseDependencies,
+  deps: ReleaseWriter,
   plan: UninstallPlan,
   { deleteData }: UninstallChoices,
 ): Promise<{ readonly saved: readonly SavedPipeline[]; readonly problem?: Problem | undefined }> {
@@ -151,7 +151,7 @@ async function prepare(
 }
 
 async function* cancelled(
-  { releases }: ReleaseDependencies,
+  { releases }: ReleaseWriter,
   plan: UninstallPlan,
   options: UninstallChoices,
   deletions: readonly Deletion[] = [],
@@ -173,7 +173,7 @@ async function* cancelled(
 
 /** Deletes the Secrets that this program created for the release. */
 async function* removeSecrets(
-  { api }: ReleaseDependencies,
+  { api }: ReleaseWriter,
   { target, secrets }: UninstallPlan,
 ): AsyncGenerator<ReleaseEvent, void> {
   const ours = await listOurSecrets(api, target);

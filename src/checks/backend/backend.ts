@@ -1,7 +1,7 @@
 import { bundledServerVersion } from '../../base/bundled-chart.ts';
 import { serverOf, servers } from '../../base/servers.ts';
 import { hasFeature } from '../../base/xerv-features.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { findCredentials } from '../../values/credentials.ts';
 import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
@@ -15,7 +15,7 @@ const oneReplica: Remedy = {
   changes: [{ path: ['replicaCount'], value: 1 }],
 };
 
-const backendOf = (input: Pick<Deployment, 'values'>) => input.values.dispatch.backend;
+const backendOf = (input: Pick<CheckInput, 'values'>) => input.values.dispatch.backend;
 
 /** The dispatch backend, and the settings that must match it. */
 export const backendChecks: readonly Check[] = [
@@ -154,7 +154,7 @@ export const backendChecks: readonly Check[] = [
 ];
 
 /** What the user gets until XERV shares work between replicas. */
-function describeSeparatePods(values: Deployment['values']): Verdict {
+function describeSeparatePods(values: CheckInput['values']): Verdict {
   const { dispatch, keda } = values;
   const server = serverOf(dispatch.backend);
   const place = server ? servers[server].product : dispatch.backend;
@@ -188,17 +188,17 @@ function describeSeparatePods(values: Deployment['values']): Verdict {
   );
 }
 
-function readsOnlyXerv({ triggers, extraTriggers }: Deployment['values']['keda']): boolean {
+function readsOnlyXerv({ triggers, extraTriggers }: CheckInput['values']['keda']): boolean {
   const { cpu, memory, cron } = triggers;
   return !cpu.enabled && !memory.enabled && cron.length === 0 && extraTriggers.length === 0;
 }
 
-function urlOf({ dispatch }: Deployment['values']): string {
+function urlOf({ dispatch }: CheckInput['values']): string {
   const server = serverOf(dispatch.backend);
   return server ? dispatch[server].url : '';
 }
 
-function isEncrypted(values: Deployment['values']): boolean {
+function isEncrypted(values: CheckInput['values']): boolean {
   const server = serverOf(values.dispatch.backend);
   const [scheme = ''] = urlOf(values).split('://');
   return (

@@ -1,5 +1,5 @@
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { workload } from '../../facts/reads/workload.ts';
 import type { Cluster } from '../../facts/reads.ts';
@@ -7,7 +7,7 @@ import { cmd } from '../../shell/command.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { fail, pass, unread, warn } from '../verdicts.ts';
 
-const isRaft = ({ values }: Pick<Deployment, 'values'>) => values.dispatch.backend === 'raft';
+const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
 
 /** The number of raft members. */
 export const raftChecks: readonly Check[] = [
@@ -73,7 +73,7 @@ interface MemberChange {
   readonly after: number;
 }
 
-function judgeChange({ name, before, after }: MemberChange, target: Deployment['target']): Verdict {
+function judgeChange({ name, before, after }: MemberChange, target: CheckInput['target']): Verdict {
   if (before === after) return pass('The number does not change.');
   // From 0, all members return at once, with their volumes.
   if (before === 0) return pass(`None runs; ${after} come back.`);
@@ -102,7 +102,7 @@ function judgeChange({ name, before, after }: MemberChange, target: Deployment['
 /** A new member that finds the outdated state of an earlier one disagrees with the others. */
 async function judgeLeftoverClaims(
   { name, before, after }: MemberChange,
-  target: Deployment['target'],
+  target: CheckInput['target'],
   cluster: Cluster,
 ): Promise<Verdict | readonly Verdict[]> {
   const existing = (await cluster.read(claims)).map((claim) => claim.name);
@@ -124,6 +124,6 @@ function memberClaims(name: string, from: number, to: number): string[] {
   return claimNames('data', name, to).slice(from);
 }
 
-function deleteCommand(claims: readonly string[], { namespace }: Deployment['target']) {
+function deleteCommand(claims: readonly string[], { namespace }: CheckInput['target']) {
   return cmd`kubectl -n ${namespace} delete pvc ${claims}`;
 }

@@ -6,7 +6,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
@@ -31,7 +31,7 @@ export async function referenceProblems(
     effective,
     namespaceState,
     plannedSecrets = [],
-  }: Pick<Deployment, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
+  }: Pick<CheckInput, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
   api: ReadApi,
 ): Promise<Verdict[]> {
   const { namespace } = target;

@@ -4,7 +4,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject, secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
@@ -16,7 +16,7 @@ import { fail, orPass, report, unanswered, unknown, warn } from '../verdicts.ts'
 import { unspokenScheme } from './unspoken-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
-type Input = Pick<Deployment, 'target' | 'effective' | 'objects' | 'plannedSecrets'>;
+type Input = Pick<CheckInput, 'target' | 'effective' | 'objects' | 'plannedSecrets'>;
 
 /** The URL of Redis or NATS that the pods will get. */
 interface ServerUrl {

@@ -1,6 +1,6 @@
 import { explainRefusal } from '../../cluster/failures/refusal.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { workload } from '../../facts/reads/workload.ts';
@@ -55,7 +55,7 @@ export const apiServerChecks: readonly Check[] = [
     anyChart: true,
     stopsHelm: true,
     applies: () => true,
-    run: async (input, cluster) => judge(await cluster.read(dryRun), input, cluster),
+    run: async (input, cluster) => checkDryRun(await cluster.read(dryRun), input, cluster),
   },
   {
     id: 'XV-104',
@@ -78,9 +78,9 @@ export const apiServerChecks: readonly Check[] = [
   },
 ];
 
-async function judge(
+async function checkDryRun(
   results: readonly DryRunResult[],
-  input: Deployment,
+  input: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Verdict[]> {
   const { target } = input;
@@ -165,7 +165,7 @@ const unknownReasons: Readonly<Record<string, string>> = {
 };
 
 /** New Secrets that are not in the chart: helm's next release record, and ours for URLs with a password. */
-const futureSecrets = ({ plannedSecrets = [] }: Deployment): ManifestObject[] =>
+const futureSecrets = ({ plannedSecrets = [] }: CheckInput): ManifestObject[] =>
   [
     'sh.helm.release.v1',
     ...plannedSecrets.flatMap(({ name, exists }) => (exists ? [] : [name])),
@@ -179,7 +179,7 @@ function judgeQuota(
   results: readonly DryRunResult[],
   quotas: readonly Quota[],
   changes: Rollouts,
-  input: Deployment,
+  input: CheckInput,
 ): Verdict {
   const {
     objects,

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { domains } from '../../facts/reads/domains.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
 import type { Check } from '../types.ts';
@@ -8,7 +8,7 @@ import { fail, pass, skip } from '../verdicts.ts';
 const byFullName = ['networking.istio.io/', 'keda.sh/'];
 
 /** Objects that contain a Service name with the domain from the values. */
-const objectsWithDomain = ({ objects, values }: Pick<Deployment, 'objects' | 'values'>) =>
+const objectsWithDomain = ({ objects, values }: Pick<CheckInput, 'objects' | 'values'>) =>
   objects.filter(
     (object) =>
       byFullName.some((group) => object.apiVersion.startsWith(group)) &&

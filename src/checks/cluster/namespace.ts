@@ -4,14 +4,14 @@ import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { namespace as namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
 import type { Check, Verdict } from '../types.ts';
 import { orPass, report, unanswered } from '../verdicts.ts';
 
 /** Reports a namespace that is being deleted, or that is missing and the user may not create. */
 async function findProblems(
-  { target, namespaceState, contextNamespace }: Deployment,
+  { target, namespaceState, contextNamespace }: CheckInput,
   api: ReadApi,
 ): Promise<Verdict[]> {
   const { namespace } = target;
@@ -65,7 +65,7 @@ async function namespaceBlockers(api: ReadApi, name: string): Promise<string[]> 
 /** Suggests the context's namespace to a user who has no access to this one. */
 export function useContextNamespace({
   contextNamespace: own,
-}: Pick<Deployment, 'contextNamespace'>): Pick<Problem, 'next'> {
+}: Pick<CheckInput, 'contextNamespace'>): Pick<Problem, 'next'> {
   return own
     ? { next: `The namespace of your context is ${own.namespace}. To use it: ${own.command}` }
     : {};

@@ -7,7 +7,7 @@ import {
 import { discoverResources, groupOf, kindKey } from '../../cluster/api/resources.ts';
 import { isKeptOnUninstall, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { Check, Verdict } from '../types.ts';
 import { orPass, report, skip, unanswered } from '../verdicts.ts';
 
@@ -104,7 +104,7 @@ function uniquePermissions(permissions: readonly Permission[]): Permission[] {
 }
 
 async function judgePermissions(
-  { target: { namespace }, objects, record, serverSide = false }: Deployment,
+  { target: { namespace }, objects, record, serverSide = false }: CheckInput,
   api: ReadApi,
 ): Promise<Verdict[]> {
   if (objects.length === 0) return [skip('There are no rendered objects to check.')];

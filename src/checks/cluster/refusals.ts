@@ -5,7 +5,7 @@ import {
   type RefusalReason,
   readRefusal,
 } from '../../cluster/failures/refusal.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
 import type { workload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
@@ -63,7 +63,7 @@ const classPaths: Readonly<Record<string, string>> = {
 /** Explains why the API server refuses one object. */
 export function describeRefusal(
   result: DryRunResult,
-  input: Deployment,
+  input: CheckInput,
   live: LiveWorkload,
 ): Verdict {
   const { object, reason, message } = result;
@@ -87,7 +87,7 @@ export function describeRefusal(
 /** Someone else scaled the workload. If both set the same number, there is no conflict. */
 function replicaRemedies(
   object: string,
-  { values, target }: Deployment,
+  { values, target }: CheckInput,
   live: LiveWorkload,
 ): Remedy[] {
   if (!live || object !== `${live.kind}/${live.name}`) return [];
@@ -110,7 +110,7 @@ function replicaRemedies(
 /** Whether the API server refuses a Service because the release's name begins with a digit. */
 export const isForReleaseName = (
   { object, message }: DryRunResult,
-  { target }: Deployment,
+  { target }: CheckInput,
 ): boolean =>
   /^\d/.test(target.release) &&
   object.startsWith(`Service/${target.release.slice(0, 40)}`) &&
@@ -119,7 +119,7 @@ export const isForReleaseName = (
 /** One verdict for all Services that are named after the release. */
 export function describeReleaseName(
   refused: readonly DryRunResult[],
-  { target, live }: Deployment,
+  { target, live }: CheckInput,
 ): readonly Verdict[] {
   if (refused.length === 0) return [];
   const release = correctName('release', target.release);

@@ -1,4 +1,4 @@
-import { bundledChartVersion, isNewerChart } from '../../base/bundled-chart.ts';
+import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
 import { release } from '../../facts/reads/release.ts';
 import { server } from '../../facts/reads/server.ts';
 import type { Check } from '../types.ts';
@@ -20,7 +20,7 @@ export const chartVersionCheck: Check = {
     const { installed, chartVersion } = await cluster.read(release, "helm's release record");
     if (!installed) return pass('Nothing is installed.');
     if (chartVersion === '') return unknown("helm's release record names no chart version.");
-    if (!isNewerChart(chartVersion, bundledChartVersion))
+    if (!isNewer(chartVersion, bundledChartVersion))
       return pass(`The release has chart ${chartVersion}.`);
     return warn(
       `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. Use npx create-xerv-deploy@latest.`,

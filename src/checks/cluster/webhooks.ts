@@ -1,6 +1,6 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
@@ -101,7 +101,7 @@ const describe = (kind: string, name: string) =>
 /** Whether the API server calls the webhook for one of our objects, or for their pods. */
 function appliesTo(
   { resources, objectSelector }: Webhook,
-  objects: Deployment['objects'],
+  objects: CheckInput['objects'],
 ): boolean {
   if (objects.length === 0) return objectSelector === '';
   return objects

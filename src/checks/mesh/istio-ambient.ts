@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
@@ -26,7 +26,7 @@ export const istioAmbientChecks: readonly Check[] = [
 ];
 
 function judgeAmbient(
-  { values, target: { namespace } }: Deployment,
+  { values, target: { namespace } }: CheckInput,
   { ambient, cni }: ValueOf<typeof istio>,
   labels: Readonly<Record<string, string>>,
 ): Verdict | readonly Verdict[] {

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
@@ -13,7 +13,7 @@ import { istioPath, withRevision } from './istio-traffic.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 
 /** The mTLS mode that the values set for a port; undefined if they leave it to the mesh. */
-function ownMode({ serviceMesh }: Deployment['values'], port: number): string | undefined {
+function ownMode({ serviceMesh }: CheckInput['values'], port: number): string | undefined {
   const { enabled, mtls, portLevelMtls } = serviceMesh.istio.peerAuthentication;
   const mode = [portLevelMtls[String(port)]?.mode, mtls].find(
     (one) => one !== undefined && one !== 'UNSET',
@@ -22,7 +22,7 @@ function ownMode({ serviceMesh }: Deployment['values'], port: number): string | 
 }
 
 /** Whether the port may refuse plaintext, by the values or by the live mesh settings. */
-const mayBeStrict = ({ values }: Pick<Deployment, 'values'>, port: number) =>
+const mayBeStrict = ({ values }: Pick<CheckInput, 'values'>, port: number) =>
   (ownMode(values, port) ?? 'STRICT') === 'STRICT';
 
 /**
@@ -30,7 +30,7 @@ const mayBeStrict = ({ values }: Pick<Deployment, 'values'>, port: number) =>
  * @returns undefined if it accepts them, null if unknown
  */
 async function strictSetting(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   port: number,
   cluster: Cluster,
 ): Promise<string | undefined | null> {
@@ -44,14 +44,14 @@ async function strictSetting(
     : undefined;
 }
 
-const isMeshed = ({ values }: Pick<Deployment, 'values'>) =>
+const isMeshed = ({ values }: Pick<CheckInput, 'values'>) =>
   isIstioInjected(values) || isAmbient(values);
 
 const modeUnseen = unknown('Could not see whether the mesh accepts plaintext connections.', {
   evidence: ['serviceMesh.istio.peerAuthentication leaves this to the mesh'],
 });
 
-const acceptPlaintext = ({ serviceMesh }: Deployment['values'], port: number): Remedy => ({
+const acceptPlaintext = ({ serviceMesh }: CheckInput['values'], port: number): Remedy => ({
   text: `Accept plaintext connections on port ${port} too; access to XERV must then be controlled elsewhere.`,
   changes: [
     ...(serviceMesh.istio.peerAuthentication.enabled
@@ -157,7 +157,7 @@ export const istioStrictChecks: readonly Check[] = [
 
 /** No sidecar serves the metrics in ambient mode, so Prometheus itself must be in the mesh. */
 async function judgeAmbientScrape(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   port: number,
   cluster: Cluster,
 ): Promise<Verdict> {
@@ -188,7 +188,7 @@ async function judgeAmbientScrape(
   });
 }
 
-function metricsPort({ metrics, server }: Deployment['values']): number {
+function metricsPort({ metrics, server }: CheckInput['values']): number {
   return metrics.onApiPort ? server.apiPort : metrics.port;
 }
 

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
@@ -63,7 +63,7 @@ export const istioTrafficChecks: readonly Check[] = [
 
 /** Passes the revision that injects the sidecar to `judge`. XV-502 reports a missing one. */
 export async function withRevision(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   cluster: Cluster,
   judge: (revision: ValueOf<typeof istio>['revisions'][number]) => Verdict | Promise<Verdict>,
 ): Promise<Verdict> {
@@ -74,7 +74,7 @@ export async function withRevision(
 }
 
 function judgeOutboundTraffic(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   revision: string,
   outboundPolicy: string,
 ): Verdict {

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
@@ -64,7 +64,7 @@ export const istioChecks: readonly Check[] = [
 ];
 
 function judgeIstio(
-  { values, objects }: Deployment,
+  { values, objects }: CheckInput,
   { served, revisions }: Istio,
   kinds: ValueOf<typeof apis> | undefined,
 ): Verdict | readonly Verdict[] {
@@ -113,7 +113,7 @@ const isNoneReady = (revisions: Istio['revisions']) =>
   revisions.every(({ controller }) => controller?.ready === 0);
 
 function judgeInjection(
-  { values, target: { namespace }, objects }: Deployment,
+  { values, target: { namespace }, objects }: CheckInput,
   istio: Istio,
   labels: Readonly<Record<string, string>>,
   /** Whether the tags of revisions could be read: webhooks have them. */
@@ -190,8 +190,8 @@ const tagsUnseen = (wanted: string) =>
  * not rendered.
  */
 function mutualTlsSource(
-  objects: Deployment['objects'],
-  { serviceMesh: { istio } }: Deployment['values'],
+  objects: CheckInput['objects'],
+  { serviceMesh: { istio } }: CheckInput['values'],
 ): string | undefined {
   const { enabled, tlsMode } = istio.destinationRule;
   if (objects.length === 0)

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { replicaRange } from '../../values/scale.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
@@ -43,7 +43,7 @@ export const linkerdCanaryChecks: readonly Check[] = [
   },
 ];
 
-function judgeCanary({ values }: Deployment): Verdict {
+function judgeCanary({ values }: CheckInput): Verdict {
   const { canary } = values.serviceMesh.linkerd.trafficSplit;
   const { stableWeight, canaryWeight, replicas, image } = canary;
   if (values.dispatch.backend === 'raft')
@@ -108,7 +108,7 @@ function judgeCanary({ values }: Deployment): Verdict {
   });
 }
 
-type Image = Pick<Deployment['values']['image'], 'repository' | 'tag' | 'digest'>;
+type Image = Pick<CheckInput['values']['image'], 'repository' | 'tag' | 'digest'>;
 const isNamed = ({ repository, tag, digest }: Image) => `${repository}${tag}${digest}` !== '';
 
 /**

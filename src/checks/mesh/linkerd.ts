@@ -1,5 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { inboundPolicyAnnotation, linkerd } from '../../facts/reads/linkerd.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { chain, cmd, inTurn } from '../../shell/command.ts';
@@ -123,7 +123,7 @@ function judgeLinkerd({ served, controllers }: Linkerd): Verdict | readonly Verd
 }
 
 /** The policy that counts, and where it is set: on the pods, else on the namespace, else in the mesh. */
-function findPolicy({ values, target }: Deployment, found: Linkerd) {
+function findPolicy({ values, target }: CheckInput, found: Linkerd) {
   const ofPods = values.podAnnotations[inboundPolicyAnnotation];
   if (ofPods !== undefined)
     return {
@@ -143,7 +143,7 @@ function findPolicy({ values, target }: Deployment, found: Linkerd) {
   };
 }
 
-function judgePolicy(input: Deployment, found: Linkerd): Verdict {
+function judgePolicy(input: CheckInput, found: Linkerd): Verdict {
   const { policy, source } = findPolicy(input, found);
   const evidence = [source];
   if (policy === 'deny')

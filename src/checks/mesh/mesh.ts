@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
@@ -74,9 +74,9 @@ export const meshChecks: readonly Check[] = [
   },
 ];
 
-const selectedMesh = (values: Deployment['values']) => providerOf(values) ?? 'istio';
+const selectedMesh = (values: CheckInput['values']) => providerOf(values) ?? 'istio';
 
-async function judgeLinkerdBesideIstio({ values, target }: Deployment, cluster: Cluster) {
+async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: Cluster) {
   const { served, injectsNamespace } = await cluster.read(linkerd);
   const key = 'linkerd.io/inject';
   const own = values.podAnnotations[key];
@@ -92,7 +92,7 @@ async function judgeLinkerdBesideIstio({ values, target }: Deployment, cluster: 
   });
 }
 
-async function judgeIstioBesideLinkerd({ values, target }: Deployment, cluster: Cluster) {
+async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: Cluster) {
   const [{ injectsNamespace, ambient, revisions }, { labels }] = await awaitAll([
     cluster.read(istio),
     cluster.read(namespace),
@@ -131,7 +131,7 @@ function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy)
 }
 
 function judgePodSecurity(
-  { values, target }: Deployment,
+  { values, target }: CheckInput,
   mesh: Pick<ValueOf<typeof istio>, 'served' | 'cni'>,
   level: string,
 ): Verdict {

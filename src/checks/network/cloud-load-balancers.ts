@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Verdict } from '../types.ts';
@@ -19,7 +19,7 @@ const albDefaults: ReadonlyMap<string, string> = new Map([
 /** Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/ */
 export function judgeAlb(
   controller: string,
-  { ingress, service }: Deployment['values'],
+  { ingress, service }: CheckInput['values'],
 ): Verdict | undefined {
   const byDefault = albDefaults.get(controller);
   if (!byDefault) return undefined;
@@ -64,7 +64,7 @@ const ownPolicy = ['httpRoute', 'gkeHealthCheck'];
  * Source: https://cloud.google.com/kubernetes-engine/docs/how-to/configure-gateway-resources
  */
 export async function judgeGkeGateway(
-  { values, objects, target, live }: Deployment,
+  { values, objects, target, live }: CheckInput,
   cluster: Cluster,
 ): Promise<Verdict | undefined> {
   if (values.httpRoute.gkeHealthCheck) return undefined;

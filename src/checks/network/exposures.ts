@@ -1,5 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { getNode } from '../../values/tree.ts';
 
 /** A rendered object that makes the API reachable from outside the cluster. */
@@ -12,7 +12,7 @@ export interface Exposure {
 }
 
 /** Skips HTTPRoutes that split a canary's traffic: those stay inside the mesh. */
-export function findExposures(objects: Deployment['objects']): readonly Exposure[] {
+export function findExposures(objects: CheckInput['objects']): readonly Exposure[] {
   return objects.flatMap((object): Exposure[] => {
     const { kind } = object;
     const { name } = object.metadata;

@@ -1,5 +1,5 @@
 import { labelPairs } from '../../cluster/api/paths.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
@@ -109,7 +109,7 @@ interface Parent {
 }
 
 /** The Gateways that the route refers to. */
-function parentsOf({ httpRoute }: Deployment['values'], home: string): Parent[] {
+function parentsOf({ httpRoute }: CheckInput['values'], home: string): Parent[] {
   return httpRoute.parentRefs
     .filter(({ kind = 'Gateway' }) => kind === 'Gateway')
     .map(({ name, namespace, sectionName, port }) => ({

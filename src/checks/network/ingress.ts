@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
 import { server } from '../../facts/reads/server.ts';
@@ -9,7 +9,7 @@ import { pass, warn } from '../verdicts.ts';
 import { judgeAlb } from './cloud-load-balancers.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 
-const isExposedBy = (kind: Exposure['kind']) => (input: Pick<Deployment, 'objects'>) =>
+const isExposedBy = (kind: Exposure['kind']) => (input: Pick<CheckInput, 'objects'>) =>
   findExposures(input.objects).some((exposure) => exposure.kind === kind);
 
 const off: Remedy = {
@@ -21,7 +21,7 @@ const off: Remedy = {
  * GKE's controller has no IngressClass. It handles an Ingress without a class, or with one of its
  * names in the old annotation.
  */
-function isServedByGke(distribution: string, { ingress }: Deployment['values']): boolean {
+function isServedByGke(distribution: string, { ingress }: CheckInput['values']): boolean {
   const named = String(ingress.annotations['kubernetes.io/ingress.class'] ?? '');
   return (
     distribution === 'gke' &&
@@ -158,7 +158,7 @@ export const ingressChecks: readonly Check[] = [
   },
 ];
 
-function tlsSecrets({ values }: Pick<Deployment, 'values'>): string[] {
+function tlsSecrets({ values }: Pick<CheckInput, 'values'>): string[] {
   return values.ingress.tls.flatMap(({ secretName }) =>
     typeof secretName === 'string' && secretName !== '' ? [secretName] : [],
   );

@@ -1,5 +1,5 @@
 import { labelPairs } from '../../cluster/api/paths.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { namespaces } from '../../facts/reads/namespaces.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
@@ -21,7 +21,7 @@ interface Selector {
 
 /** Finds label selectors in the user's own rules that match no namespace. */
 export function judgeSelectors(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   namespaces: Namespaces,
 ): Verdict | readonly Verdict[] {
   const idle = selectorsOf(values).filter(
@@ -39,7 +39,7 @@ export function judgeSelectors(
   );
 }
 
-function selectorsOf({ networkPolicy }: Deployment['values']): Selector[] {
+function selectorsOf({ networkPolicy }: CheckInput['values']): Selector[] {
   const sides = [
     ['ingress', 'from'],
     ['egress', 'to'],

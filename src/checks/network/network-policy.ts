@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
@@ -13,7 +13,7 @@ import { fail, pass, skip, unknown, unread, warn } from '../verdicts.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
 
-const isOn = ({ values }: Pick<Deployment, 'values'>) => values.networkPolicy.enabled;
+const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.networkPolicy.enabled;
 const path = (...keys: string[]) => ['networkPolicy', ...keys];
 
 /** The NetworkPolicy, compared with the cluster. */
@@ -155,14 +155,14 @@ const namespacesOf = (objects: readonly { readonly namespace: string }[]) => [
   ...new Set(objects.map(({ namespace }) => namespace)),
 ];
 
-async function judgePrometheus(values: Deployment['values'], cluster: Cluster) {
+async function judgePrometheus(values: CheckInput['values'], cluster: Cluster) {
   if (!values.metrics.enabled) return [];
   const { prometheuses } = await cluster.read(prometheusOperator, 'Prometheus');
   return judgeClient('Prometheus', 'prometheus', values, prometheuses);
 }
 
 /** KEDA connects to XERV only for its metrics-api triggers. The chart decides it the same way. */
-async function judgeKeda(values: Deployment['values'], cluster: Cluster) {
+async function judgeKeda(values: CheckInput['values'], cluster: Cluster) {
   const { enabled, extraTriggers } = values.keda;
   if (!enabled || !extraTriggers.some(({ type }) => type === 'metrics-api')) return [];
   const { controllers } = await cluster.read(keda);
@@ -173,7 +173,7 @@ async function judgeKeda(values: Deployment['values'], cluster: Cluster) {
 function judgeClient(
   who: string,
   key: 'prometheus' | 'keda',
-  { networkPolicy }: Deployment['values'],
+  { networkPolicy }: CheckInput['values'],
   found: readonly { readonly namespace: string }[],
 ): Verdict | [] {
   const real = namespacesOf(found);
@@ -194,7 +194,7 @@ function judgeClient(
 
 /** Namespaces in the user's values that do not exist. */
 async function judgeNames(
-  { values: { networkPolicy }, given }: Deployment,
+  { values: { networkPolicy }, given }: CheckInput,
   cluster: Cluster,
 ): Promise<Verdict> {
   const all = await cluster.read(namespaces);

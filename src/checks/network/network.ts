@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { listOf, objectMetadata } from '../../cluster/objects/parts.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
@@ -151,7 +151,7 @@ const networkPolicy = z.object({
   }),
 });
 
-function judgeClients(values: Deployment['values'], objects: Deployment['objects']): Verdict {
+function judgeClients(values: CheckInput['values'], objects: CheckInput['objects']): Verdict {
   const isTransparent =
     isIstioInjected(values) && values.podAnnotations[interceptionMode] === 'TPROXY';
   const exposures = findExposures(objects).filter(({ kind }) => kind !== 'Service');
@@ -184,7 +184,7 @@ function judgeClients(values: Deployment['values'], objects: Deployment['objects
   );
 }
 
-function isGuarded({ values }: Deployment, { kind, object }: Exposure): boolean {
+function isGuarded({ values }: CheckInput, { kind, object }: Exposure): boolean {
   if (isGuardedByIstio(values)) return true;
   if (kind === 'Ingress')
     return Object.keys(object.metadata.annotations).some((key) => authAnnotations.test(key));
@@ -202,7 +202,7 @@ function isGuarded({ values }: Deployment, { kind, object }: Exposure): boolean 
  * and DENY everybody.
  * Source: https://istio.io/latest/docs/reference/config/security/authorization-policy/
  */
-function isGuardedByIstio({ serviceMesh }: Deployment['values']): boolean {
+function isGuardedByIstio({ serviceMesh }: CheckInput['values']): boolean {
   const { enabled, action, rules } = serviceMesh.istio.authorizationPolicy;
   if (!serviceMesh.enabled || serviceMesh.provider !== 'istio' || !enabled) return false;
   return (

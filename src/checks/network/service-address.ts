@@ -1,6 +1,6 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { services } from '../../facts/reads/services.ts';
-import { type Fact, Unread, type ValueOf } from '../../facts/reads.ts';
+import { type Fact, ReadError, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import type { Remedy, Verdict } from '../types.ts';
@@ -22,7 +22,7 @@ interface ServiceAddress {
  * @param fact the Services that the values name
  */
 export function judgeService(
-  { target }: Pick<Deployment, 'target'>,
+  { target }: Pick<CheckInput, 'target'>,
   fact: Fact<ValueOf<typeof services>>,
   { address, setting, who, defaultPort, remedies }: ServiceAddress,
 ): Verdict {
@@ -30,7 +30,7 @@ export function judgeService(
   if (!wanted) return pass(`${who} is outside the cluster.`);
   const name = `${wanted.namespace}/${wanted.name}`;
   if (fact.state === 'unknown')
-    return unread(new Unread(fact.reason, fact.detail, `Service ${name}`));
+    return unread(new ReadError(fact.reason, fact.detail, `Service ${name}`));
   const found = fact.value[name];
   if (!found) return unknown(`Service ${name} was not checked.`);
   const evidence = [`${setting}: Service ${name}`];

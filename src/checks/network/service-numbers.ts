@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import type { Check, Verdict } from '../types.ts';
@@ -15,7 +15,7 @@ function numbersOf({ spec }: Service): readonly (number | string)[] {
 
 /** Finds out whose the node ports and the address are. The API server only says that they are taken. */
 async function findTaken(
-  { objects, target, effective }: Deployment,
+  { objects, target, effective }: CheckInput,
   api: ReadApi,
 ): Promise<Verdict[]> {
   const wanted = objects.flatMap((object) => {
@@ -46,7 +46,7 @@ async function findTaken(
 }
 
 /** Values that may hold such a number. */
-function pathsOf(effective: Deployment['effective']): readonly Path[] {
+function pathsOf(effective: CheckInput['effective']): readonly Path[] {
   const extra = getNode(effective, ['extraPorts']);
   return [
     ['service', 'nodePort'],

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { renamingRule } from '../../values/schema/metrics.ts';
@@ -68,7 +68,7 @@ const collectingKinds: ReadonlySet<string> = new Set([
  * Whether the release defines how its metrics are scraped, or the user declared it with
  * metrics.matchers.
  */
-export function isCollected({ values, objects }: Pick<Deployment, 'values' | 'objects'>): boolean {
+export function isCollected({ values, objects }: Pick<CheckInput, 'values' | 'objects'>): boolean {
   const { metrics, podAnnotations, service } = values;
   const key = 'prometheus.io/scrape';
   return (
@@ -88,8 +88,8 @@ export const renameSeries = `The names of the series then begin with xerv_xerv_,
  * labels that its scrape jobs add.
  */
 export function scrapeByAnnotation(
-  { metrics }: Deployment['values'],
-  { namespace, release }: Deployment['target'],
+  { metrics }: CheckInput['values'],
+  { namespace, release }: CheckInput['target'],
 ): ValueChange[] {
   return [
     { path: ['metrics', 'scrapeAnnotations'], value: true },

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { monitors } from '../../facts/reads/monitors.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
@@ -21,7 +21,7 @@ import {
 
 type Monitor = ValueOf<typeof monitors>['monitors'][number];
 
-const alertsAreOn = ({ values }: Pick<Deployment, 'values'>) =>
+const alertsAreOn = ({ values }: Pick<CheckInput, 'values'>) =>
   values.monitoring.alerts.enabled && values.metrics.enabled;
 
 /** Whether Prometheus scrapes the metrics that alerts and autoscalers read. */
@@ -38,7 +38,7 @@ export const collectionChecks: readonly Check[] = [
   },
 ];
 
-async function judgeCollection(input: Deployment, cluster: Cluster): Promise<Verdict> {
+async function judgeCollection(input: CheckInput, cluster: Cluster): Promise<Verdict> {
   const { values } = input;
   const scalers = scalersOnMetrics(values);
   if (!values.metrics.enabled)
@@ -85,7 +85,7 @@ async function judgeCollection(input: Deployment, cluster: Cluster): Promise<Ver
 
 /** A monitor outside this release that selects its Services or pods. */
 async function findOtherMonitor(
-  { objects: all, target }: Deployment,
+  { objects: all, target }: CheckInput,
   cluster: Cluster,
 ): Promise<Monitor | undefined> {
   const objects = all.filter((object) => !bundledServerOf(object));
@@ -113,7 +113,7 @@ async function findOtherMonitor(
  * The Prometheus that KEDA queries, if it certainly does not scrape XERV: the operator manages it,
  * and no monitor selects XERV.
  */
-async function findIdlePrometheus({ objects, values, target }: Deployment, cluster: Cluster) {
+async function findIdlePrometheus({ objects, values, target }: CheckInput, cluster: Cluster) {
   // Without rendered objects it is unknown which monitors select XERV.
   if (objects.length === 0) return undefined;
   const [all, operator, seen] = await Promise.all([
@@ -146,7 +146,7 @@ async function findIdlePrometheus({ objects, values, target }: Deployment, clust
 const monitorKind = 'monitoring.coreos.com/v1/ServiceMonitor';
 
 /** Turns on scraping in the way that this cluster supports. */
-async function collectRemedy({ values, target }: Deployment, cluster: Cluster): Promise<Remedy> {
+async function collectRemedy({ values, target }: CheckInput, cluster: Cluster): Promise<Remedy> {
   const on = values.metrics.enabled ? [] : [{ path: ['metrics', 'enabled'], value: true }];
   const kinds = await cluster.hint(apis);
   if (kinds && !kinds.includes(monitorKind))

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
@@ -23,7 +23,7 @@ const installOperator: Remedy = {
   ),
 };
 
-const usesOperator = ({ values }: Pick<Deployment, 'values'>) =>
+const usesOperator = ({ values }: Pick<CheckInput, 'values'>) =>
   values.metrics.enabled && operatorKinds(values).length > 0;
 
 /** The Prometheus Operator, and whether it uses our monitors and alerts. */
@@ -84,7 +84,7 @@ export const prometheusOperatorChecks: readonly Check[] = [
   },
 ];
 
-function withoutOperator(values: Deployment['values'], target: Deployment['target']): Remedy {
+function withoutOperator(values: CheckInput['values'], target: CheckInput['target']): Remedy {
   const off = operatorKinds(values).map(({ setting }) => ({
     path: [...setting.split('.'), 'enabled'],
     value: false,

@@ -1,6 +1,6 @@
 import { labelPairs } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
@@ -44,7 +44,7 @@ const isOurs = ({ metadata }: ManifestObject) => 'helm.sh/chart' in metadata.lab
 
 /** XV-603: whether a Prometheus selects each monitor and rule. */
 export async function judgeSelection(
-  { objects, target }: Deployment,
+  { objects, target }: CheckInput,
   cluster: Cluster,
 ): Promise<Verdict | readonly Verdict[]> {
   const [{ served, prometheuses, controllers }, ours] = await awaitAll([
@@ -77,7 +77,7 @@ interface Home {
 
 async function readHome(
   { metadata }: ManifestObject,
-  target: Deployment['target'],
+  target: CheckInput['target'],
   cluster: Cluster,
 ): Promise<Home> {
   const name = metadata.namespace ?? target.namespace;

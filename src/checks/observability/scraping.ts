@@ -1,10 +1,10 @@
 import { hasFeature, xervFeatures } from '../../base/xerv-features.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { Check } from '../types.ts';
 import { fail, pass, warn } from '../verdicts.ts';
 import { monitorsOf, operatorKinds, scalersOnMetrics } from './collected-metrics.ts';
 
-const isRead = ({ values }: Pick<Deployment, 'values'>) =>
+const isRead = ({ values }: Pick<CheckInput, 'values'>) =>
   values.metrics.enabled &&
   (operatorKinds(values).length > 0 || scalersOnMetrics(values).length > 0);
 

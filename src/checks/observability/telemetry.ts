@@ -1,6 +1,6 @@
 import { hasFeature, xervFeatures } from '../../base/xerv-features.ts';
 import { labelPairs } from '../../cluster/api/paths.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { grafana } from '../../facts/reads/grafana.ts';
 import { services } from '../../facts/reads/services.ts';
 import type { ValueOf } from '../../facts/reads.ts';
@@ -13,8 +13,8 @@ import { fail, pass, warn } from '../verdicts.ts';
 
 type Sidecar = ValueOf<typeof grafana>[number];
 
-const tracingOf = ({ values }: Pick<Deployment, 'values'>) => values.monitoring.tracing;
-const tracingIsOn = (input: Pick<Deployment, 'values'>) => tracingOf(input).enabled;
+const tracingOf = ({ values }: Pick<CheckInput, 'values'>) => values.monitoring.tracing;
+const tracingIsOn = (input: Pick<CheckInput, 'values'>) => tracingOf(input).enabled;
 const endpointPath = ['monitoring', 'tracing', 'endpoint'] as const;
 
 /** Changes are printed, so do not offer one that may contain a password. */
@@ -99,7 +99,7 @@ export const telemetryChecks: readonly Check[] = [
   },
 ];
 
-function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: Deployment): Verdict {
+function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckInput): Verdict {
   const { labels, namespace: wanted, folder, folderAnnotation } = values.monitoring.dashboards;
   const namespace = wanted || target.namespace;
   const own = `ConfigMap in ${namespace}: labels ${labelPairs(labels).join(',') || 'none'}`;
@@ -203,7 +203,7 @@ function judgeEndpoint(endpoint: string): Verdict {
 /** Hides user and password. */
 const withoutCredentials = (endpoint: string) => endpoint.replace(/\/\/[^@/]*@/, '//…@');
 
-function judgeEnvironment(values: Deployment['values']): Verdict {
+function judgeEnvironment(values: CheckInput['values']): Verdict {
   const managed = new Map(managedVariables(values).map((one) => [one.name, one]));
   const taken = values.extraEnv.flatMap((entry) => {
     const ours = managed.get(entry.name);

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { Node } from '../../facts/scheduling/nodes.ts';
 import { requestOf, type Unplaced } from '../../facts/scheduling/place.ts';
 import { nodeResources, type PodSpec } from '../../facts/scheduling/pods.ts';
@@ -31,7 +31,7 @@ const steps = { cpu: 0.01, memory: 16 * 2 ** 20, 'ephemeral-storage': 16 * 2 ** 
  * @param fits tries a change on the same nodes, beside the running pods
  */
 export function capacityFixes(
-  input: Deployment,
+  input: CheckInput,
   unplaced: Unplaced,
   nodes: readonly Node[],
   fits: (change: Change) => boolean,
@@ -63,7 +63,7 @@ const andStopFirst = ({ text, changes, change }: Attempt): Attempt => ({
 });
 
 /** The user's own rules replace the chart's, which by default only prefer separate nodes. */
-const sharedNodes = ({ values }: Deployment): readonly Attempt[] => [
+const sharedNodes = ({ values }: CheckInput): readonly Attempt[] => [
   {
     text: 'Let replicas share a node if there are too few nodes.',
     changes: values.affinity.podAntiAffinity
@@ -74,7 +74,7 @@ const sharedNodes = ({ values }: Deployment): readonly Attempt[] => [
 ];
 
 function withFewerReplicas(
-  input: Deployment,
+  input: CheckInput,
   { name, replicas }: ScheduledWorkload,
 ): readonly Attempt[] {
   const { values } = input;
@@ -90,7 +90,7 @@ function withFewerReplicas(
 
 /** Requests of which one or more fit into a node's free room, the largest first. */
 function withSmallerRequests(
-  { effective }: Deployment,
+  { effective }: CheckInput,
   workload: ScheduledWorkload,
   nodes: readonly Node[],
 ): readonly Attempt[] {
@@ -135,7 +135,7 @@ function withSmallerRequests(
   return [...new Map(attempts.map((one) => [one.text, one])).values()];
 }
 
-function withoutNodeSelector({ values }: Deployment): readonly Attempt[] {
+function withoutNodeSelector({ values }: CheckInput): readonly Attempt[] {
   const own = Object.keys(values.nodeSelector);
   if (own.length === 0) return [];
   return [
@@ -151,7 +151,7 @@ function withoutNodeSelector({ values }: Deployment): readonly Attempt[] {
   ];
 }
 
-const withoutNodeAffinity = ({ values }: Deployment): readonly Attempt[] =>
+const withoutNodeAffinity = ({ values }: CheckInput): readonly Attempt[] =>
   values.affinity.nodeAffinity
     ? [
         {
@@ -166,7 +166,7 @@ const withoutNodeAffinity = ({ values }: Deployment): readonly Attempt[] =>
  * Tolerates taints that an admin set to reserve nodes, never those of nodes that start or shut
  * down.
  */
-const withToleration = ({ values }: Deployment, nodes: readonly Node[]): readonly Attempt[] =>
+const withToleration = ({ values }: CheckInput, nodes: readonly Node[]): readonly Attempt[] =>
   nodes
     .filter(({ taints }) => taints.every(isForWorkloads))
     .flatMap(({ taints }) => taints)

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { awaitAll } from '../../facts/reads.ts';
 import {
   type PlaceOptions,
@@ -34,7 +34,7 @@ export const capacityChecks: readonly Check[] = [
         findRoom(input, cluster),
         workloadsIn(input.objects, cluster),
       ]);
-      const verdicts = [judge(input, workloads, room)].flat();
+      const verdicts = [checkPlacement(input, workloads, room)].flat();
       const lost = judgeLostVolumes(input, workloads, room);
       return lost.length > 0
         ? [...lost, ...verdicts.filter(({ status }) => status !== 'pass')]
@@ -45,7 +45,7 @@ export const capacityChecks: readonly Check[] = [
 
 /** A running release keeps its other pods, so a volume that is lost does not forbid an upgrade. */
 function judgeLostVolumes(
-  { action, target, values }: Deployment,
+  { action, target, values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   { lost }: Room,
 ): readonly Verdict[] {
@@ -69,8 +69,8 @@ function judgeLostVolumes(
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
-function judge(
-  input: Deployment,
+function checkPlacement(
+  input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): Verdict | readonly Verdict[] {
@@ -107,7 +107,7 @@ const judgeEmptyCluster = ({ source }: Nodes): Verdict =>
       });
 
 function describeUnplaced(
-  input: Deployment,
+  input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
   unplaced: Unplaced,
@@ -153,7 +153,7 @@ function describeUnplaced(
 }
 
 function judgeUpdate(
-  input: Deployment,
+  input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): Verdict {
@@ -183,7 +183,7 @@ function judgeUpdate(
 
 /** Checks that the autoscaler's maximum fits too. */
 function judgeMostReplicas(
-  { values }: Deployment,
+  { values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): Verdict | undefined {

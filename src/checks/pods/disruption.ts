@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
@@ -10,7 +10,7 @@ import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { pass, warn } from '../verdicts.ts';
 
-type Budget = Deployment['values']['podDisruptionBudget'];
+type Budget = CheckInput['values']['podDisruptionBudget'];
 
 const leaveToChart: Remedy = {
   text: 'Leave the budget to the chart: one pod at a time.',
@@ -38,7 +38,7 @@ const describe = ({ minAvailable, maxUnavailable }: Budget) =>
     ? `podDisruptionBudget.minAvailable: ${minAvailable}`
     : `podDisruptionBudget.maxUnavailable: ${maxUnavailable}`;
 
-const isRaft = ({ values }: Pick<Deployment, 'values'>) => values.dispatch.backend === 'raft';
+const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
 
 /** Disruption budgets and anti-affinity. */
 export const disruptionChecks: readonly Check[] = [

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
 import type { Cluster } from '../../facts/reads.ts';
@@ -63,7 +63,7 @@ export const imageChecks: readonly Check[] = [
 ];
 
 /** All containers with an image, also in custom resources with a pod template. */
-function namedImages(objects: Deployment['objects']) {
+function namedImages(objects: CheckInput['objects']) {
   return objects.flatMap((object) =>
     podSpecsOf(object).flatMap((spec) =>
       [...listAt(spec, 'initContainers'), ...listAt(spec, 'containers')].flatMap((container) => {
@@ -83,7 +83,7 @@ function namedImages(objects: Deployment['objects']) {
 }
 
 /** Pod specs of a Pod, a workload or a CronJob. */
-const podSpecsOf = (object: Deployment['objects'][number]): readonly unknown[] =>
+const podSpecsOf = (object: CheckInput['objects'][number]): readonly unknown[] =>
   object.kind === 'Pod'
     ? [getNode(object, ['spec'])]
     : [
@@ -94,7 +94,7 @@ const podSpecsOf = (object: Deployment['objects'][number]): readonly unknown[] =
 const osLabel = 'kubernetes.io/os';
 
 /** XERV runs on Linux only. Windows nodes often have no taint that keeps pods away. */
-async function judgeWindows({ objects }: Deployment, cluster: Cluster): Promise<Verdict> {
+async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<Verdict> {
   const [main] = scheduledWorkloads(objects);
   const { seen } = await cluster.read(nodes);
   if (seen.length === 0) return skip('There are no nodes to check yet.');
@@ -114,7 +114,7 @@ async function judgeWindows({ objects }: Deployment, cluster: Cluster): Promise<
 }
 
 async function judgePullSecrets(
-  { values, target }: Deployment,
+  { values, target }: CheckInput,
   cluster: Cluster,
 ): Promise<Verdict> {
   const found = await cluster.read(secrets, 'the pull secrets');

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
@@ -36,13 +36,13 @@ export const limitRangeChecks: readonly Check[] = [
         workloadsWithDefaults(input.objects, cluster),
       ]);
       if (ranges.length === 0) return pass('The namespace has no LimitRange.');
-      return judge(input, workloads, ranges);
+      return checkLimitRanges(input, workloads, ranges);
     },
   },
 ];
 
-function judge(
-  input: Deployment,
+function checkLimitRanges(
+  input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   ranges: LimitRanges,
 ): Verdict {
@@ -173,7 +173,7 @@ function describe({ range, container, what, resource, bound, limit, is }: Breach
 }
 
 /** PVCs whose size a LimitRange forbids. */
-function findForbiddenClaims({ objects, values }: Deployment, ranges: LimitRanges) {
+function findForbiddenClaims({ objects, values }: CheckInput, ranges: LimitRanges) {
   const path = storageClassPath(values)?.slice(0, -1);
   const claims = [
     ...objects.filter(({ kind }) => kind === 'PersistentVolumeClaim'),

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { mayRunOn } from '../../facts/scheduling/nodes.ts';
@@ -44,7 +44,7 @@ export const lowPortChecks: readonly Check[] = [
 ];
 
 /** The result, if the values alone decide it; undefined if the container runtime does. */
-function decidedByValues(input: Deployment): 'none' | 'may' | 'may-not' | undefined {
+function decidedByValues(input: CheckInput): 'none' | 'may' | 'may-not' | undefined {
   const ports = lowPorts(input);
   if (ports.length === 0) return 'none';
   const sysctl = sysctlOf(input);
@@ -56,7 +56,7 @@ function decidedByValues(input: Deployment): 'none' | 'may' | 'may-not' | undefi
   return adds || isRoot === undefined ? undefined : 'may-not';
 }
 
-function lowPorts({ values }: Deployment) {
+function lowPorts({ values }: CheckInput) {
   const { server, metrics, dispatch } = values;
   const settings = [
     { path: ['server', 'apiPort'], port: server.apiPort, isUsed: true },
@@ -85,7 +85,7 @@ function lowPorts({ values }: Deployment) {
  * Other users get it in the bounding set only: Kubernetes has no ambient capabilities.
  * Source: https://github.com/kubernetes/kubernetes/issues/56374, man 7 capabilities
  */
-function bindingRights({ effective }: Deployment) {
+function bindingRights({ effective }: CheckInput) {
   const pod = mapAt(effective, 'podSecurityContext');
   const own = mapAt(effective, 'securityContext');
   const user = own.runAsUser ?? pod.runAsUser;
@@ -102,7 +102,7 @@ function bindingRights({ effective }: Deployment) {
 }
 
 /** The lowest port that any user in the pods may listen on, if the values set it. */
-function sysctlOf({ effective }: Deployment): number | undefined {
+function sysctlOf({ effective }: CheckInput): number | undefined {
   const set = listAt(effective, 'podSecurityContext', 'sysctls').find(
     (one) => textAt(one, 'name') === lowestPortSysctl,
   );
@@ -124,7 +124,7 @@ function allowsLowPorts(runtime: string): boolean | null {
 }
 
 async function judgeRuntimes(
-  input: Deployment,
+  input: CheckInput,
   evidence: readonly string[],
   cluster: Cluster,
 ): Promise<Verdict> {
@@ -163,7 +163,7 @@ async function judgeRuntimes(
   return refused(input, details.evidence);
 }
 
-function refused(input: Deployment, evidence: readonly string[]): Verdict {
+function refused(input: CheckInput, evidence: readonly string[]): Verdict {
   const { isRoot } = bindingRights(input);
   const who = isRoot ? `without ${capability}` : 'not running as root';
   const ports = lowPorts(input).map(({ port }) => port);
@@ -173,7 +173,7 @@ function refused(input: Deployment, evidence: readonly string[]): Verdict {
   });
 }
 
-function remediesOf(input: Deployment): readonly Remedy[] {
+function remediesOf(input: CheckInput): readonly Remedy[] {
   const { effective } = input;
   const changes = lowPorts(input).flatMap(({ path, port }): ValueChange[] =>
     path ? [{ path, value: port + 8000 }] : [],

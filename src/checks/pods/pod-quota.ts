@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { workload } from '../../facts/reads/workload.ts';
@@ -42,13 +42,13 @@ export const podQuotaChecks: readonly Check[] = [
       const found = await cluster.read(quotas);
       return found.length === 0
         ? pass('The namespace has no quota.')
-        : judge(input, found, cluster);
+        : checkPodQuota(input, found, cluster);
     },
   },
 ];
 
-async function judge(
-  input: Deployment,
+async function checkPodQuota(
+  input: CheckInput,
   quotas: readonly Quota[],
   cluster: Cluster,
 ): Promise<Verdict> {
@@ -108,7 +108,7 @@ type ShortWith = (workloads: readonly ScheduledWorkload[]) => readonly Shortage[
 
 /** The running pods. The upgrade frees their share of the quota. */
 async function runningPods(
-  { live }: Deployment,
+  { live }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   rollouts: Rollouts,
   cluster: Cluster,
@@ -191,7 +191,7 @@ function describeUnsetResources(unset: readonly UnsetResource[]): Verdict {
 }
 
 function describeShortage(
-  input: Deployment,
+  input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   short: readonly Shortage[],
   shortWith: ShortWith,
@@ -257,7 +257,7 @@ const withinLimits = (
   );
 
 function judgeMostReplicas(
-  { values }: Deployment,
+  { values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   shortWith: ShortWith,
 ): Verdict | undefined {

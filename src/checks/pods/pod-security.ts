@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { server } from '../../facts/reads/server.ts';
 import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
@@ -50,7 +50,7 @@ export const podSecurityChecks: readonly Check[] = [
 /** The chart's defaults for these values meet the restricted level; the user's may not. */
 const securityPaths = [['podSecurityContext'], ['securityContext']] as const;
 
-function judgePodSecurity(results: readonly DryRunResult[], input: Deployment): readonly Verdict[] {
+function judgePodSecurity(results: readonly DryRunResult[], input: CheckInput): readonly Verdict[] {
   const pods = results.filter(isPodResult);
   const refused = results.filter(({ reason }) => reason === 'pod-security');
   const changes = securityPaths.flatMap((path): ValueChange[] =>
@@ -100,7 +100,7 @@ function judgePodSecurity(results: readonly DryRunResult[], input: Deployment): 
 const ids = ['runAsUser', 'runAsGroup', 'fsGroup'];
 
 /** Fixed IDs in the rendered pods, as text. */
-function renderedIds(objects: Deployment['objects']): string[] {
+function renderedIds(objects: CheckInput['objects']): string[] {
   return objects.flatMap((object) => {
     const spec = mapAt(object, 'spec', 'template', 'spec');
     return [spec, ...listAt(spec, 'containers')].flatMap((part) =>
@@ -115,7 +115,7 @@ function renderedIds(objects: Deployment['objects']): string[] {
 }
 
 /** Paths where the user set IDs. */
-const givenIds = (given: Deployment['given']) =>
+const givenIds = (given: CheckInput['given']) =>
   ['podSecurityContext', 'securityContext'].flatMap((section) =>
     ids.flatMap((key) => (key in mapAt(given, section) ? [[section, key]] : [])),
   );

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -10,7 +10,7 @@ export type Rollouts = ValueOf<typeof rollouts>;
 
 /** What an upgrade does to each workload; empty for an install, or if it was not determined. */
 export const rolloutsOf = async (
-  { live }: Pick<Deployment, 'live'>,
+  { live }: Pick<CheckInput, 'live'>,
   cluster: Cluster,
 ): Promise<Rollouts> => (live && (await cluster.hint(rollouts))) ?? {};
 
@@ -44,7 +44,7 @@ export const stopFirst: Remedy = {
  * may create none, or stop an old one first.
  */
 export function irrelevantRefusal(
-  objects: Deployment['objects'],
+  objects: CheckInput['objects'],
   changes: Rollouts,
 ): (result: DryRunResult) => boolean {
   const running = scheduledWorkloads(objects).filter(

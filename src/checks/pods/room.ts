@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { claims, placesByClaim } from '../../facts/reads/claims.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -28,8 +28,8 @@ export interface Room {
   readonly rollouts: Rollouts;
 }
 
-/** @throws Unread if the nodes cannot be read */
-export async function findRoom(input: Deployment, cluster: Cluster): Promise<Room> {
+/** @throws ReadError if the nodes cannot be read */
+export async function findRoom(input: CheckInput, cluster: Cluster): Promise<Room> {
   const { objects } = input;
   const [found, existing, classes, changes] = await Promise.all([
     cluster.read(nodes),
@@ -70,7 +70,7 @@ export const tryPlacing = (
  * @returns undefined if there is room, or if no extra pod is needed
  */
 export function tryUpdate(
-  { action }: Deployment,
+  { action }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
   restarts = false,

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
@@ -23,13 +23,16 @@ export const verticalMaximumChecks: readonly Check[] = [
     why: 'The VerticalPodAutoscaler raises requests up to maxAllowed. A pod that requests more than the largest node, the quota or a LimitRange allows stays Pending or is refused.',
     reads: 'vpa.containerPolicies; the nodes, quotas and limit ranges',
     applies: ({ values, objects }) => values.vpa.enabled && hasPods(objects),
-    run: judge,
+    run: checkVerticalMaximum,
   },
 ];
 
 const resources = ['cpu', 'memory'] as const;
 
-async function judge({ values, objects }: Deployment, cluster: Cluster): Promise<Verdict> {
+async function checkVerticalMaximum(
+  { values, objects }: CheckInput,
+  cluster: Cluster,
+): Promise<Verdict> {
   const bounds = await findBounds(objects, cluster);
   const policies = values.vpa.containerPolicies;
   const policy =
@@ -71,7 +74,7 @@ async function judge({ values, objects }: Deployment, cluster: Cluster): Promise
 }
 
 /** The most that nodes, quotas and LimitRanges allow for one pod. */
-async function findBounds(objects: Deployment['objects'], cluster: Cluster) {
+async function findBounds(objects: CheckInput['objects'], cluster: Cluster) {
   const [{ seen, total }, found = [], ranges = []] = await awaitAll([
     cluster.read(nodes),
     cluster.ifKnown(quotas),

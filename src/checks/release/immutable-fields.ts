@@ -12,7 +12,7 @@ import {
 import { allWorkloadsOf, claimsOf } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { workload as liveWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
@@ -27,7 +27,7 @@ import { orPass, report, unanswered } from '../verdicts.ts';
  * Finds changes of immutable fields. The API server would refuse them in the middle of the upgrade,
  * after helm has recorded a new revision.
  */
-async function findProblems(input: Deployment, api: ReadApi, cluster: Cluster): Promise<Verdict[]> {
+async function findProblems(input: CheckInput, api: ReadApi, cluster: Cluster): Promise<Verdict[]> {
   const { target, objects, isRollback } = input;
   const { namespace } = target;
   const [workloads, claims] = await Promise.all([
@@ -89,7 +89,7 @@ function remedy(difference: ImmutableDifference, target: CommandTarget): string 
 /** Sets an immutable field back to its live value. */
 async function fix(
   { field }: ImmutableDifference,
-  { live, values }: Deployment,
+  { live, values }: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Remedy[]> {
   if (!live) return [];

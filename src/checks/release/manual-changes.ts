@@ -1,6 +1,6 @@
 import { secretMask } from '../../base/url-credentials.ts';
 import { typedCommand } from '../../cli/own-command.ts';
-import type { Deployment, ManualChoice } from '../../facts/check-input.ts';
+import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { isSecretName, maskNode } from '../../values/mask.ts';
 import type { Node } from '../../values/tree.ts';
@@ -21,13 +21,13 @@ export const manualChangesCheck: Check = {
     const changes = await cluster.read(manualChanges);
     return changes.length === 0
       ? pass('Nothing that was changed by hand is overwritten.')
-      : judge(changes, input);
+      : checkManualChanges(changes, input);
   },
 };
 
-function judge(
+function checkManualChanges(
   changes: readonly ManualChange[],
-  { target, manualChanges: choice }: Deployment,
+  { target, manualChanges: choice }: CheckInput,
 ): Verdict {
   const [one, them] = changes.length === 1 ? [true, 'it'] : [false, 'them'];
   const evidence = changes.map(describeManualChange);

@@ -6,7 +6,7 @@ import { type Owner, ownerOf, sourceOf } from '../../cluster/objects/object-owne
 import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
 import { describeOwner, mayTakeOver, readOwner } from '../../cluster/objects/owner.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { type Cluster, unwrap } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import type { Check, Verdict } from '../types.ts';
@@ -23,7 +23,7 @@ interface ForeignObject {
  * only after it has recorded a new revision.
  */
 async function findForeignObjects(
-  { target, objects, record }: Deployment,
+  { target, objects, record }: CheckInput,
   api: ReadApi,
 ): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: Verdict[] }> {
   const live = record?.status === 'uninstalled' ? undefined : record;
@@ -159,7 +159,7 @@ function takeOverNotices(foreign: readonly ForeignObject[], target: CommandTarge
 
 /** The tool that manages the release, such as Flux. */
 export function otherOwner(
-  { target, record }: Deployment,
+  { target, record }: CheckInput,
   cluster: Cluster,
 ): Promise<Owner | undefined> {
   return cluster.ask('the release’s workloads', async (api) =>

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { services } from '../../facts/reads/services.ts';
@@ -15,7 +15,7 @@ import { fail, pass, unknown, warn } from '../verdicts.ts';
 import { findMetricsApi, type MetricsApi, usesExternalMetrics } from './find-metrics-api.ts';
 import { givesOneNumber } from './promql.ts';
 
-const isKeda = ({ values }: Deployment) => scalerOf(values) === 'keda';
+const isKeda = ({ values }: CheckInput) => scalerOf(values) === 'keda';
 
 const installKeda: Remedy = {
   text: 'Install KEDA.',
@@ -30,7 +30,7 @@ const kedaOff: Remedy = {
 };
 
 /** Whether the live release has a HorizontalPodAutoscaler of the chart. */
-const hadHpa = ({ live }: Deployment) =>
+const hadHpa = ({ live }: CheckInput) =>
   getNode(live, ['autoscaling', 'enabled']) === true &&
   getNode(live, ['dispatch', 'backend']) !== 'raft';
 
@@ -213,7 +213,7 @@ function judgeMissingOperator(api: MetricsApi): Verdict {
 }
 
 /** The Prometheus addresses in this cluster, without duplicates. */
-function prometheusAddresses({ values, target }: Deployment) {
+function prometheusAddresses({ values, target }: CheckInput) {
   const { triggers } = values.keda;
   const enabled = ownMetrics.filter((key) => triggers[key].enabled);
   return [...new Set(enabled.map((key) => triggers[key].serverAddress))]
@@ -242,7 +242,7 @@ function prometheusRemedies(
 }
 
 /** Queries that the user wrote. A plain metric name is left out: the chart sums it. */
-function ownQueries({ keda }: Deployment['values']) {
+function ownQueries({ keda }: CheckInput['values']) {
   const named = ownMetrics
     .filter((key) => keda.triggers[key].enabled)
     .map((key) => ({

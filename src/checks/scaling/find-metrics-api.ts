@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { apiServices } from '../../facts/reads/api-services.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import type { Cluster } from '../../facts/reads.ts';
@@ -41,7 +41,7 @@ export async function findMetricsApi(group: MetricsGroup, cluster: Cluster): Pro
 const resourceTypes: ReadonlySet<string> = new Set(['cpu', 'memory']);
 
 /** Whether KEDA's autoscaler would read external metrics. */
-export function usesExternalMetrics({ values, objects }: Deployment): boolean {
+export function usesExternalMetrics({ values, objects }: CheckInput): boolean {
   const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
   const triggers = getNode(scaled, ['spec', 'triggers']);
   if (!Array.isArray(triggers)) return valuesUseExternalMetrics(values);

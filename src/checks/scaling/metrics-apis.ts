@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { servedMetrics } from '../../facts/reads/served-metrics.ts';
 import type { Cluster } from '../../facts/reads.ts';
@@ -16,7 +16,7 @@ import {
 } from './find-metrics-api.ts';
 import { resourcesScaledOn, scaledResources } from './scaled-resources.ts';
 
-const isHpa = ({ values }: Deployment) => scalerOf(values) === 'hpa';
+const isHpa = ({ values }: CheckInput) => scalerOf(values) === 'hpa';
 
 const installMetricsServer: Remedy = {
   text: 'Install metrics-server (on kind and bare metal with --set args={--kubelet-insecure-tls}).',
@@ -89,7 +89,7 @@ function judgeApi(
   });
 }
 
-function measured({ values }: Deployment): string[] {
+function measured({ values }: CheckInput): string[] {
   return [
     ...scaledResources(values).map(
       ({ setting, resource }) => `${setting}: scales on ${resource} usage`,
@@ -98,7 +98,7 @@ function measured({ values }: Deployment): string[] {
   ];
 }
 
-function withoutMeasuring(input: Deployment): ValueChange[] {
+function withoutMeasuring(input: CheckInput): ValueChange[] {
   const { values } = input;
   const vpa = values.vpa.enabled ? [{ path: ['vpa', 'enabled'], value: false }] : [];
   const resources = resourcesScaledOn(values);
@@ -125,7 +125,7 @@ const groupOfType: Readonly<Record<string, MetricsGroup>> = {
   External: 'external.metrics.k8s.io',
 };
 
-function adapterUsers({ values: { autoscaling } }: Deployment) {
+function adapterUsers({ values: { autoscaling } }: CheckInput) {
   return [
     ...ownMetrics
       .filter((key) => autoscaling.metrics[key].enabled)
@@ -148,7 +148,7 @@ function adapterUsers({ values: { autoscaling } }: Deployment) {
 
 async function judgeAdapter(
   group: MetricsGroup,
-  input: Deployment,
+  input: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Verdict[]> {
   const [api, served, operator] = await Promise.all([
@@ -171,7 +171,7 @@ async function judgeAdapter(
 function judgeListed(
   group: MetricsGroup,
   listed: readonly string[],
-  input: Deployment,
+  input: CheckInput,
   remedies: readonly Remedy[],
 ): readonly Verdict[] {
   const users = adapterUsers(input).filter((one) => one.group === group && one.name !== '');
@@ -204,16 +204,16 @@ function judgeListed(
   });
 }
 
-const adapterGroups = (input: Deployment) => [
+const adapterGroups = (input: CheckInput) => [
   ...new Set(adapterUsers(input).map(({ group }) => group)),
 ];
-const adapterSettings = (input: Deployment, group: MetricsGroup) =>
+const adapterSettings = (input: CheckInput, group: MetricsGroup) =>
   adapterUsers(input)
     .filter((one) => one.group === group)
     .map(({ setting }) => setting);
 
 /** Two ways to do without an adapter: KEDA first if it is installed, otherwise CPU and memory. */
-function withoutAdapter(input: Deployment, hasKeda: boolean): readonly Remedy[] {
+function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] {
   const { values } = input;
   const keys = adapterUsers(input).flatMap(({ key }) => key ?? []);
   const hasOwn = adapterUsers(input).some(({ key }) => key === undefined);

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { autoscalers } from '../../facts/reads/autoscalers.ts';
 import { workload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
@@ -68,7 +68,7 @@ function wasScaled(live: Tree): boolean {
   return [['keda'], ['autoscaling']].some((path) => getNode(live, [...path, 'enabled']) === true);
 }
 
-function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: Deployment) {
+function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: CheckInput) {
   const workloads = objects
     .filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet')
     .filter((object) => !bundledServerOf(object))
@@ -88,7 +88,7 @@ function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: De
 
 function judgeOther(
   { kind, name, target, owner, keptBy }: Autoscaler,
-  values: Deployment['values'],
+  values: CheckInput['values'],
   namespace: string,
 ): Verdict {
   const isVertical = kind === 'VerticalPodAutoscaler';

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { amountsOf, type Container } from '../../facts/scheduling/pods.ts';
@@ -13,7 +13,7 @@ import { scaledResources } from './scaled-resources.ts';
 type Resource = 'cpu' | 'memory';
 
 /** Resources that are scaled on as a percentage of the requests. */
-const scaledByPercentage = ({ values }: Pick<Deployment, 'values'>): readonly Resource[] => {
+const scaledByPercentage = ({ values }: Pick<CheckInput, 'values'>): readonly Resource[] => {
   const found = scaledResources(values).filter(({ isShare }) => isShare);
   return [...new Set(found.map(({ resource }) => resource))];
 };
@@ -45,7 +45,7 @@ export const requestChecks: readonly Check[] = [
 
 /** The pod's long-running containers; if helm has not rendered, XERV's own from the values. */
 async function containersOfPod(
-  { values, effective, objects }: Deployment,
+  { values, effective, objects }: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Container[]> {
   const [[main], mesh] = await Promise.all([

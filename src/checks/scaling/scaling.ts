@@ -1,6 +1,6 @@
 import { serverNames } from '../../base/servers.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { findExposures } from '../network/exposures.ts';
@@ -13,7 +13,7 @@ const off = (section: 'keda' | 'autoscaling'): Remedy => ({
   changes: [{ path: [section, 'enabled'], value: false }],
 });
 
-const isScaled = ({ values }: Pick<Deployment, 'values'>) => scalerOf(values) !== undefined;
+const isScaled = ({ values }: Pick<CheckInput, 'values'>) => scalerOf(values) !== undefined;
 
 /** Horizontal scaling, with KEDA or a HorizontalPodAutoscaler. */
 export const scalingChecks: readonly Check[] = [
@@ -163,7 +163,7 @@ export const scalingChecks: readonly Check[] = [
 ];
 
 /** Whether KEDA scales on CPU and memory only. */
-function scalesOnResourcesOnly(objects: Deployment['objects']): boolean {
+function scalesOnResourcesOnly(objects: CheckInput['objects']): boolean {
   const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
   const types = listAt(scaled, 'spec', 'triggers').map((trigger) => textAt(trigger, 'type'));
   return types.length > 0 && types.every((type) => type === 'cpu' || type === 'memory');
@@ -184,7 +184,7 @@ function judgeUnsupportedFallback(given: Tree): Verdict {
   });
 }
 
-function rangePaths(values: Deployment['values']) {
+function rangePaths(values: CheckInput['values']) {
   return scalerOf(values) === 'keda'
     ? ([
         ['keda', 'minReplicaCount'],

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
@@ -9,7 +9,7 @@ import type { Remedy, Verdict } from '../types.ts';
 import { fail, pass, unknown, warn } from '../verdicts.ts';
 
 type Vpa = ValueOf<typeof vpa>;
-type Mode = Deployment['values']['vpa']['updateMode'];
+type Mode = CheckInput['values']['vpa']['updateMode'];
 
 const modePath = ['vpa', 'updateMode'] as const;
 
@@ -80,7 +80,7 @@ async function canResize(cluster: Cluster): Promise<boolean> {
 }
 
 /** Checks that the cluster and the autoscaler support the mode. */
-export async function judgeMode({ values, given }: Deployment, cluster: Cluster): Promise<Verdict> {
+export async function judgeMode({ values, given }: CheckInput, cluster: Cluster): Promise<Verdict> {
   const mode = values.vpa.updateMode;
   const evidence = [`vpa.updateMode: ${mode}`];
   if (mode === 'Auto') {

@@ -1,11 +1,11 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { sidecars } from '../../facts/reads/controllers.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, warn } from '../verdicts.ts';
 import { resourcesScaledOn } from './scaled-resources.ts';
 
-const isOn = ({ values }: Pick<Deployment, 'values'>) => values.vpa.enabled;
+const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.vpa.enabled;
 
 /** Containers and resources that the VerticalPodAutoscaler may change. */
 export const verticalPolicyChecks: readonly Check[] = [
@@ -56,7 +56,7 @@ export const verticalPolicyChecks: readonly Check[] = [
   },
 ];
 
-function judgeOverlap({ values, given }: Deployment): Verdict {
+function judgeOverlap({ values, given }: CheckInput): Verdict {
   const scaled = resourcesScaledOn(values);
   const words = scaled.join(' and ');
   const evidence = [`scaled horizontally on: ${words}`];

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
@@ -17,7 +17,7 @@ import {
   vpaOff,
 } from './vertical-modes.ts';
 
-const isOn = ({ values }: Pick<Deployment, 'values'>) => values.vpa.enabled;
+const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.vpa.enabled;
 
 /** The VerticalPodAutoscaler, and how it replaces pods. */
 export const verticalScalingChecks: readonly Check[] = [
@@ -102,7 +102,7 @@ export const verticalScalingChecks: readonly Check[] = [
   },
 ];
 
-async function judgeVolumes({ values, objects }: Deployment, cluster: Cluster): Promise<Verdict> {
+async function judgeVolumes({ values, objects }: CheckInput, cluster: Cluster): Promise<Verdict> {
   const evidence = [`vpa.updateMode: ${values.vpa.updateMode}`];
   if (values.dispatch.backend === 'raft') {
     if (values.podDisruptionBudget.enabled && values.replicaCount >= 3)

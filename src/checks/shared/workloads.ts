@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { requestedRevision } from '../../facts/reads/istio.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
@@ -18,12 +18,12 @@ import { amountText } from './amounts.ts';
 /** XERV's container; the value `resources` applies to it. */
 export const serverContainer = 'xerv';
 
-export const hasPods = (objects: Deployment['objects']): boolean =>
+export const hasPods = (objects: CheckInput['objects']): boolean =>
   scheduledWorkloads(objects).length > 0;
 
 /** The rendered workloads, including the proxies that a mesh will inject. */
 export async function workloadsIn(
-  objects: Deployment['objects'],
+  objects: CheckInput['objects'],
   cluster: Cluster,
 ): Promise<readonly ScheduledWorkload[]> {
   const { labels = {} } = (await cluster.ifKnown(namespace)) ?? {};
@@ -38,7 +38,7 @@ export async function workloadsIn(
  * Source: https://kubernetes.io/docs/concepts/policy/limit-range/
  */
 export async function workloadsWithDefaults(
-  objects: Deployment['objects'],
+  objects: CheckInput['objects'],
   cluster: Cluster,
 ): Promise<readonly ScheduledWorkload[]> {
   const [workloads, ranges = []] = await Promise.all([
@@ -139,7 +139,7 @@ export function resourceChanges(
 
 /** Smaller replica counts to try, largest first; raft needs an odd number. */
 export const fewerReplicas = (
-  { values }: Pick<Deployment, 'values'>,
+  { values }: Pick<CheckInput, 'values'>,
   replicas: number,
 ): readonly number[] =>
   Array.from({ length: Math.max(0, replicas - 1) }, (_, index) => replicas - 1 - index).filter(
@@ -147,7 +147,7 @@ export const fewerReplicas = (
   );
 
 /** Lowers the autoscaler's maximum, if there is an autoscaler. */
-export function scaleTo(values: Deployment['values'], count: number): readonly Remedy[] {
+export function scaleTo(values: CheckInput['values'], count: number): readonly Remedy[] {
   const scaler = scalerOf(values);
   const path = scaler === 'keda' ? ['keda', 'maxReplicaCount'] : ['autoscaling', 'maxReplicas'];
   return scaler ? [{ text: `Let it scale to ${count}.`, changes: [{ path, value: count }] }] : [];

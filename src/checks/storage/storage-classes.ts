@@ -11,9 +11,9 @@ import {
 } from '../../cluster/objects/objects.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
-import { awaitAll, toUnread, unwrap } from '../../facts/reads.ts';
+import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { orPass, report, unanswered, unread } from '../verdicts.ts';
@@ -32,7 +32,7 @@ interface WantedClaim {
  * class, whatever the values say.
  */
 export async function storageProblems(
-  { target, objects, values }: Pick<Deployment, 'target' | 'objects' | 'values'>,
+  { target, objects, values }: Pick<CheckInput, 'target' | 'objects' | 'values'>,
   api: ReadApi,
 ): Promise<Verdict[]> {
   const wanted = wantedClaims(objects);
@@ -99,7 +99,7 @@ async function missingDriver(
   const driver = csiReplacements[provisioner] ?? (isDriver ? provisioner : undefined);
   if (driver === undefined) return undefined;
   const found = await optional(api.get(paths.csiDriver(driver), anyObject));
-  if (!found.ok) throw toUnread(found.failure, `the CSI driver ${driver}`);
+  if (!found.ok) throw toReadError(found.failure, `the CSI driver ${driver}`);
   return found.value ? undefined : driver;
 }
 
@@ -200,7 +200,7 @@ function classProblems(
 
 /** Replaces a missing StorageClass by an existing one. */
 function useAnotherClass(
-  values: Deployment['values'],
+  values: CheckInput['values'],
   classes: readonly StorageClass[],
 ): readonly Remedy[] {
   const path = storageClassPath(values);

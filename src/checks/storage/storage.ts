@@ -1,5 +1,5 @@
 import { hasFeature } from '../../base/xerv-features.ts';
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { cmd } from '../../shell/command.ts';
@@ -96,8 +96,8 @@ export const storageChecks: readonly Check[] = [
     run: ({ given, objects, values }) => {
       const type = getNode(given, ['updateStrategy', 'type']);
       const mode = values.persistence.accessMode;
-      const deployment = objects.find(({ kind }) => kind === 'Deployment');
-      const rendered = mapAt(deployment, 'spec', 'strategy');
+      const input = objects.find(({ kind }) => kind === 'Deployment');
+      const rendered = mapAt(input, 'spec', 'strategy');
       const surge = getNode(rendered, ['rollingUpdate', 'maxSurge']);
       if (textAt(rendered, 'type') !== 'RollingUpdate' || surge === 0 || surge === '0%')
         return pass('The old pod is stopped first.');
@@ -176,9 +176,9 @@ export const storageChecks: readonly Check[] = [
 ];
 
 /** Name of the PVC that the Deployment mounts as /data; empty if there is none. */
-function claimOfDeployment(objects: Deployment['objects']): string {
-  const deployment = objects.find(({ kind }) => kind === 'Deployment');
-  const data = listAt(deployment, 'spec', 'template', 'spec', 'volumes').find(
+function claimOfDeployment(objects: CheckInput['objects']): string {
+  const input = objects.find(({ kind }) => kind === 'Deployment');
+  const data = listAt(input, 'spec', 'template', 'spec', 'volumes').find(
     (volume) => textAt(volume, 'name') === 'data',
   );
   return textAt(data, 'persistentVolumeClaim', 'claimName');

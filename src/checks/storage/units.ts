@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { printPath } from '../../values/path.ts';
 import { findMissingUnit } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
@@ -33,7 +33,7 @@ export const unitChecks: readonly Check[] = [
 ];
 
 function judgeAmount(
-  { effective, live }: Deployment,
+  { effective, live }: CheckInput,
   path: Path,
   resource: (typeof resources)[keyof typeof resources],
 ): Verdict[] {

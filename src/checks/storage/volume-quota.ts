@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -71,7 +71,7 @@ function shortOf(
 }
 
 function describe(
-  input: Deployment,
+  input: CheckInput,
   claims: readonly NewClaim[],
   short: readonly Shortage[],
   fits: (claims: readonly NewClaim[]) => boolean,

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../facts/check-input.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { Cluster } from '../../facts/reads.ts';
@@ -69,7 +69,7 @@ export const volumeSizeChecks: readonly Check[] = [
 const bytesOfTrace = 16 * 2 ** 20;
 
 /** The value that sets the size of /data; undefined for scratch space or an existing PVC. */
-export function dataVolume({ values }: Pick<Deployment, 'values'>) {
+export function dataVolume({ values }: Pick<CheckInput, 'values'>) {
   if (values.dispatch.backend === 'raft')
     return { path: ['storage', 'size'], size: String(values.storage.size) };
   const { enabled, existingClaim, accessMode, size } = values.persistence;
@@ -86,14 +86,14 @@ interface Storage {
 }
 
 /** Name of the user's existing PVC that becomes /data; empty if there is none. */
-function existingClaimOf(values: Deployment['values']): string {
+function existingClaimOf(values: CheckInput['values']): string {
   const { enabled, existingClaim } = values.persistence;
   return values.dispatch.backend !== 'raft' && enabled && replicaRange(values).most <= 1
     ? existingClaim
     : '';
 }
 
-async function judgeTraces(input: Deployment, cluster: Cluster): Promise<Verdict> {
+async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<Verdict> {
   const { values, effective } = input;
   const traces = values.executor.maxConcurrentTraces;
   const needed = traces * bytesOfTrace;

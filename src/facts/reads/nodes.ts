@@ -5,7 +5,7 @@ import { type Node as NodeObject, node as nodeObject } from '../../cluster/objec
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import type { Subject } from '../read-scope.ts';
+import type { ReadScope } from '../read-scope.ts';
 import { defineRead, type ReadContext, unwrap } from '../reads.ts';
 import { type OurPods, repelledBy, repelledByOwn } from '../scheduling/anti-affinity.ts';
 import { mayRunOn, type Node, type NodeResources, nodeFact } from '../scheduling/nodes.ts';
@@ -148,7 +148,7 @@ async function findOwnPods({ api, subject }: ReadContext) {
 }
 
 /** Adds the free room to a node. Returns it unchanged if the user may not list its pods. */
-async function withRoom(api: ReadApi, node: Node, our: Subject & OurPods): Promise<Node> {
+async function withRoom(api: ReadApi, node: Node, our: ReadScope & OurPods): Promise<Node> {
   const fields = `spec.nodeName=${node.name},status.phase!=Succeeded,status.phase!=Failed`;
   // With resourceVersion=0 the API server answers from its cache.
   const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;

@@ -1,7 +1,7 @@
 import { defaultPort, type ServerName } from '../../base/servers.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
-import { type Cluster, Unread } from '../reads.ts';
+import { type Cluster, ReadError } from '../reads.ts';
 import { knownServices } from './known-services.ts';
 
 /**
@@ -20,7 +20,7 @@ export async function findServerHosts(
   const answers = await cluster
     .ask('the Services', (api) => Promise.all(lists.map((path) => api.list(path, service))))
     .catch((error) => {
-      if (error instanceof Unread) return [];
+      if (error instanceof ReadError) return [];
       throw error;
     });
   const labelled = (await cluster.hint(knownServices)) ?? [];

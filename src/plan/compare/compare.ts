@@ -1,5 +1,5 @@
 import { listOurSecrets } from '../../apply/secrets.ts';
-import type { Change, Step } from '../../apply/steps/step.ts';
+import type { Step, StepContext } from '../../apply/steps/step.ts';
 import { shownSteps } from '../../apply/steps/step.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { findForgotten, findNewPipeline } from '../../release/pipelines/forgotten.ts';
@@ -21,7 +21,7 @@ import { podsToStop, readWorkloadChanges } from './stopping-pods.ts';
 import { findChangeSinceReview } from './unchanged-since.ts';
 
 export interface CompareInput {
-  readonly plan: Change['plan'];
+  readonly plan: StepContext['plan'];
   readonly tried: readonly ObjectDryRun[];
   readonly serverSide: boolean;
   /** Whether the release's values change. */

@@ -2,7 +2,7 @@ import { fieldManager, isController } from '../../apply/field-manager.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
-import { Unread } from '../../facts/reads.ts';
+import { ReadError } from '../../facts/reads.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { isTree, type Tree } from '../../values/tree.ts';
@@ -40,7 +40,7 @@ export async function findManualChanges(
     input.tried,
   ]);
   for (const object of live.values())
-    if (object.state === 'unknown') throw new Unread('failed', object.why);
+    if (object.state === 'unknown') throw new ReadError('failed', object.why);
   const kept = keepReplicas({ wanted, tried, former, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {

@@ -64,8 +64,8 @@ export async function readValuesInput(
 }
 
 /** Says what is odd about the files, for commands without a review. */
-export function sayWarnings({ say }: CommandContext, { warnings }: ValuesInput): void {
-  for (const { message } of warnings) say(`Warning: ${message}\n`);
+export function sayWarnings({ showOnStderr }: CommandContext, { warnings }: ValuesInput): void {
+  for (const { message } of warnings) showOnStderr(`Warning: ${message}\n`);
 }
 
 async function readNamedPresets(

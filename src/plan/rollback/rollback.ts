@@ -1,5 +1,5 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
-import { bundledChartVersion, isNewerChart } from '../../base/bundled-chart.ts';
+import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
@@ -28,7 +28,7 @@ import { diffTrees } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Tree } from '../../values/tree.ts';
-import { judge } from '../check-draft.ts';
+import { checkDraft } from '../check-draft.ts';
 import { compareWithLive } from '../compare/compare.ts';
 import type { Draft } from '../draft.ts';
 import { type Skips, skipFindings } from '../input/skips.ts';
@@ -89,7 +89,7 @@ export async function makeRollbackPlan(
   const secrets = await planBundledPassword(api, target, goal.values as Tree, signal);
   const draft = { ...toDraft(read, goal), secrets };
   const { objects } = goal.manifest;
-  const { tried, serverSide, ...judgement } = await judge(context, draft, 'rollback', {
+  const { tried, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
     checks: rollbackChecks,
     revision: goal,
   });
@@ -147,7 +147,7 @@ export async function makeRollbackPlan(
     choices: [revisionLine(goal), ...choicesOf(draft, keptSizes(compared.preview, objects))],
     otherValues: otherValues(draft),
     findings: [
-      ...skipFindings(judgement.findings, skips),
+      ...skipFindings(report.findings, skips),
       ...(ranLive && usesData ? judgeServer(versionOf(live), { objects }) : []),
     ],
     changes: diffTrees(former, values),
@@ -216,7 +216,7 @@ function judgeServer(
   goal: Pick<ReleaseVersion, 'objects'>,
 ): Finding[] {
   const [newer, older] = [serverVersion(live), serverVersion(goal)];
-  if (!newer || !older || !isNewerChart(newer, older)) return [];
+  if (!newer || !older || !isNewer(newer, older)) return [];
   const { id, category, title } = chartVersionCheck;
   const message = `XERV ${older} may not read the data that XERV ${newer} has written.`;
   const remedies = [{ text: 'Back up the volumes first.' }];
@@ -239,10 +239,10 @@ function describeRevision(goal: StoredRelease, history: Revisions): string[] {
     ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
       ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]
       : []),
-    ...(isNewerChart(newest.chartVersion, chartVersion)
+    ...(isNewer(newest.chartVersion, chartVersion)
       ? [`This takes the release back from chart ${newest.chartVersion} to ${chartVersion}.`]
       : []),
-    ...(isNewerChart(chartVersion, bundledChartVersion)
+    ...(isNewer(chartVersion, bundledChartVersion)
       ? [
           `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with npx create-xerv-deploy@latest.`,
         ]

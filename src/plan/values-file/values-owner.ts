@@ -72,7 +72,9 @@ export function warnOfOtherRelease(
 ): void {
   const other = findOtherRelease(context, files, target);
   if (other)
-    context.say(`Warning: ${other.message} This command is for ${describeRelease(target)}.\n`);
+    context.showOnStderr(
+      `Warning: ${other.message} This command is for ${describeRelease(target)}.\n`,
+    );
 }
 
 /**

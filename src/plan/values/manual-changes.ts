@@ -5,7 +5,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChanges } from '../../facts/reads/change.ts';
 import type { Tree } from '../../values/tree.ts';
-import { judge } from '../check-draft.ts';
+import { checkDraft } from '../check-draft.ts';
 import { type Draft, type DraftInput, makeDraft } from '../draft.ts';
 import type { Session } from '../session.ts';
 import { valuesToKeep } from './manual-values.ts';
@@ -36,7 +36,7 @@ export async function readManualValues(
   action: 'upgrade' | 'rollback',
   revision?: StoredRelease,
 ): Promise<Tree | undefined> {
-  const { cluster } = await judge(context, draft, action, {
+  const { cluster } = await checkDraft(context, draft, action, {
     checks: [manualChangesCheck],
     ...(revision && { revision }),
   });

@@ -5,7 +5,7 @@ import { findClaimCauses } from './causes/claim.ts';
 import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
 import { findImageCauses } from './causes/image.ts';
-import type { CauseContext, Suspicion } from './causes/possible-cause.ts';
+import type { CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
 import { findBlockedUpdates, findStuckPods, findUnreadyCauses } from './causes/unready.ts';
@@ -23,7 +23,7 @@ export interface DiagnoseOptions {
  * Finds all suspected causes in a snapshot, most important first. During a rolling update, an old
  * pod only counts if it blocks the update.
  */
-export function findSuspicions(snapshot: Snapshot, options: DiagnoseOptions): Suspicion[] {
+export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions): PossibleCause[] {
   const context: CauseContext = {
     target: options.target,
     now: options.now,
@@ -40,7 +40,7 @@ export function findSuspicions(snapshot: Snapshot, options: DiagnoseOptions): Su
   return found.sort((one, other) => rank(one) - rank(other));
 }
 
-function podCauses(workload: WorkloadSnapshot, context: CauseContext): Suspicion[] {
+function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   return workload.pods
     .filter((pod) => isCurrentPod(workload, pod))
     .filter((pod) => !isPodReady(pod) && !pod.metadata.deletionTimestamp)
@@ -71,16 +71,16 @@ const order: readonly Diagnosis['cause'][] = [
   'unknown',
 ];
 
-function rank({ settles, diagnosis }: Suspicion): number {
+function rank({ settles, diagnosis }: PossibleCause): number {
   const certainty = settles === 'now' ? 0 : settles === 'never' ? 2 : 1;
   return certainty * order.length + order.indexOf(diagnosis.cause);
 }
 
-/** Merges suspicions with the same cause into one diagnosis, which lists the other objects. */
-export function toDiagnoses(suspicions: readonly Suspicion[]): Diagnosis[] {
-  const groups = new Map<string, Suspicion[]>();
-  for (const suspicion of suspicions)
-    groups.set(suspicion.group, [...(groups.get(suspicion.group) ?? []), suspicion]);
+/** Merges possible causes with the same cause into one diagnosis, which lists the other objects. */
+export function toDiagnoses(possibleCauses: readonly PossibleCause[]): Diagnosis[] {
+  const groups = new Map<string, PossibleCause[]>();
+  for (const possibleCause of possibleCauses)
+    groups.set(possibleCause.group, [...(groups.get(possibleCause.group) ?? []), possibleCause]);
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     if (others.length === 0) return [first.diagnosis];
@@ -96,7 +96,7 @@ export function toDiagnoses(suspicions: readonly Suspicion[]): Diagnosis[] {
 
 /** Explains what is wrong in a snapshot, most important first. */
 export function diagnose(snapshot: Snapshot, options: DiagnoseOptions): Diagnosis[] {
-  return toDiagnoses(findSuspicions(snapshot, options));
+  return toDiagnoses(findPossibleCauses(snapshot, options));
 }
 
 /** Masks known secrets, passwords in URLs, and settings such as `password=…`. */

@@ -3,10 +3,10 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
-import type { ReleaseDependencies } from '../types.ts';
-import { defaultGraces, type Graces, type Suspicion } from './causes/possible-cause.ts';
+import type { ReleaseWriter } from '../types.ts';
+import { defaultGraces, type Graces, type PossibleCause } from './causes/possible-cause.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
-import { findSuspicions, toDiagnoses } from './diagnose.ts';
+import { findPossibleCauses, toDiagnoses } from './diagnose.ts';
 import {
   addDetails,
   isTransient,
@@ -38,7 +38,7 @@ export interface WatchOptions {
   readonly isReplaced?: (snapshot: Snapshot) => Promise<boolean>;
 }
 
-export type WatchDependencies = Pick<ReleaseDependencies, 'now' | 'sleep' | 'graces'> & {
+export type WatchDependencies = Pick<ReleaseWriter, 'now' | 'sleep' | 'graces'> & {
   readonly api: ReadApi;
 };
 
@@ -113,11 +113,11 @@ export async function* watchRollout(
         lastDetails = time;
         const details = await addDetails(api, target.namespace, read.value, signal);
         events = details.events;
-        const suspicions = findSuspicions(details, { ...options, now: time });
+        const possibleCauses = findPossibleCauses(details, { ...options, now: time });
         // The checks refuse an empty cluster that nothing adds nodes to, and the first node takes minutes.
-        wasEmpty ||= suspicions.some(awaitsFirstNode);
+        wasEmpty ||= possibleCauses.some(awaitsFirstNode);
         const patience = wasEmpty ? { ...graces, unschedulable: Infinity } : graces;
-        const final = settled(suspicions, sightings, time, patience);
+        const final = confirmedCauses(possibleCauses, sightings, time, patience);
         if (final.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(final) };
       }
     }
@@ -140,10 +140,10 @@ async function explain(
   options: WatchOptions & { readonly now: number },
 ): Promise<Diagnosis[]> {
   const details = await addDetails(api, options.target.namespace, snapshot);
-  return toDiagnoses(findSuspicions(details, options));
+  return toDiagnoses(findPossibleCauses(details, options));
 }
 
-/** When a suspicion was first and last seen, in milliseconds since the epoch. */
+/** When a possible cause was first and last seen, in milliseconds since the epoch. */
 export interface Sighting {
   readonly first: number;
   readonly last: number;
@@ -153,24 +153,24 @@ export interface Sighting {
 const forgetMilliseconds = 10_000;
 
 /**
- * The suspicions that have lasted long enough, and the others of their groups. `sightings`
+ * The possible causes that have lasted long enough, and the others of their groups. `sightings`
  * remembers when each one was first seen; one that was gone for a while starts again.
  */
-export function settled(
-  suspicions: readonly Suspicion[],
+export function confirmedCauses(
+  possibleCauses: readonly PossibleCause[],
   sightings: Map<string, Sighting>,
   now: number,
   graces: Graces,
-): Suspicion[] {
+): PossibleCause[] {
   for (const [key, { last }] of sightings)
     if (now - last > forgetMilliseconds) sightings.delete(key);
-  for (const { key } of suspicions)
+  for (const { key } of possibleCauses)
     sightings.set(key, { first: sightings.get(key)?.first ?? now, last: now });
-  const isSettled = ({ key, settles }: Suspicion) =>
+  const isSettled = ({ key, settles }: PossibleCause) =>
     settles === 'now' ||
     (settles !== 'never' && now - (sightings.get(key)?.first ?? now) >= graces[settles] * 1000);
-  const groups = new Set(suspicions.filter(isSettled).map(({ group }) => group));
-  return suspicions.filter(({ group }) => groups.has(group));
+  const groups = new Set(possibleCauses.filter(isSettled).map(({ group }) => group));
+  return possibleCauses.filter(({ group }) => groups.has(group));
 }
 
 /** Changes whenever the user would see a difference other than passing time. */

@@ -2,7 +2,7 @@ import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
 import { isPending } from '../record/release-state.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
-import type { Suspicion } from '../rollout/causes/possible-cause.ts';
+import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { startSeconds } from '../rollout/expected-seconds.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
 import {
@@ -25,11 +25,11 @@ export interface ReleaseHealth {
 export function judgeHealth(
   release: Pick<Release, 'status' | 'updated'>,
   snapshot: Snapshot,
-  suspicions: readonly Suspicion[],
+  possibleCauses: readonly PossibleCause[],
   now: number,
 ): ReleaseHealth {
   const { status } = release;
-  const isClear = ({ settles, diagnosis: { cause } }: Suspicion) =>
+  const isClear = ({ settles, diagnosis: { cause } }: PossibleCause) =>
     settles !== 'never' && cause !== 'not-ready' && cause !== 'unknown';
   const waits = snapshot.workloads.flatMap((workload) => {
     const { done } = rolloutState({ ...snapshot, workloads: [workload] }, now);
@@ -43,7 +43,7 @@ export function judgeHealth(
       health: 'failing',
       waitedSeconds: Math.max(...overdue.map(({ seconds }) => seconds)),
     };
-  if (suspicions.some(isClear) || status === 'failed' || status === 'uninstalling')
+  if (possibleCauses.some(isClear) || status === 'failed' || status === 'uninstalling')
     return { health: 'failing' };
   return { health: waits.length === 0 && !isPending(status) ? 'healthy' : 'progressing' };
 }

@@ -1,4 +1,4 @@
-import { bundledChartVersion, isNewerChart } from '../../base/bundled-chart.ts';
+import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
 import type { Problem } from '../../base/errors.ts';
 import { servers } from '../../base/servers.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
@@ -19,7 +19,7 @@ import { isInstalled, nothingInstalled, releaseStateProblems } from '../record/r
 import { readTargetState, type TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { readRevisions } from '../record/working-revisions.ts';
-import { findSuspicions, toDiagnoses } from '../rollout/diagnose.ts';
+import { findPossibleCauses, toDiagnoses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { countPods, type RolloutState, rolloutState } from '../rollout/rollout-state.ts';
 import {
@@ -169,7 +169,7 @@ export async function readStatus(
     describeWaitingPipelines(deps.api, target, signal),
   ]);
   const rollout = rolloutState(snapshot, now);
-  const suspicions = findSuspicions(snapshot, { target, now });
+  const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const ends = state.namespace === 'terminating';
   const wrong = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
   const unfinished = unfinishedProblems(
@@ -177,7 +177,7 @@ export async function readStatus(
     target,
     (name) => snapshot.workloads.find((one) => one.name === name)?.live,
   );
-  const judged = judgeHealth(newest, snapshot, suspicions, now);
+  const judged = judgeHealth(newest, snapshot, possibleCauses, now);
   const verdict = judgeRevision(revisions, judged.health, target);
   const seen = ends || verdict.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
@@ -192,7 +192,7 @@ export async function readStatus(
     pods: rollout.pods,
     xerv,
     claims: rollout.claims,
-    diagnoses: toDiagnoses(suspicions),
+    diagnoses: toDiagnoses(possibleCauses),
     problems: [...wrong, ...unfinished],
     notices: [
       ...known.notices,
@@ -231,7 +231,7 @@ function ownerNotice(owner: Owner | undefined, { release }: Target): string[] {
 }
 
 function describeNewerChart({ chartName, chartVersion }: Release): string[] {
-  if (chartName !== 'xerv' || !isNewerChart(chartVersion, bundledChartVersion)) return [];
+  if (chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
   return [
     `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version: npx create-xerv-deploy@latest`,
   ];

@@ -4,12 +4,12 @@ import type { Step, SteppedPlan } from '../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import { createWrites } from '../../../src/cluster/writes.ts';
 import type { ReleaseEvent } from '../../../src/release/events.ts';
-import type { ReleaseDependencies } from '../../../src/release/types.ts';
+import type { ReleaseWriter } from '../../../src/release/types.ts';
 
 /** A namespace without a release, where nothing can be written. */
 const deps = {
   releases: { history: async () => ({ ok: true, value: undefined }) },
-} as unknown as ReleaseDependencies;
+} as unknown as ReleaseWriter;
 
 const problem = { message: 'The disk is on fire.' };
 const done = async () => undefined;

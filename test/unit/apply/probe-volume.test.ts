@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tryData } from '../../../src/apply/probe-volume.ts';
+import { probeVolume } from '../../../src/apply/probe-volume.ts';
 import type { PodCommandResult } from '../../../src/cluster/process/run-in-pod.ts';
 import { makePod } from '../../support/snapshots.ts';
 
@@ -39,7 +39,7 @@ test.each<[string, PodCommandResult, object]>([
     return answer;
   };
 
-  expect(await tryData({ runInPod }, target, members)).toMatchObject(expected);
+  expect(await probeVolume({ runInPod }, target, members)).toMatchObject(expected);
   expect(asked).toEqual([
     { namespace: 'xerv', pod: 'xerv-10', container: 'xerv', command: ['test', '-w', '/data'] },
   ]);
@@ -48,7 +48,9 @@ test.each<[string, PodCommandResult, object]>([
 test('asks nobody where the data is not on a PVC', async () => {
   const runInPod = () => Promise.reject(new Error('asked'));
 
-  expect(await tryData({ runInPod }, target, [makeMember('xerv-0', { emptyDir: {} })])).toEqual({
-    kind: 'writable',
-  });
+  expect(await probeVolume({ runInPod }, target, [makeMember('xerv-0', { emptyDir: {} })])).toEqual(
+    {
+      kind: 'writable',
+    },
+  );
 });

@@ -7,7 +7,7 @@ import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.t
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import { repairCommand } from '../../../src/release/record/repair-command.ts';
 import { objectProblems, readObjectStates } from '../../../src/release/status/object-states.ts';
-import type { ReleaseDependencies } from '../../../src/release/types.ts';
+import type { ReleaseWriter } from '../../../src/release/types.ts';
 import { printed } from '../../support/printed.ts';
 import { run } from '../../support/release.ts';
 import { memoryApi } from '../release/memory-api.ts';
@@ -61,7 +61,7 @@ function clusterWith(status: string) {
     sleep: async (milliseconds: number) => {
       time += milliseconds;
     },
-  } as unknown as ReleaseDependencies;
+  } as unknown as ReleaseWriter;
   const recordOf = (key: string) => {
     const { release = '' } = (objects[`${secrets}/${key}`]?.data ?? {}) as { release?: string };
     const packed = Buffer.from(Buffer.from(release, 'base64').toString(), 'base64');
@@ -72,7 +72,7 @@ function clusterWith(status: string) {
   return { api, deps, objects, recordOf, backups, time: () => time, path: `${secrets}/${name}` };
 }
 
-async function historyOf({ releases }: ReleaseDependencies) {
+async function historyOf({ releases }: ReleaseWriter) {
   const read = await releases.history({ namespace: 'team', name: 'xerv' });
   if (!read.ok || !read.value) throw new Error('no release');
   return read.value;

@@ -19,7 +19,7 @@ function tell(error: unknown, signalled?: 143, command = 'upgrade') {
   const code = reportFailure(
     error,
     {
-      say: (text) => {
+      showOnStderr: (text) => {
         said += text;
       },
       print: (text) => {

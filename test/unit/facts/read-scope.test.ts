@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { secretsIn, subjectOf } from '../../../src/facts/read-scope.ts';
+import { readScopeOf, secretsIn } from '../../../src/facts/read-scope.ts';
 
 const target = { namespace: 'shop', release: 'xerv' };
 
@@ -21,7 +21,7 @@ const workload = (kind: 'StatefulSet' | 'Deployment', name: string, spec: object
 
 describe('what to read of the cluster', () => {
   test('only the release if nothing was rendered', () => {
-    expect(subjectOf({ target, objects: [], effective: {} })).toMatchObject({
+    expect(readScopeOf({ target, objects: [], effective: {} })).toMatchObject({
       ...target,
       fullname: 'xerv',
       kinds: [],
@@ -34,7 +34,7 @@ describe('what to read of the cluster', () => {
 
   test('for a StatefulSet: replicas, PVCs, requests and node rules', () => {
     const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: null } };
-    const subject = subjectOf({
+    const subject = readScopeOf({
       target,
       effective: {},
       objects: [
@@ -76,7 +76,7 @@ describe('what to read of the cluster', () => {
   });
 
   test("uses the autoscaler's minimum, and tells a canary from the release", () => {
-    const subject = subjectOf({
+    const subject = readScopeOf({
       target,
       effective: {},
       objects: [
@@ -98,7 +98,7 @@ describe('what to read of the cluster', () => {
       name,
       valueFrom: { secretKeyRef: { name, key: 'url' } },
     }));
-    const subject = subjectOf({
+    const subject = readScopeOf({
       target,
       effective: {},
       plannedSecrets: [{ name: 'planned' }],
@@ -111,8 +111,8 @@ describe('what to read of the cluster', () => {
   });
 
   test('finds Services only in addresses that XERV uses', () => {
-    const services = (effective: Parameters<typeof subjectOf>[0]['effective']) =>
-      subjectOf({ target, objects: [], effective }).services.map(
+    const services = (effective: Parameters<typeof readScopeOf>[0]['effective']) =>
+      readScopeOf({ target, objects: [], effective }).services.map(
         ({ namespace, name }) => `${namespace}/${name}`,
       );
     const redis = { url: 'redis://:password@redis.data:6379/0' };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fold, foldRows } from '../../../src/plain/wrap.ts';
+import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
 import { cmd } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 
@@ -7,39 +7,39 @@ describe('fold', () => {
   const prose = ' • Objects: PodDisruptionBudget, ServiceAccount';
 
   it('breaks between words, and goes on below the first one', () => {
-    expect(fold(prose, 40)).toBe(' • Objects: PodDisruptionBudget,\n   ServiceAccount');
-    expect(fold('XERV install: release xerv in namespace xerv', 30)).toBe(
+    expect(wrap(prose, 40)).toBe(' • Objects: PodDisruptionBudget,\n   ServiceAccount');
+    expect(wrap('XERV install: release xerv in namespace xerv', 30)).toBe(
       'XERV install: release xerv in\n  namespace xerv',
     );
-    expect(fold('    It is a directory, not a file.', 24)).toBe(
+    expect(wrap('    It is a directory, not a file.', 24)).toBe(
       '    It is a directory,\n    not a file.',
     );
   });
 
   it('goes on below the words of a numbered step', () => {
-    expect(fold('    1. where the class allows it, enlarge them', 30)).toBe(
+    expect(wrap('    1. where the class allows it, enlarge them', 30)).toBe(
       '    1. where the class allows\n       it, enlarge them',
     );
   });
 
   it('goes on below the text of a row with a label', () => {
-    expect(fold('  Creates      ServiceAccount, Service, Deployment', 40)).toBe(
+    expect(wrap('  Creates      ServiceAccount, Service, Deployment', 40)).toBe(
       '  Creates      ServiceAccount, Service,\n               Deployment',
     );
   });
 
   it('leaves alone what fits, and what goes to no terminal', () => {
-    expect(fold(prose, 80)).toBe(prose);
-    expect(fold(prose, undefined)).toBe(prose);
-    expect(fold(`one\n${prose}\n`, 80)).toBe(`one\n${prose}\n`);
+    expect(wrap(prose, 80)).toBe(prose);
+    expect(wrap(prose, undefined)).toBe(prose);
+    expect(wrap(`one\n${prose}\n`, 80)).toBe(`one\n${prose}\n`);
   });
 
   it('never breaks a command', () => {
     const command = cmd`kubectl --context playground -n xerv describe pod xerv-0`;
-    expect(fold(`    See why: ${command}`, 40)).toBe(`    See why:\n    ${printed(command)}`);
+    expect(wrap(`    See why: ${command}`, 40)).toBe(`    See why:\n    ${printed(command)}`);
     const row = `  From your machine  ${command}`;
-    expect(fold(row, 40)).toBe(printed(row));
-    expect(fold('Cancelled while helm was running; helm was told to stop.', 40)).toBe(
+    expect(wrap(row, 40)).toBe(printed(row));
+    expect(wrap('Cancelled while helm was running; helm was told to stop.', 40)).toBe(
       'Cancelled while helm was running; helm\n  was told to stop.',
     );
   });
@@ -47,17 +47,17 @@ describe('fold', () => {
   it('does not count colours', () => {
     const sign = '\u001b[31m✗ Error:\u001b[39m';
     const text = `${sign} \u001b[1mnothing is there\u001b[22m`;
-    expect(fold(text, 25)).toBe(text);
-    expect(fold(text, 20)).toBe(`${sign} \u001b[1mnothing is\n  there\u001b[22m`);
+    expect(wrap(text, 25)).toBe(text);
+    expect(wrap(text, 20)).toBe(`${sign} \u001b[1mnothing is\n  there\u001b[22m`);
     // A faint line begins with its colour, and then its indent.
-    expect(fold('\u001b[2m    | nothing is there\u001b[22m', 20)).toBe(
+    expect(wrap('\u001b[2m    | nothing is there\u001b[22m', 20)).toBe(
       '\u001b[2m    | nothing is\n      there\u001b[22m',
     );
   });
 
   it('gives a word that is too long a line of its own', () => {
     const word = 'x'.repeat(30);
-    expect(fold(`  see ${word} now`, 20)).toBe(`  see\n  ${word}\n  now`);
+    expect(wrap(`  see ${word} now`, 20)).toBe(`  see\n  ${word}\n  now`);
   });
 });
 
@@ -65,17 +65,17 @@ describe('foldRows', () => {
   const command = cmd`kubectl --context playground -n xerv describe pod xerv-0`;
 
   it('gives a long command rows of its own', () => {
-    expect(foldRows(`  See why: ${command}`, 40, 'posix')).toBe(
+    expect(wrapRows(`  See why: ${command}`, 40, 'posix')).toBe(
       '  See why:\nkubectl --context playground -n xerv \\\n  describe pod xerv-0',
     );
   });
 
   it('wraps a step that names a command as text', () => {
     const step = '2. helm upgrade --install xerv (3 created, 2 changed)';
-    expect(foldRows(step, 42, 'posix')).not.toContain('\\');
+    expect(wrapRows(step, 42, 'posix')).not.toContain('\\');
   });
 
   it('shows nothing of a command that it cannot break', () => {
-    expect(foldRows(command, 12, 'posix')).toBe('Widen the terminal to see this command.');
+    expect(wrapRows(command, 12, 'posix')).toBe('Widen the terminal to see this command.');
   });
 });

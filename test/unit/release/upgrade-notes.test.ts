@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bundledChartVersion, isNewerChart } from '../../../src/base/bundled-chart.ts';
+import { bundledChartVersion, isNewer } from '../../../src/base/bundled-chart.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import {
   type CarriedNote,
@@ -63,7 +63,7 @@ describe('a newer server', () => {
 
 test.each(carriedNotes)('the chart’s note on $of $version: $note', ({ of, version, when = {} }) => {
   expect(version).toMatch(/^\d+\.\d+\.\d+$/);
-  if (of === 'chart') expect(isNewerChart(version, bundledChartVersion)).toBe(false);
+  if (of === 'chart') expect(isNewer(version, bundledChartVersion)).toBe(false);
   for (const path of Object.keys(when))
     expect(getNode(chartDefaults, path.split('.')), path).toBeDefined();
 });

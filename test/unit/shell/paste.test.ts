@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { describeRemedy } from '../../../src/checks/describe-remedy.ts';
 import { startedAs } from '../../../src/cli/own-command.ts';
 import { passwordCommand, secretCommand } from '../../../src/cluster/secret-command.ts';
-import { fold, foldRows } from '../../../src/plain/wrap.ts';
+import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
 import { chain, cmd, pack, withVariables } from '../../../src/shell/command.ts';
 import type { Shell } from '../../../src/shell/dialects.ts';
 import { isMissing, offlineShell } from '../../support/shells.ts';
@@ -94,12 +94,12 @@ for (const [program, shell, args] of shells)
       await writeFile(join(cwd, name), recorder, { mode: 0o755 });
     const text = forms.map(([command]) => command).join('\n');
     const screens = [60, 80, 140].map((columns) => {
-      const rows = foldRows(text, columns - 4, shell).replace(/^/gm, '    ');
+      const rows = wrapRows(text, columns - 4, shell).replace(/^/gm, '    ');
       expect(rows.split('\n').filter((row) => row.length > columns)).toEqual([]);
       return rows;
     });
-    const pastes = [fold(text, 60, shell), ...screens];
-    const input = `${pastes.join('\n')}\nkubectl${fold(flags.join(''), undefined, shell)}\n`;
+    const pastes = [wrap(text, 60, shell), ...screens];
+    const input = `${pastes.join('\n')}\nkubectl${wrap(flags.join(''), undefined, shell)}\n`;
     await writeFile(join(cwd, 'pasted.ps1'), input);
 
     const env = { ...offlineShell, PATH: `${cwd}:${process.env.PATH}`, HOME: cwd, LANG: 'C.UTF-8' };

@@ -5,12 +5,15 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** Finds why a PVC gets no volume. Waiting for its pod (WaitForFirstConsumer) is normal. */
-export function findClaimCauses(claim: PersistentVolumeClaim, context: CauseContext): Suspicion[] {
+export function findClaimCauses(
+  claim: PersistentVolumeClaim,
+  context: CauseContext,
+): PossibleCause[] {
   const found = claim.status.phase === 'Lost' ? lostVolume(claim) : unbound(claim, context);
   if (!found) return [];
   const { name, uid } = claim.metadata;
@@ -31,7 +34,7 @@ export function findClaimCauses(claim: PersistentVolumeClaim, context: CauseCont
 }
 
 interface ClaimFailure {
-  readonly settles: Suspicion['settles'];
+  readonly settles: PossibleCause['settles'];
   readonly message: string;
   readonly evidence: readonly string[];
   readonly next?: string;

@@ -11,15 +11,15 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** After this many restarts, another failure is final. */
 const finalRestarts = 2;
 
 /** Finds containers that crash, run out of memory, or cannot be created. */
-export function findContainerCauses(pod: Pod, context: CauseContext): Suspicion[] {
+export function findContainerCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   return containersOf(pod).flatMap((status) => {
     const found =
       configCause(pod, status, context) ??
@@ -32,11 +32,11 @@ export function findContainerCauses(pod: Pod, context: CauseContext): Suspicion[
 
 /** Linux answers "exec format error" to a program for another processor. */
 function withArchitecture(
-  found: Suspicion,
+  found: PossibleCause,
   pod: Pod,
   status: ContainerStatus,
   context: CauseContext,
-): Suspicion {
+): PossibleCause {
   const { diagnosis } = found;
   if (!diagnosis.evidence.some((line) => line.includes('exec format error'))) return found;
   const { containers, initContainers } = pod.spec;
@@ -68,7 +68,7 @@ function configCause(
   pod: Pod,
   status: ContainerStatus,
   context: CauseContext,
-): Suspicion | undefined {
+): PossibleCause | undefined {
   const waiting = status.state.waiting;
   if (!waiting?.reason || !configReasons.has(waiting.reason)) return undefined;
   const said = oneLine(waiting.message);
@@ -100,7 +100,7 @@ function memoryCause(
   pod: Pod,
   status: ContainerStatus,
   context: CauseContext,
-): Suspicion | undefined {
+): PossibleCause | undefined {
   const ended = lastEnd(status);
   if (ended?.reason !== 'OOMKilled' || status.ready) return undefined;
   const limit = pod.spec.containers.find(({ name }) => name === status.name)?.resources.limits
@@ -123,7 +123,7 @@ function crashCause(
   pod: Pod,
   status: ContainerStatus,
   context: CauseContext,
-): Suspicion | undefined {
+): PossibleCause | undefined {
   const restarts = status.restartCount;
   const waits = status.state.waiting?.reason === 'CrashLoopBackOff';
   const endedNow = status.state.terminated;

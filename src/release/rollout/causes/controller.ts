@@ -14,8 +14,8 @@ import {
   eventsOf,
   eventTime,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** Refusals that no other pod or controller resolves. */
@@ -25,7 +25,7 @@ const lasting: readonly RefusalReason[] = ['pod-security', 'limit-range'];
 export function findControllerCauses(
   workload: WorkloadSnapshot,
   context: CauseContext,
-): Suspicion[] {
+): PossibleCause[] {
   const { live, kind, name } = workload;
   if (!live) return [findGone(workload, context)];
   if (!isObserved(live)) return [];
@@ -67,7 +67,7 @@ export function findControllerCauses(
 }
 
 /** helm has applied the workload, so someone deleted it or its namespace. */
-function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): Suspicion {
+function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): PossibleCause {
   return {
     key: `${kind}/${name}/gone`,
     group: `gone ${name}`,

@@ -10,8 +10,8 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** The kubelet's waiting reasons for image problems (pkg/kubelet/images/types.go). */
@@ -68,8 +68,8 @@ function imageFlags(pod: Pod): readonly string[] {
 }
 
 /** Finds images that cannot be pulled. */
-export function findImageCauses(pod: Pod, context: CauseContext): Suspicion[] {
-  return containersOf(pod).flatMap((status): Suspicion[] => {
+export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[] {
+  return containersOf(pod).flatMap((status): PossibleCause[] => {
     const waiting = status.state.waiting;
     if (!waiting?.reason || !imageReasons.has(waiting.reason)) return [];
     const image =

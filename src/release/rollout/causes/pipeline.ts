@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { type CauseContext, oneLine, type Suspicion } from './possible-cause.ts';
+import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */
 const marker = 'Pipeline not loaded: ';
@@ -16,7 +16,7 @@ export function pipelineCause(
   { metadata: { name, uid } }: Pod,
   status: ContainerStatus,
   { target, redact }: CauseContext,
-): Suspicion | undefined {
+): PossibleCause | undefined {
   const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
   const start = ended.indexOf(marker);
   if (status.ready || start === -1) return undefined;

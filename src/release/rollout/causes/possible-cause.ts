@@ -38,7 +38,7 @@ export const defaultGraces: Graces = {
 };
 
 /** A suspected cause, found in one snapshot. */
-export interface Suspicion {
+export interface PossibleCause {
   /** Identifies the same cause of the same object across snapshots. */
   readonly key: string;
   /**
@@ -46,7 +46,7 @@ export interface Suspicion {
    * still resolve itself.
    */
   readonly settles: 'now' | keyof Graces | 'never';
-  /** Suspicions with the same group become one diagnosis. */
+  /** Those with the same group become one diagnosis. */
   readonly group: string;
   readonly diagnosis: Diagnosis;
 }

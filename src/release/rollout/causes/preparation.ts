@@ -5,8 +5,8 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** The kubelet's reasons why a pod has no volumes or no sandbox yet. It keeps trying. */
@@ -24,7 +24,7 @@ export function findPreparationFailures(pod: Pod, snapshot: Pick<Snapshot, 'even
 }
 
 /** Finds pods whose volumes cannot be mounted or whose sandbox cannot be created. */
-export function findPreparationCauses(pod: Pod, context: CauseContext): Suspicion[] {
+export function findPreparationCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   const failures = findPreparationFailures(pod, context.snapshot);
   const newest = failures.at(-1);
   if (!newest) return [];

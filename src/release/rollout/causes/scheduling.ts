@@ -17,8 +17,8 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** Events of autoscalers that are adding a node (cluster-autoscaler, Karpenter). */
@@ -28,11 +28,11 @@ const nodeIsComing = /^(?:TriggeredScaleUp|Nominated)$/;
 const noNodes = /no nodes available to schedule pods/;
 
 /** Whether a pod waits for the first node of the cluster. */
-export const awaitsFirstNode = ({ diagnosis }: Suspicion): boolean =>
+export const awaitsFirstNode = ({ diagnosis }: PossibleCause): boolean =>
   diagnosis.cause === 'unschedulable' && diagnosis.evidence.some((line) => noNodes.test(line));
 
 /** Finds pods that fit on no node. Pods that wait for a PVC are handled with the PVC. */
-export function findSchedulingCauses(pod: Pod, context: CauseContext): Suspicion[] {
+export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return [];
   const said = oneLine(scheduled.message);

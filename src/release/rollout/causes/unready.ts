@@ -6,12 +6,12 @@ import {
   type CauseContext,
   eventsOf,
   oneLine,
+  type PossibleCause,
   quoteEvent,
-  type Suspicion,
 } from './possible-cause.ts';
 
 /** Describes a pod that is not ready for no clear reason. Such a cause alone does not end a rollout. */
-export function findUnreadyCauses(pod: Pod, context: CauseContext): Suspicion[] {
+export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   if (isPodReady(pod) || pod.metadata.deletionTimestamp) return [];
   const { name, uid } = pod.metadata;
   const failed = pod.status.phase === 'Failed';
@@ -49,7 +49,10 @@ export function findUnreadyCauses(pod: Pod, context: CauseContext): Suspicion[] 
  * become ready
  * (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback).
  */
-export function findBlockedUpdates(workload: WorkloadSnapshot, context: CauseContext): Suspicion[] {
+export function findBlockedUpdates(
+  workload: WorkloadSnapshot,
+  context: CauseContext,
+): PossibleCause[] {
   const { live } = workload;
   if (workload.kind !== 'StatefulSet' || !live) return [];
   if (live.spec.podManagementPolicy === 'Parallel') return [];
@@ -75,7 +78,7 @@ export function findBlockedUpdates(workload: WorkloadSnapshot, context: CauseCon
 }
 
 /** Finds pods that still run after their grace period. Their replacements may have to wait. */
-export function findStuckPods(pods: readonly Pod[], context: CauseContext): Suspicion[] {
+export function findStuckPods(pods: readonly Pod[], context: CauseContext): PossibleCause[] {
   return pods
     .filter((pod) => secondsSince(pod.metadata.deletionTimestamp, context.now) > overdueSeconds)
     .map(({ metadata, spec }) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { podsToChangeFirst } from '../../../../src/apply/steps/change-pods-first.ts';
-import type { Change } from '../../../../src/apply/steps/step.ts';
+import type { StepContext } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { makeSet } from '../../../support/snapshots.ts';
 import { keptApart } from '../../../support/workloads.ts';
@@ -33,7 +33,7 @@ spec:
   template: {spec: {containers: ${JSON.stringify(containers)}}}
 `);
   return podsToChangeFirst({
-    plan: { action, manifest, chart: { bundled: true } } as unknown as Change['plan'],
+    plan: { action, manifest, chart: { bundled: true } } as unknown as StepContext['plan'],
     live: () =>
       makeSet({ replicas: before, spec: { template: { spec: { containers, ...rules } } } }),
     objects: [

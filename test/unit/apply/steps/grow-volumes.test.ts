@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { awaitVolumes } from '../../../../src/apply/steps/grow-volumes.ts';
-import type { Change } from '../../../../src/apply/steps/step.ts';
+import type { StepContext } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { persistentVolumeClaim } from '../../../../src/cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../../../src/release/events.ts';
@@ -63,7 +63,7 @@ async function wait(conditions: readonly object[], growsAfter = Infinity) {
     plan: { manifest: new Manifest(manifest), target, timeoutSeconds: 60 },
     signal: new AbortController().signal,
     done: {},
-  } as unknown as Change;
+  } as unknown as StepContext;
   const events: ReleaseEvent[] = [];
   const run = awaitVolumes(change);
   for (;;) {

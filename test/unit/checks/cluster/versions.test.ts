@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bundledChartVersion, isNewerChart } from '../../../../src/base/bundled-chart.ts';
+import { bundledChartVersion, isNewer } from '../../../../src/base/bundled-chart.ts';
 import { runCheck, statusesOf } from '../../../support/check-input.ts';
 
 const madeWith = (chartVersion: string) => ({
@@ -35,5 +35,5 @@ test.each([
   ['1.0.0-rc.1', '1.0.0', false],
   ['1.0.0-rc.10', '1.0.0-rc.9', true],
 ])('%s is newer than %s: %s', (one, other, expected) => {
-  expect(isNewerChart(one, other)).toBe(expected);
+  expect(isNewer(one, other)).toBe(expected);
 });

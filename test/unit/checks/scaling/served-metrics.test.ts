@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Deployment } from '../../../../src/facts/check-input.ts';
+import type { CheckInput } from '../../../../src/facts/check-input.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
 import { judgeTable, type Row } from '../../../support/check-table.ts';
@@ -14,7 +14,7 @@ const further = (type: string, name: string) =>
 const list = (
   values: Tree,
   metrics: { readonly custom?: string[] | null; readonly external?: string[] | null },
-  action: Deployment['action'] = 'install',
+  action: CheckInput['action'] = 'install',
 ): CheckSituation => ({
   values,
   action,

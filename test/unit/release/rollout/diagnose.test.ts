@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose, findSuspicions } from '../../../../src/release/rollout/diagnose.ts';
+import { diagnose, findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
 import { looksWrong } from '../../../../src/release/rollout/read-snapshot.ts';
 import { logKey, type Snapshot } from '../../../../src/release/rollout/snapshot.ts';
 import { printed } from '../../../support/printed.ts';
@@ -13,7 +13,7 @@ import {
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
 const now = Date.parse('2026-01-31T10:01:00Z');
-const find = (snapshot: Snapshot) => printed(findSuspicions(snapshot, { target, now }));
+const find = (snapshot: Snapshot) => printed(findPossibleCauses(snapshot, { target, now }));
 const only = (snapshot: Snapshot) => {
   const [found, ...others] = find(snapshot);
   expect(others).toEqual([]);

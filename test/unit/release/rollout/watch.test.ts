@@ -5,10 +5,14 @@ import type { Api, ApiFailure } from '../../../../src/cluster/types.ts';
 import type { ReleaseEvent } from '../../../../src/release/events.ts';
 import {
   defaultGraces,
-  type Suspicion,
+  type PossibleCause,
 } from '../../../../src/release/rollout/causes/possible-cause.ts';
 import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
-import { type Sighting, settled, watchRollout } from '../../../../src/release/rollout/watch.ts';
+import {
+  confirmedCauses,
+  type Sighting,
+  watchRollout,
+} from '../../../../src/release/rollout/watch.ts';
 import { makePod, makeSet } from '../../../support/snapshots.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
@@ -157,7 +161,11 @@ describe('watchRollout', () => {
 });
 
 describe('settled', () => {
-  const suspicion = (settles: Suspicion['settles'], key = 'a', group = key): Suspicion => ({
+  const possibleCause = (
+    settles: PossibleCause['settles'],
+    key = 'a',
+    group = key,
+  ): PossibleCause => ({
     key,
     group,
     settles,
@@ -167,31 +175,34 @@ describe('settled', () => {
   test('waits as long as the kind of cause may take to heal', () => {
     const sightings = new Map<string, Sighting>();
     const at = (seconds: number) =>
-      settled([suspicion('image')], sightings, seconds * 1000, defaultGraces).length;
+      confirmedCauses([possibleCause('image')], sightings, seconds * 1000, defaultGraces).length;
 
     expect([at(0), at(5), at(10), at(14), at(15)]).toEqual([0, 0, 0, 0, 1]);
   });
 
   test('a cause that went away starts anew, one that blinked does not', () => {
     const sightings = new Map<string, Sighting>();
-    const at = (seconds: number, found: readonly Suspicion[]) =>
-      settled(found, sightings, seconds * 1000, defaultGraces).length;
+    const at = (seconds: number, found: readonly PossibleCause[]) =>
+      confirmedCauses(found, sightings, seconds * 1000, defaultGraces).length;
 
-    at(0, [suspicion('image')]);
+    at(0, [possibleCause('image')]);
     at(8, []);
-    expect(at(9, [suspicion('image')])).toBe(0);
-    expect(at(16, [suspicion('image')])).toBe(1);
+    expect(at(9, [possibleCause('image')])).toBe(0);
+    expect(at(16, [possibleCause('image')])).toBe(1);
     at(30, []);
-    expect(at(31, [suspicion('image')])).toBe(0);
+    expect(at(31, [possibleCause('image')])).toBe(0);
   });
 
   test('one that may heal never ends anything; a certain one brings its group along', () => {
     const found = [
-      suspicion('now', 'a', 'image x'),
-      suspicion('image', 'b', 'image x'),
-      suspicion('never', 'c'),
+      possibleCause('now', 'a', 'image x'),
+      possibleCause('image', 'b', 'image x'),
+      possibleCause('never', 'c'),
     ];
 
-    expect(settled(found, new Map(), 0, defaultGraces).map(({ key }) => key)).toEqual(['a', 'b']);
+    expect(confirmedCauses(found, new Map(), 0, defaultGraces).map(({ key }) => key)).toEqual([
+      'a',
+      'b',
+    ]);
   });
 });

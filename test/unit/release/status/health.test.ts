@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findSuspicions } from '../../../../src/release/rollout/diagnose.ts';
+import { findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
 import { judgeHealth } from '../../../../src/release/status/health.ts';
 import {
   makeEvent,
@@ -21,7 +21,7 @@ const judgeAfter = (
 ) => {
   const now = created + minutes * 60_000;
   const snapshot = makeSnapshot(parts);
-  return judgeHealth(release, snapshot, findSuspicions(snapshot, { target, now }), now);
+  return judgeHealth(release, snapshot, findPossibleCauses(snapshot, { target, now }), now);
 };
 
 const waiting = (options: PodOptions = {}) => ({

@@ -74,7 +74,7 @@ interface Situation {
   readonly live?: Tree;
 }
 
-/** For each check in a question's `judgedBy`: an answer that the check rules out. */
+/** For each check in a question's `checkedBy`: an answer that the check rules out. */
 const table: readonly (readonly [string, CheckId, answer: string, Situation])[] = [
   ['backend', 'XV-203', 'memory', { base: { ...redis, replicaCount: 3 } }],
   ['backend', 'XV-204', 'memory', { base: { keda: { enabled: true, minReplicaCount: 0 } } }],
@@ -227,8 +227,8 @@ function mesh(): Tree {
 describe('checks that rule out answers', () => {
   it('are there', () => {
     const ids: readonly string[] = catalogue.map(({ id }) => id);
-    for (const { judgedBy = [] } of questions)
-      expect(ids).toEqual(expect.arrayContaining([...judgedBy]));
+    for (const { checkedBy = [] } of questions)
+      expect(ids).toEqual(expect.arrayContaining([...checkedBy]));
   });
 
   it.each(table)(
@@ -242,8 +242,8 @@ describe('checks that rule out answers', () => {
   );
 
   it('are all in the table', () => {
-    const wanted = questions.flatMap(({ id, judgedBy = [] }) =>
-      judgedBy.map((one) => `${id} ${one}`),
+    const wanted = questions.flatMap(({ id, checkedBy = [] }) =>
+      checkedBy.map((one) => `${id} ${one}`),
     );
     expect(table.map(([id, check]) => `${id} ${check}`).sort()).toEqual(
       [...new Set(wanted)].sort(),

@@ -25,7 +25,10 @@ const closingLine: Reporter = {
     for (const module of modules) {
       // A file that could not be loaded has no test that failed.
       count.failed += module.errors().length;
-      for (const test of module.children.allTests()) count[test.result().state] += 1;
+      for (const test of module.children.allTests()) {
+count[test.result().state] += 1;
+if (test.diagnostic()?.flaky) console.log(`Passed only on its second try: ${module.relativeModuleId} > ${test.fullName}`);
+}
     }
     console.log(`${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped`);
   },
@@ -42,7 +45,7 @@ export default defineConfig({
           name: 'unit',
           setupFiles,
           include: ['test/unit/**/*.test.ts'],
-          // Files share what they import, which halves the time: no module holds state.
+          // Files share what they import, which halves the time.
           isolate: false,
           testTimeout: 60_000,
         },

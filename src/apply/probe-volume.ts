@@ -1,3 +1,4 @@
+import { compareNames } from '../base/text.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import type { Diagnosis } from '../release/events.ts';
@@ -26,7 +27,7 @@ export async function probeVolume(
     .filter(isPodReady)
     .map(findData)
     .filter((data) => data !== undefined)
-    .sort((one, other) => one.pod.localeCompare(other.pod, 'en', { numeric: true }))
+    .sort((one, other) => compareNames(one.pod, other.pod))
     .at(-1);
   if (!newest) return { kind: 'writable' };
   const { pod, container, path, claim } = newest;

@@ -13,22 +13,3 @@ export const bundledServerVersion = '0.1.0';
 export function bundledChart(packageRoot: string): string {
   return join(packageRoot, 'charts', 'xerv.tgz');
 }
-
-/** Compares chart versions in SemVer order. */
-export function isNewer(version: string, other: string): boolean {
-  const [one, two] = [splitVersion(version), splitVersion(other)];
-  const order = compare(one.numbers, two.numbers);
-  if (order !== 0) return order > 0;
-  // 1.0.0-rc.1 comes before 1.0.0.
-  if (one.preRelease === '' || two.preRelease === '') return one.preRelease < two.preRelease;
-  return compare(one.preRelease, two.preRelease) > 0;
-}
-
-function splitVersion(version: string) {
-  const [, numbers = '', preRelease = ''] = /^v?([^-+]*)-?([^+]*)/.exec(version) ?? [];
-  return { numbers, preRelease };
-}
-
-function compare(one: string, other: string): number {
-  return one.localeCompare(other, 'en', { numeric: true });
-}

@@ -41,23 +41,7 @@ export function toTerminal(text: string): string {
   return spellOut(text).replaceAll(ownEscape, '\u001b');
 }
 
-/** Makes a text of the wizard safe, on one line. */
-export function toPrintable(text: string, unicode: boolean): string {
-  const oneLine = spellOut(text.replaceAll('\t', '  ').replace(/\r?\n/g, ' '));
-  return unicode ? oneLine : toAscii(oneLine);
-}
-
 /** Replaces our special characters with ASCII. Colours, line ends and other people's text stay. */
 export function toAscii(text: string): string {
   return text.replace(new RegExp(`[${glyphs}]`, 'g'), (one) => asciiReplacements[one] ?? one);
-}
-
-/** Maps all texts of a view. Keys named `value` stay: they hold answers, which no screen shows. */
-export function mapTexts<T>(value: T, map: (text: string) => string): T {
-  if (typeof value === 'string') return map(value) as T;
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, map)) as T;
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, key === 'value' ? item : mapTexts(item, map)]),
-  ) as T;
 }

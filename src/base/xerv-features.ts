@@ -1,8 +1,9 @@
-import { bundledServerVersion, isNewer } from './bundled-chart.ts';
+import { bundledServerVersion } from './bundled-chart.ts';
+import { isInRange } from './versions.ts';
 
 interface Feature {
-  /** The first XERV version that has it; absent while there is none. */
-  readonly since?: string;
+  /** The XERV versions that have it, as a range such as `>=0.2`; absent while there are none. */
+  readonly versions?: string;
   /** What users read if their version lacks it. */
   readonly missing: string;
 }
@@ -58,9 +59,9 @@ export function hasFeature(
   name: keyof typeof xervFeatures,
   { tag }: { readonly tag: string | number } = { tag: '' },
 ): boolean {
-  const { since }: Feature = xervFeatures[name];
+  const { versions }: Feature = xervFeatures[name];
   const version = String(tag) || bundledServerVersion;
-  return since !== undefined && /^v?\d+\.\d+\.\d+/.test(version) && !isNewer(since, version);
+  return versions !== undefined && isInRange(version, versions) === true;
 }
 
 /** The limits that everybody should know before an install, the largest first. */

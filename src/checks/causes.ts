@@ -48,3 +48,7 @@ function matches({ check, status, message, evidence = [] }: Finding, [id, text]:
   if (check !== id || (status !== 'fail' && status !== 'warn')) return false;
   return text?.test([message, ...evidence].join('\n')) ?? true;
 }
+
+/** Whether it says no more than the note on XERV's limits. */
+export const isLimit = ({ check, remedies = [] }: Finding): boolean =>
+  check === 'XV-607' || check === 'XV-613' || (check === 'XV-210' && remedies.length === 0);

@@ -65,6 +65,8 @@ export interface Check {
   readonly title: string;
   /** What goes wrong otherwise. */
   readonly why: string;
+  /** How to fix it in general, for `explain` and the docs. A result names the exact values. */
+  readonly fix: string;
   /** What it reads, for the reference in docs/checks.md. */
   readonly reads: string;
   /** Set if the check also applies to charts other than ours. */

@@ -1,4 +1,5 @@
 import { exitCodeMeanings } from '../base/exit-codes.ts';
+import { capitalise } from '../base/text.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup, findCommand } from './command-table.ts';
 import type { Flag } from './flag.ts';
@@ -59,7 +60,7 @@ function programHelp(): string {
 function commandHelp(name: CommandName): string {
   const command = commandTable[name];
   const operand = command.operand ? ` ${command.operand}` : '';
-  const summary = `${command.summary.charAt(0).toUpperCase()}${command.summary.slice(1)}.`;
+  const summary = `${capitalise(command.summary)}.`;
   return [
     summary,
     '',

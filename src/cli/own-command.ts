@@ -9,6 +9,7 @@ import { type Command, pack, unpack } from '../shell/command.ts';
 import type { CommandName, GivenFlags, TypedCommand } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup } from './command-table.ts';
 import { flagArguments } from './flag.ts';
+import { defaultNamespace, defaultRelease } from './flag-table/target.ts';
 import { flagsOf } from './flag-table.ts';
 import type { FlagValues } from './flag-values.ts';
 
@@ -54,8 +55,8 @@ export function commandTarget(
 ): CommandTarget {
   return {
     context: flags.text('context') ?? '',
-    namespace: flags.text('namespace') ?? 'xerv',
-    release: flags.text('release') ?? 'xerv',
+    namespace: flags.text('namespace') ?? defaultNamespace,
+    release: flags.text('release') ?? defaultRelease,
     ...place,
     flags: readRepeatedFlags(flags),
     program,
@@ -103,7 +104,7 @@ export function typedCommand(
   );
   // `ownCommand` leaves the default name out, but a typed one overrides the header of a values file.
   const namesRelease = flags.has('values') && (flags.has('release') || typed?.flags.has('release'));
-  if (namesRelease && target.release === 'xerv') args.push('--release', target.release);
+  if (namesRelease && target.release === defaultRelease) args.push('--release', target.release);
   return ownCommand(target, name, ...(isSame ? typed.operands : []), ...args);
 }
 
@@ -139,7 +140,7 @@ export function ownCommand(
     args,
     groups.includes('target') ? flag('context', [context]) : [],
     hasRelease ? namespaceFlag(target) : [],
-    !hasRelease || release === 'xerv' ? [] : ['--release', release],
+    !hasRelease || release === defaultRelease ? [] : ['--release', release],
     names.flatMap((name) =>
       flag(
         name,

@@ -41,31 +41,22 @@ export function finalExitCode(
  * its `exit` event.
  */
 export function listenForSignals(proc: NodeJS.Process): Cancellation {
-  let controller: AbortController | undefined;
+  const controller = new AbortController();
+  // Every request and child process adds a listener: many are no leak.
+  setMaxListeners(0, controller.signal);
   let received: ExitCode | undefined;
   let isOver = false;
-  const open = () => {
-    const opened = new AbortController();
-    // Every request and child process adds a listener: many are no leak.
-    setMaxListeners(0, opened.signal);
-    if (received !== undefined) opened.abort();
-    return opened;
-  };
   const cancel = (code: ExitCode) => {
     if (isOver) return proc.exit();
     if (received !== undefined) proc.exit(received);
     received = code;
-    controller?.abort();
+    controller.abort();
   };
   // Never removed: without handlers, a signal would kill a process that has already reported
   // success.
   for (const [name, code] of Object.entries(exitCodeOfSignal)) proc.on(name, () => cancel(code));
   return {
-    // Created on first use, to keep the start of the process fast.
-    get signal() {
-      controller ??= open();
-      return controller.signal;
-    },
+    signal: controller.signal,
     exitCode: () => received,
     cancel: () => cancel(exitCodes.cancelled),
     end: () => {

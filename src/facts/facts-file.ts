@@ -3,6 +3,7 @@ import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import type { Cleanup } from '../files/cleanup.ts';
 import { type ReadOptions, readTextFile } from '../files/read-text.ts';
+import { parseVersionedJson } from '../files/versioned-json.ts';
 import { type WriteResult, writeFileAtomically } from '../files/write-file.ts';
 import { printCommands } from '../shell/print.ts';
 import { type Cluster, type Fact, known, type Read, unreadReasons } from './reads.ts';
@@ -77,23 +78,7 @@ export async function factsOf(
  * @throws DeployError (usage) if it is not a facts file, or one of another version
  */
 export function parseFactsFile(text: string, path: string): SavedFacts {
-  let data: unknown;
-  try {
-    data = JSON.parse(text);
-  } catch {
-    throw notAFactsFile(path, 'It is not JSON.');
-  }
-  const version = z.safeParse(z.looseObject({ version: z.number() }), data);
-  if (version.success && version.data.version !== 1)
-    throw notAFactsFile(
-      path,
-      `It has version ${version.data.version}; this program reads version 1.`,
-    );
-  const parsed = z.safeParse(fileSchema, data);
-  if (parsed.success) return parsed.data;
-  const [issue] = parsed.error.issues;
-  const where = issue?.path.join('.');
-  throw notAFactsFile(path, `${where ? `At ${where}: ` : ''}${issue?.message ?? 'invalid'}.`);
+  return parseVersionedJson(text, fileSchema, (why) => notAFactsFile(path, why));
 }
 
 /**

@@ -1,8 +1,9 @@
 import { planSecrets } from '../apply/secrets.ts';
-import { bundledChartVersion, bundledServerVersion, isNewer } from '../base/bundled-chart.ts';
+import { bundledChartVersion, bundledServerVersion } from '../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
+import { isNewer } from '../base/versions.ts';
 import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
 import type {
   ChartMetadata,

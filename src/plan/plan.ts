@@ -1,11 +1,12 @@
 import { runHelm } from '../apply/steps/run-helm.ts';
 import type { SteppedPlan } from '../apply/steps/step.ts';
-import { isNewer } from '../base/bundled-chart.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
 import { servers } from '../base/servers.ts';
+import { isNewer } from '../base/versions.ts';
 import { limitsNote } from '../base/xerv-features.ts';
+import { takeOverCheck } from '../checks/release/ownership.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { Manifest } from '../cluster/objects/manifest.ts';
@@ -192,7 +193,7 @@ export async function makePlan(
 
 /** Whoever types a namespace or a release wants one more install, and needs no warning of the others. */
 function isTargetTyped({ invocation: { flags, fromEnvironment } }: CommandContext): boolean {
-  return ['namespace', 'release'].some(
+  return (['namespace', 'release'] as const).some(
     (name) => flags.text(name) !== undefined && !fromEnvironment.has(name),
   );
 }
@@ -237,7 +238,9 @@ function toInstallPlan(
     manifest,
     claimsToKeep: claimsToProtect(live, objects),
     forceConflicts: tried.some(({ isContested }) => isContested),
-    takesOver: findings.some(({ check, status }) => check === 'XV-906' && status === 'warn'),
+    takesOver: findings.some(
+      ({ check, status }) => check === takeOverCheck.id && status === 'warn',
+    ),
     closedWays: Object.fromEntries(
       findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
     ),

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { maskUrl } from '../base/url-credentials.ts';
+import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { commandTarget, typedCommand } from '../cli/own-command.ts';
 import { openApi } from '../cluster/api/connection.ts';
 import { createHelm } from '../cluster/helm/helm.ts';
@@ -16,7 +17,7 @@ import { forbiddenWrites, noteApiWrites, noteHelmWrites, type Writes } from '../
 import type { CommandContext } from '../command-context.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
-import { defaultNamespace, readTargetFlags } from './input/target-flags.ts';
+import { readTargetFlags } from './input/target-flags.ts';
 
 /** An open connection to one cluster, for one release. It only reads; changes need the user's consent. */
 export interface Session extends ReleaseReader {

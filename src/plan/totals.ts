@@ -1,3 +1,4 @@
+import { counted } from '../base/text.ts';
 import type { Nodes } from '../checks/pods/room.ts';
 import { amountText, bytesText } from '../checks/shared/amounts.ts';
 import { workloadsWithDefaults } from '../checks/shared/workloads.ts';
@@ -31,7 +32,7 @@ function requests(workloads: readonly ScheduledWorkload[], count: 'replicas' | '
   const pods = sum(workloads.map((one) => one[count]));
   const total = (resource: string) =>
     sum(workloads.map((one) => one[count] * requestOf(one, resource)));
-  return `${pods} ${pods === 1 ? 'pod' : 'pods'}, ${amounts(total)}`;
+  return `${counted(pods, 'pod')}, ${amounts(total)}`;
 }
 
 /** On a large cluster only some nodes were read. The release's own pods count as free: it replaces them. */

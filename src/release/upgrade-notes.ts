@@ -1,5 +1,5 @@
 import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' };
-import { isNewer } from '../base/bundled-chart.ts';
+import { isNewer } from '../base/versions.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import { areEqual, getNode, type Node, type Tree } from '../values/tree.ts';

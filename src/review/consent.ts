@@ -1,5 +1,6 @@
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { capitalise } from '../base/text.ts';
 import type { Finding } from '../checks/types.ts';
 import { gitBashAdvice } from '../cli/terminal.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -77,8 +78,4 @@ export function unconfirmed(
     next: `Look at what it does with --dry-run, then add --confirm=${release}.`,
     where: '--confirm',
   };
-}
-
-function capitalise(word: string): string {
-  return `${word.charAt(0).toUpperCase()}${word.slice(1)}`;
 }

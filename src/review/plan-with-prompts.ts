@@ -43,7 +43,8 @@ async function askAboutManualChanges(
   const [found, ...others] = findings.filter(({ status }) => status === 'fail');
   if (found?.check !== manualChangesCheck.id || others.length > 0) return undefined;
   const isSettled =
-    ['yes', 'dry-run'].some((name) => flags.isOn(name)) || readManualChoice(flags) !== undefined;
+    (['yes', 'dry-run'] as const).some((name) => flags.isOn(name)) ||
+    readManualChoice(flags) !== undefined;
   if (!terminal.interactive || isSettled) return undefined;
   // Above the question, which is drawn again with every key and must fit on the screen.
   const lines = formatLines(findingLines({ ...found, remedies: [] }), palette);

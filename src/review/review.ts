@@ -1,5 +1,6 @@
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
-import { byCause } from '../checks/causes.ts';
+import { counted } from '../base/text.ts';
+import { byCause, isLimit } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding } from '../checks/types.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
@@ -170,7 +171,7 @@ function volumeLines(label: string, data: readonly PlannedData[]): readonly Line
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
   const texts = [...kinds].map((kind) => {
     const count = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`).length;
-    return `${count === 1 ? '1 volume' : `${count} volumes`} ${kind}`;
+    return `${counted(count, 'volume')} ${kind}`;
   });
   return labelled(label, texts);
 }
@@ -200,10 +201,6 @@ function warningLines({ findings, notices, limits }: Plan, most = Infinity): rea
     ...(more > 0 ? [{ text: `${more} more: see the details`, sign: 'warning' as const }] : []),
   ];
 }
-
-/** Whether it says no more than the note on XERV's limits. */
-const isLimit = ({ check, remedies = [] }: Finding): boolean =>
-  check === 'XV-607' || check === 'XV-613' || (check === 'XV-210' && remedies.length === 0);
 
 function passedLines(findings: readonly Finding[]): Line[] {
   const passed = findings.filter(({ status }) => status === 'pass').length;
@@ -260,5 +257,5 @@ export function uninstallLines(plan: UninstallPlan, deletes: boolean): readonly 
 /** `2 volumes (data-xerv-0 50Gi, data-xerv-1 50Gi)` */
 function describeVolumes(entries: readonly ReleaseClaim[]): string {
   const names = entries.map(({ name, size }) => `${name} ${size}`).join(', ');
-  return `${entries.length === 1 ? '1 volume' : `${entries.length} volumes`} (${names})`;
+  return `${counted(entries.length, 'volume')} (${names})`;
 }

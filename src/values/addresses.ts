@@ -17,11 +17,7 @@ export interface ServiceAddress {
  */
 export function servicesOf(address: string, namespace: string): ServiceAddress[] {
   return address.split(',').flatMap((part) => {
-    const bare = part
-      .trim()
-      .replace(/^[a-z][\w+.-]*:\/\//i, '')
-      .replace(/[/?#].*$/s, '')
-      .replace(/^.*@/s, '');
+    const bare = hostOf(part);
     const match = /^([a-z0-9][a-z0-9.-]*?)\.?(?::(\d{1,5}))?$/i.exec(bare);
     const host = match?.[1]?.toLowerCase();
     if (!host || host === 'localhost' || /^[\d.]+$/.test(host)) return [];
@@ -34,4 +30,13 @@ export function servicesOf(address: string, namespace: string): ServiceAddress[]
     const [name, space] = labels.slice(svc - 2, svc);
     return svc >= 2 && name && space ? [{ namespace: space, name, port }] : [];
   });
+}
+
+/** An address without scheme, credentials and path. */
+export function hostOf(url: string): string {
+  return url
+    .trim()
+    .replace(/^[a-z][\w+.-]*:\/\//i, '')
+    .replace(/[/?#].*$/s, '')
+    .replace(/^.*@/s, '');
 }

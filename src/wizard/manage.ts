@@ -1,3 +1,4 @@
+import { defaultRelease } from '../cli/flag-table/target.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
 import { type ReleaseStatus, readStatus } from '../release/status/status.ts';
@@ -26,7 +27,7 @@ export async function manage(start: WizardState): Promise<Ending> {
     );
     const back = status.rollout?.state === 'failed' ? status.rollout.ranBefore : undefined;
     const reply = await ui.choose({
-      title: `${session.target.release === 'xerv' ? 'XERV' : session.target.release} is installed here`,
+      title: `${session.target.release === defaultRelease ? 'XERV' : session.target.release} is installed here`,
       backLabel: 'quit',
       selected,
       lines: statusLines(status),

@@ -2,6 +2,7 @@ import { applyRelease } from '../apply/apply.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
+import { defaultRelease } from '../cli/flag-table/target.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -103,7 +104,7 @@ async function showPlan(state: WizardState, plan: DraftPlan, failed: readonly Fi
   const keys = isMissing ? [checkAgainKey, ...fixes, edit] : [...fixes, edit, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
   const screen = {
-    title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === 'xerv' ? 'XERV' : target.release} on ${target.context}?`,
+    title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
     lines: reviewScreen(plan, { hasKey: isFixedByKey(failed[0], fixes) }),
     verb: action,
     refusal: whyNotYet(failed, keys),

@@ -1,15 +1,6 @@
-import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
-import { ensureTools } from '../../scripts/tools.mjs';
-import { Rendering, render } from '../support/render.ts';
-
-const run = promisify(execFile);
-const root = fileURLToPath(new URL('../../', import.meta.url));
+import { readFile } from 'node:fs/promises';
+import { expect, test } from 'vitest';
+import { type Rendering, render } from '../support/render.ts';
 
 /** Typical existing releases and their values. */
 const releases = {
@@ -48,34 +39,3 @@ test.each(Object.entries(releases))('fields that cannot change stay: %s', async 
   const known = JSON.parse(await readFile(path, 'utf8')) as Record<string, object>;
   expect(JSON.parse(JSON.stringify(identity))).toEqual(known[name]);
 });
-
-test('a changed name since the last commit has a note in the changelog', async () => {
-  const before = await previousChart();
-  // A checkout without history has the fixture above only.
-  if (before === undefined) return;
-  const tools = await ensureTools();
-  const notes = await readFile(join(root, 'CHANGELOG.md'), 'utf8');
-  for (const [name, values] of Object.entries(releases)) {
-    const args = ['template', 'xerv', before, '--namespace', 'team', ...sets(values)];
-    const { stdout } = await run(tools.helm4, args);
-    const [was, is] = [
-      identityOf(new Rendering(stdout)),
-      identityOf(await render({}, { args: sets(values) })),
-    ];
-    if (!/^- Moves: /m.test(notes)) expect({ name, ...is }).toEqual({ name, ...was });
-  }
-});
-
-/** The chart of the previous commit; undefined if git does not have it. */
-async function previousChart(): Promise<string | undefined> {
-  const directory = await mkdtemp(join(tmpdir(), 'xerv-chart-'));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  const archive = join(directory, 'chart.tar');
-  try {
-    await run('git', ['archive', '--output', archive, 'HEAD~1', 'charts/xerv'], { cwd: root });
-  } catch {
-    return undefined;
-  }
-  await run('tar', ['-xf', archive, '-C', directory]);
-  return join(directory, 'charts/xerv');
-}

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Pod } from '../../cluster/objects/objects.ts';
+import type { Api } from '../../cluster/types.ts';
 import { parseDefinition, readPipeline } from '../../release/pipelines/forgotten.ts';
 import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import { askXervPatiently } from '../../release/pods/ask-xerv.ts';
-import { postToXerv, type XervWriter } from '../../release/pods/request-xerv.ts';
+import { requestXerv, type XervAccess, type XervReply } from '../../release/pods/request-xerv.ts';
 
 /** A pipeline that is not back. */
 export interface Undeployed {
@@ -59,4 +60,22 @@ export async function redeploy(
     else undeployed.push({ saved, failure: `${pod.metadata.name}: ${reply.why}` });
   }
   return undeployed;
+}
+
+export type XervWriter = XervAccess & { readonly api: Api };
+
+/** Posts YAML, which may hold passwords and so never becomes an argument. */
+export function postToXerv(
+  { api, runInPod }: XervWriter,
+  namespace: string,
+  pod: Pod,
+  path: string,
+  input: string,
+): Promise<XervReply> {
+  return requestXerv(runInPod, (url, limit) => api.postYaml(url, input, limit), {
+    namespace,
+    pod,
+    path,
+    input,
+  });
 }

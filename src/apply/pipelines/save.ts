@@ -1,11 +1,20 @@
 import { readFile, rm } from 'node:fs/promises';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { pod as podSchema } from '../../cluster/objects/objects.ts';
+import { anyObject, pod as podSchema } from '../../cluster/objects/objects.ts';
+import type { Api } from '../../cluster/types.ts';
 import { writeFileAtomically } from '../../files/write-file.ts';
 import { fileOf, readPipeline } from '../../release/pipelines/forgotten.ts';
-import { processOf, type SavedPipeline } from '../../release/pipelines/stash.ts';
+import {
+  processOf,
+  readStash,
+  type SavedPipeline,
+  stashName,
+  stashPath,
+  stashType,
+} from '../../release/pipelines/stash.ts';
 import type { ForgottenPipelines } from '../../release/preview.ts';
+import type { ReleaseName } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 
 const forgets = 'XERV forgets it when the pod stops.';
@@ -66,4 +75,24 @@ export async function removeFiles(pipelines: readonly SavedPipeline[]): Promise<
     const text = await readFile(fileOf(one), 'utf8').catch(() => undefined);
     if (text === one.definition) await rm(fileOf(one)).catch(() => {});
   }
+}
+
+/** @returns whether the Secret holds exactly these pipelines now; without any it is deleted */
+export async function writeStash(
+  api: Api,
+  target: ReleaseName,
+  pipelines: readonly SavedPipeline[],
+): Promise<boolean> {
+  const path = stashPath(target);
+  if (pipelines.length === 0)
+    return (await readStash(api, target)).length === 0 || (await api.delete(path)).ok;
+  // A Secret's type is immutable, so the patch cannot change a namesake of the user.
+  const content = { type: stashType, stringData: { pipelines: JSON.stringify(pipelines) } };
+  const metadata = {
+    name: stashName(target),
+    labels: { 'app.kubernetes.io/instance': target.release },
+  };
+  const body = { apiVersion: 'v1', kind: 'Secret', metadata, ...content };
+  const made = await api.post(paths.secrets(target.namespace), body, anyObject);
+  return made.ok || (await api.patch(path, content, anyObject)).ok;
 }

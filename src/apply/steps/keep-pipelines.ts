@@ -10,7 +10,6 @@ import {
   processOf,
   type SavedPipeline,
   stashName,
-  writeStash,
 } from '../../release/pipelines/stash.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { readRunningPods } from '../../release/pods/running-pods.ts';
@@ -19,7 +18,7 @@ import { isPodReady } from '../../release/rollout/snapshot.ts';
 import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { redeploy } from '../pipelines/redeploy.ts';
-import { removeFiles, savePipelines } from '../pipelines/save.ts';
+import { removeFiles, savePipelines, writeStash } from '../pipelines/save.ts';
 import type { Step, StepContext, StepEnd } from './step.ts';
 
 export interface PipelineInput {

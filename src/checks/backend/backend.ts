@@ -24,6 +24,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'Replicas with the memory backend do not need each other',
     why: 'With the memory backend each replica has its own queue and pipelines: a client that reaches another pod finds neither its pipeline nor its workflow run.',
+    fix: 'Run one replica, without an autoscaler.',
     reads: 'dispatch.backend, replicaCount, the maximum of an autoscaler',
     applies: (input) => backendOf(input) === 'memory',
     run: ({ values }) => {
@@ -56,6 +57,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'Work is kept while no replica runs',
     why: 'The memory backend keeps its queue in the process. Scaled to zero, all of it is lost, and nothing would wake XERV again.',
+    fix: 'Keep one replica: --min-replicas 1.',
     reads: 'dispatch.backend, keda.enabled, keda.minReplicaCount',
     applies: (input) => backendOf(input) === 'memory' && input.values.keda.enabled,
     run: ({ values }) =>
@@ -76,6 +78,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'The backend does not change',
     why: 'A new backend does not take over the work of the old one: queued work, and with raft its volumes, are left behind, and every pod is replaced.',
+    fix: 'Keep the backend. Or let queued work finish, back up the data, and confirm with the release’s name.',
     reads: 'dispatch.backend, live and requested',
     needsTypedName: 'always',
     applies: ({ live }) => live !== undefined,
@@ -98,6 +101,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'The values hold no password',
     why: 'Values end up in helm’s release record and in the pod specs, where everyone who may read those can see them.',
+    fix: 'Put the password into a Secret, and refer to it with valueFrom.secretKeyRef or extraEnvFrom.',
     reads: 'every value you set: URLs with a password, environment variables named like a secret',
     applies: () => true,
     run: ({ given }) => {
@@ -120,6 +124,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'The server’s certificate can be verified',
     why: 'With an encrypted connection, such as tls://, XERV verifies the certificate against the CAs in its image. A private CA must be mounted, or the connection fails.',
+    fix: 'If a private CA signed the certificate, mount that CA with extraVolumes and extraVolumeMounts.',
     reads: 'dispatch.redis.url, dispatch.nats.url, extraEnv (SSL_CERT_FILE, SSL_CERT_DIR)',
     applies: ({ values }) => isEncrypted(values),
     run: ({ values }) => {
@@ -144,6 +149,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'Replicas share their work',
     why: 'No public version of XERV up to January 2026 shares work between replicas, whatever image is built from it. Until one does, the pods work side by side: a client finds its pipelines and workflow runs only on the pod that it gave them to. With one replica that is always the same pod.',
+    fix: 'Give all pods the same pipeline with --pipeline, or run one replica. With KEDA, scale on CPU usage: --keda-triggers cpu.',
     reads: 'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA',
     applies: (input) => backendOf(input) !== 'memory',
     run: ({ values }) =>

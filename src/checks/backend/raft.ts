@@ -16,6 +16,7 @@ export const raftChecks: readonly Check[] = [
     category: 'backend',
     title: 'The number of raft replicas tolerates a failure',
     why: 'Raft works while more than half of its members are up: three survive the loss of one, five of two. An even number adds cost but no safety; two survive no loss.',
+    fix: 'Run 3, 5 or 7 replicas.',
     reads: 'dispatch.backend, replicaCount',
     applies: isRaft,
     run: ({ values: { replicaCount } }) => judgeMembers(replicaCount),
@@ -25,6 +26,7 @@ export const raftChecks: readonly Check[] = [
     category: 'backend',
     title: 'Raft members join and leave one at a time',
     why: 'Raft members agree on who belongs to the cluster. Changing several at once can lose the majority, and the volume of a removed member holds stale state if it comes back.',
+    fix: 'Change the number with upgrade --replicas, which moves one member at a time. Delete the PVCs of removed members before you add members again.',
     reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
     applies: (input) => isRaft(input) && input.live !== undefined,
     run: async ({ values: { replicaCount: after }, target }, cluster) => {

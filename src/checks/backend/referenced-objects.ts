@@ -191,6 +191,7 @@ export const referenceCheck: Check = {
   category: 'backend',
   title: 'The Secrets and ConfigMaps that the pods need exist',
   why: 'A container whose Secret, ConfigMap or key is missing does not start.',
+  fix: 'Create the missing object or key in the release’s namespace, or name one that exists.',
   reads: 'names and keys of the Secrets and ConfigMaps that the rendered pods refer to',
   anyChart: true,
   stopsHelm: true,

@@ -191,6 +191,7 @@ export const serverAddressCheck: Check = {
   category: 'backend',
   title: 'The backend’s address can work',
   why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If you have no server, --redis-bundled or --nats-bundled runs one for trying out.',
+  fix: 'Give the address of your server, or a Secret that holds it. For trying out, use --redis-bundled or --nats-bundled.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
   anyChart: true,

@@ -51,6 +51,7 @@ export const apiServerChecks: readonly Check[] = [
     category: 'cluster',
     title: 'The API server accepts every object',
     why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm runs into them object by object, with half of the release already created.',
+    fix: 'Correct the value behind the field that the API server names. If a policy or webhook refuses it, ask its owner.',
     reads: 'the API server’s answer to each rendered object, sent as a dry run',
     anyChart: true,
     stopsHelm: true,
@@ -62,6 +63,7 @@ export const apiServerChecks: readonly Check[] = [
     category: 'cluster',
     title: 'Every object fits the namespace’s quota',
     why: 'Whatever exceeds the quota is refused: helm stops halfway, or the pods never appear.',
+    fix: 'Turn off what you do not need, or ask the namespace’s owner to raise the quota.',
     reads:
       'the API server’s answer to each rendered object and to a pod of each template; object count quotas, against everything to be created',
     anyChart: true,

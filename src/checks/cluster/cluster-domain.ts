@@ -22,6 +22,7 @@ export const clusterDomainChecks: readonly Check[] = [
     category: 'cluster',
     title: 'The values name the cluster’s DNS domain',
     why: 'Istio and KEDA know a Service by its full name. With the wrong domain, Istio rules match nothing, and KEDA finds no Redis or NATS.',
+    fix: 'Set clusterDomain to the cluster’s domain.',
     reads: 'clusterDomain; the rendered objects of Istio and KEDA; the configuration of CoreDNS',
     // Before helm has rendered, decide by the values: DNS is then queried in parallel.
     applies: (input) =>

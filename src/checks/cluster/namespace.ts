@@ -76,6 +76,7 @@ export const namespaceCheck: Check = {
   category: 'cluster',
   title: 'The namespace exists or can be created',
   why: 'A namespace that is being deleted accepts nothing new, and a missing one can be installed into only by users who may create it.',
+  fix: 'Choose an existing namespace with -n, or ask a cluster admin to create it. If it is being deleted, wait until it is gone.',
   reads: 'the namespace and its phase; whether you may create namespaces',
   anyChart: true,
   stopsHelm: true,

@@ -130,6 +130,7 @@ export const permissionCheck: Check = {
   category: 'cluster',
   title: 'You have the permissions that the change needs',
   why: 'helm would stop at the first object you may not create, with half of the release created.',
+  fix: 'Ask a cluster admin for the listed permissions, or choose a namespace in which you have them with -n.',
   reads:
     'whether you may do what this helm does with each object: get, create, patch or delete; and read Secrets, pods and PVCs',
   anyChart: true,

@@ -1,3 +1,4 @@
+import { counted } from '../../base/text.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import {
   asClause,
@@ -25,8 +26,7 @@ export const podSecurity = /would violate PodSecurity/;
 
 export const isPodResult = ({ object }: DryRunResult) => object.startsWith('Pod/');
 
-export const countOf = ({ length }: readonly DryRunResult[]) =>
-  `${length} object${length === 1 ? '' : 's'}`;
+export const countOf = ({ length }: readonly DryRunResult[]) => counted(length, 'object');
 
 /** Reasons that concern the whole namespace. They are reported once, not for each object. */
 const namespaceReasons = {

@@ -1,4 +1,5 @@
-import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
+import { isNewer } from '../../base/versions.ts';
 import { release } from '../../facts/reads/release.ts';
 import { server } from '../../facts/reads/server.ts';
 import type { Check } from '../types.ts';
@@ -13,6 +14,7 @@ export const chartVersionCheck: Check = {
   category: 'release',
   title: 'This program’s chart is not older than the release’s',
   why: 'An older chart takes the release back to an older XERV, which may not read the data of the newer one. npx keeps the version that it downloaded first, so your copy of this program may be old.',
+  fix: 'Use the newest version of this program.',
   reads: "the chart version in helm's release record",
   needsTypedName: 'always',
   applies: ({ action }) => action !== 'install',
@@ -35,6 +37,7 @@ export const versionChecks: readonly Check[] = [
     category: 'cluster',
     title: 'Kubernetes is new enough',
     why: 'Kubernetes before 1.25 lacks kinds and fields that the chart uses.',
+    fix: 'Upgrade the cluster to Kubernetes 1.25 or newer.',
     reads: 'the version of the API server',
     applies: () => true,
     run: async (_, cluster) => {
@@ -51,6 +54,7 @@ export const versionChecks: readonly Check[] = [
     category: 'cluster',
     title: 'helm itself is maintained',
     why: 'helm 3 gets only security fixes, and those until 10 February 2027; no support for new Kubernetes versions. helm 4 takes over releases made with helm 3.',
+    fix: 'Install helm 4.',
     reads: 'the helm version in use',
     anyChart: true,
     applies: () => true,

@@ -1,7 +1,7 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { webhooks } from '../../facts/reads/webhooks.ts';
+import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
@@ -18,6 +18,7 @@ export const webhookChecks: readonly Check[] = [
     category: 'cluster',
     title: 'Every required webhook can answer',
     why: 'The API server calls admission webhooks before it accepts an object. One with failurePolicy Fail and no backend blocks everything: helm stops, or the workload gets no pods.',
+    fix: 'Get the webhook’s pods running again. If its program was removed, delete its webhook configuration.',
     reads:
       'mutating and validating webhook configurations that match the rendered objects, and the endpoints of their Services',
     anyChart: true,
@@ -126,13 +127,6 @@ function resourcesOf(object: ManifestObject): AdmittedResource[] {
   return template
     ? [own, { resource: '/pods', labels: template as Readonly<Record<string, string>> }]
     : [own];
-}
-
-function matchesRule(rule: string, resource: string): boolean {
-  // The resource may name a subresource such as pods/status, which an install does not change.
-  const [group, ...rest] = rule.split('/');
-  const [ownGroup, ownPlural = ''] = resource.split('/');
-  return (group === '*' || group === ownGroup) && ['*', '*/*', ownPlural].includes(rest.join('/'));
 }
 
 /**

@@ -74,6 +74,7 @@ export const istioStrictChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Prometheus can scrape the metrics under STRICT',
     why: 'Under STRICT a Prometheus outside the mesh cannot scrape XERV’s own port. The sidecar serves the metrics on port 15020 instead, unless the mesh turns that off.',
+    fix: 'Turn on Istio’s meshConfig.enablePrometheusMerge, add Prometheus to the mesh, or accept plaintext on the metrics port.',
     reads:
       'enablePrometheusMerge of the mesh; serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; metrics; with ambient the namespaces of Prometheus',
     applies: (input) =>
@@ -115,6 +116,7 @@ export const istioStrictChecks: readonly Check[] = [
     category: 'mesh',
     title: 'STRICT does not refuse clients from outside',
     why: 'Under STRICT the pods accept connections from the mesh only. Load balancers, node ports and ingress controllers without a sidecar are refused, and every request from outside fails.',
+    fix: 'Publish the API through an Istio gateway, add the ingress controller to the mesh, or accept plaintext on the API port.',
     reads:
       'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the Service type; Ingress and HTTPRoute, their classes and controllers',
     applies: (input) => isMeshed(input) && mayBeStrict(input, input.values.server.apiPort),

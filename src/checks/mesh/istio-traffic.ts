@@ -18,6 +18,7 @@ export const istioTrafficChecks: readonly Check[] = [
     category: 'mesh',
     title: 'The mesh lets XERV reach its servers',
     why: 'A mesh with REGISTRY_ONLY blocks traffic to unregistered hosts. A backend or collector outside the cluster then needs a ServiceEntry, or XERV cannot reach it.',
+    fix: 'Name the server in serviceMesh.istio.serviceEntry.hosts.',
     reads:
       'outboundTrafficPolicy of the mesh; serviceMesh.istio.serviceEntry; addresses in the values',
     applies: ({ values }) =>
@@ -33,6 +34,7 @@ export const istioTrafficChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Gateways route to XERV by a host name',
     why: 'A gateway routes by host name. Without serviceMesh.istio.virtualService.hosts it knows XERV only by its in-cluster name, which no outside client uses.',
+    fix: 'Name a host that the gateway serves in serviceMesh.istio.virtualService.hosts.',
     reads: 'serviceMesh.istio.virtualService.gateways and hosts',
     applies: ({ values }) => {
       const { enabled, gateways } = values.serviceMesh.istio.virtualService;

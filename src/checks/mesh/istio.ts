@@ -35,6 +35,7 @@ export const istioChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Istio is installed and running',
     why: 'Without its CRDs helm stops at the first Istio object; without its control plane no pod gets a sidecar, and if the webhook must answer, no pod is created at all.',
+    fix: 'Install Istio or get istiod running, or use --mesh none.',
     reads: 'the Istio CRDs; Deployments with app=istiod in every namespace',
     applies: ({ values }) => providerOf(values) === 'istio',
     run: async (input, cluster) => {
@@ -47,6 +48,7 @@ export const istioChecks: readonly Check[] = [
     category: 'mesh',
     title: 'An Istio control plane injects the sidecar',
     why: 'Labels choose which control plane injects the sidecar, those of the namespace first. A label that disables injection, or names a missing revision, silently means no sidecar; callers in the mesh, which speak TLS to the pods, then get 503.',
+    fix: 'Name an installed revision with --istio-revision, or correct the namespace’s injection labels.',
     reads:
       'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio',
     applies: ({ values }) => isIstioInjected(values),

@@ -18,6 +18,7 @@ export const linkerdCanaryChecks: readonly Check[] = [
     category: 'mesh',
     title: 'The cluster can split traffic',
     why: 'A canary gets its share through a Gateway API HTTPRoute (or the older TrafficSplit). Without the CRD of either, helm stops there.',
+    fix: 'Install the Gateway API’s CRDs, or turn the canary off.',
     reads: 'the CRDs of HTTPRoute and TrafficSplit',
     applies: ({ values }) => isSplit(values),
     run: async (_, cluster) => {
@@ -36,6 +37,7 @@ export const linkerdCanaryChecks: readonly Check[] = [
     category: 'mesh',
     title: 'The canary can answer its share',
     why: 'Linkerd sends the requests of a side without replicas to the other one. With both weights 0 every request fails. A canary with the same image, the default, works but tests nothing.',
+    fix: 'Give the canary its own image, give each side with a weight a replica, and keep one weight above 0.',
     reads: 'serviceMesh.linkerd.trafficSplit.canary; image, replicaCount, dispatch.backend',
     applies: ({ values }) =>
       providerOf(values) === 'linkerd' && values.serviceMesh.linkerd.trafficSplit.enabled,

@@ -46,6 +46,7 @@ export const linkerdChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Linkerd is installed and running',
     why: 'Without its CRDs helm stops at the ServiceProfile; without its control plane pods get no proxy, or the proxy no certificate, and the pod never becomes ready.',
+    fix: 'Install Linkerd or get its control plane running, or use --mesh none.',
     reads: 'the Linkerd CRDs; its Deployments in every namespace',
     applies: ({ values }) => providerOf(values) === 'linkerd',
     run: async (_, cluster) => judgeLinkerd(await cluster.read(linkerd)),
@@ -55,6 +56,7 @@ export const linkerdChecks: readonly Check[] = [
     category: 'mesh',
     title: 'The chart and Linkerd agree on the cluster domain',
     why: 'Linkerd looks up a ServiceProfile by its Service’s full name. If the domain differs from Linkerd’s, its routes, retries and timeouts are ignored.',
+    fix: 'Set clusterDomain to the domain that Linkerd uses.',
     reads: 'clusterDomain in the values and in ConfigMap linkerd-config',
     applies: ({ values, objects }) =>
       providerOf(values) === 'linkerd' && objects.some(({ kind }) => kind === 'ServiceProfile'),
@@ -83,6 +85,7 @@ export const linkerdChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Linkerd lets callers in',
     why: 'A mesh policy can refuse callers that nothing allows, or callers outside the mesh. XERV is then unreachable, or unreachable from outside.',
+    fix: 'Choose an inbound policy that admits your callers, or allow them with a Linkerd Server and AuthorizationPolicy.',
     reads:
       'the inbound policy in podAnnotations, of the namespace and in ConfigMap linkerd-config; access from outside the cluster',
     applies: ({ values }) => isLinkerdInjected(values),

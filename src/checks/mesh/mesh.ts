@@ -17,6 +17,7 @@ export const meshChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Only one mesh injects the pods',
     why: 'Two proxies in one pod capture each other’s connections, and nothing gets through.',
+    fix: 'Keep the other mesh out of the pods, with the label or annotation that the check names.',
     reads:
       'labels and annotations of the namespace that ask for a proxy; podLabels, podAnnotations; Istio and Linkerd',
     applies: ({ values }) => isInjected(values) || isAmbient(values),
@@ -30,6 +31,7 @@ export const meshChecks: readonly Check[] = [
     category: 'mesh',
     title: 'The namespace admits the mesh’s init container',
     why: 'Without its CNI plugin a mesh adds an init container that needs NET_ADMIN. Pod Security levels baseline and restricted refuse such pods, and the workload gets none.',
+    fix: 'Install the mesh’s CNI plugin, let the namespace admit such pods, or run them without a proxy.',
     reads: `namespace label ${enforceLabel}; DaemonSet istio-cni-node or linkerd-cni`,
     applies: ({ values }) => isInjected(values),
     run: async (input, cluster) => {
@@ -45,6 +47,7 @@ export const meshChecks: readonly Check[] = [
     category: 'mesh',
     title: 'Connections to NATS bypass the proxy',
     why: 'In NATS the server speaks first. A proxy that waits for the client’s first bytes to detect the protocol stalls, or delays every connection by seconds.',
+    fix: 'Turn on injection.bypassNats of your mesh in serviceMesh.',
     reads: 'serviceMesh.istio.injection.bypassNats, serviceMesh.linkerd.injection.bypassNats',
     applies: ({ values }) => values.dispatch.backend === 'nats' && isInjected(values),
     run: ({ values }) => {

@@ -11,6 +11,7 @@ export const addressFamilyCheck: Check = {
   category: 'network',
   title: 'XERV listens on the pods’ address',
   why: 'Some clusters, such as EKS with IPv6, give pods IPv6 addresses only. A server on 0.0.0.0 runs there, but nobody can connect to it, and the pod never becomes ready.',
+  fix: 'Set server.host to the address that the check names, which covers IPv6 and IPv4.',
   reads: 'server.host; the address of Service kubernetes, or of a pod in the namespace',
   applies: ({ values }) => values.args.length === 0,
   run: async ({ values: { server } }, cluster) => {

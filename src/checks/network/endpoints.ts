@@ -1,5 +1,5 @@
 import { serverOf } from '../../base/servers.ts';
-import { servicesOf } from '../../values/addresses.ts';
+import { hostOf, servicesOf } from '../../values/addresses.ts';
 import type { Values } from '../../values/schema/index.ts';
 
 /** An address in the values that XERV connects to. */
@@ -41,12 +41,4 @@ export function endpointsOf(values: Values): readonly Endpoint[] {
       .filter((host) => host !== '')
       .map((host) => ({ setting, host })),
   );
-}
-
-function hostOf(url: string): string {
-  return url
-    .trim()
-    .replace(/^[a-z][\w+.-]*:\/\//i, '')
-    .replace(/[/?#].*$/s, '')
-    .replace(/^.*@/s, '');
 }

@@ -33,6 +33,7 @@ export const gatewayChecks: readonly Check[] = [
     category: 'network',
     title: 'The HTTPRoute has its Gateway',
     why: 'Without the Gateway API helm stops at the HTTPRoute. Without a Gateway, or with one that no controller handles or that accepts no routes from this namespace, as most do by default, the route leads nowhere. A GKE Gateway also needs a HealthCheckPolicy.',
+    fix: 'Install the Gateway API, and name with --gateway a Gateway that accepts routes from this namespace. On GKE, turn on httpRoute.gkeHealthCheck.',
     reads:
       'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels; on GKE, its HealthCheckPolicies',
     applies: ({ values }) => values.httpRoute.enabled,

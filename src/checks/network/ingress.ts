@@ -50,6 +50,7 @@ export const ingressChecks: readonly Check[] = [
     category: 'network',
     title: 'An ingress controller handles the Ingress',
     why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026. An AWS load balancer needs annotations to reach the pods and to probe them.',
+    fix: 'Name an installed class with --ingress-class, or install an ingress controller. For the class alb, add the annotations that the check names.',
     reads:
       'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default',
     applies: isExposedBy('Ingress'),
@@ -112,6 +113,7 @@ export const ingressChecks: readonly Check[] = [
     category: 'network',
     title: 'The Ingress has its certificate',
     why: 'Without a certificate, requests may travel unencrypted, and the API asks for no password. Without its Secret the controller serves its own certificate, which no client trusts.',
+    fix: 'Name the certificate’s Secret with --ingress-tls-secret. Create it, or let cert-manager issue it.',
     reads: 'ingress.tls; the Secrets that it names; annotations that name a certificate',
     applies: isExposedBy('Ingress'),
     run: async (input, cluster) => {

@@ -23,6 +23,7 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'The NetworkPolicy lets the proxy reach its control plane',
     why: 'A proxy that cannot reach its control plane gets no certificate and no routes, and its pod never becomes ready.',
+    fix: 'Allow the namespace of the mesh’s control plane in networkPolicy.',
     reads: 'networkPolicy.mesh.namespaces; the namespace of the mesh’s control plane',
     applies: (input) =>
       isOn(input) && (isIstioInjected(input.values) || isLinkerdInjected(input.values)),
@@ -58,6 +59,7 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'The NetworkPolicy limits where XERV may connect',
     why: 'A NetworkPolicy matches addresses and namespaces, not DNS names: for names outside the cluster the chart opens the port to every address. For a URL in a Secret it does not even know the port.',
+    fix: 'Name the servers in networkPolicy.backendServers, by namespaces or cidrs.',
     reads: 'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers',
     applies: (input) =>
       isOn(input) &&
@@ -98,6 +100,7 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'The NetworkPolicy lets Prometheus, KEDA and ingress in',
     why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests.',
+    fix: 'Allow the namespaces in which these clients run in networkPolicy.',
     reads:
       'networkPolicy.prometheus, keda and ingressController; the namespaces of Prometheus objects and of KEDA; all namespaces',
     applies: isOn,
@@ -115,6 +118,7 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'Your own NetworkPolicy rules select something',
     why: 'Namespaces have no label “name”, although many examples use it: such a rule lets nothing through. Each has kubernetes.io/metadata.name.',
+    fix: 'Select namespaces by the label kubernetes.io/metadata.name, or give them the label that your rule names.',
     reads: 'networkPolicy.ingress, networkPolicy.egress; the labels of all namespaces',
     applies: ({ values }) =>
       values.networkPolicy.enabled &&
@@ -126,6 +130,7 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'The network plugin enforces NetworkPolicies',
     why: 'The API server accepts a NetworkPolicy whether or not anything enforces it. With a plugin that does not, every pod may talk to every other.',
+    fix: 'Use a network plugin that enforces them, such as Calico or Cilium.',
     reads: 'DaemonSets of network plugins in every namespace',
     applies: isOn,
     run: async (_, cluster) => {

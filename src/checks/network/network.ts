@@ -28,6 +28,7 @@ export const networkChecks: readonly Check[] = [
     category: 'network',
     title: 'Access from outside is authenticated',
     why: 'XERV’s API has no authentication of its own: anyone who reaches it can start, read and delete everything.',
+    fix: 'Authenticate callers in front of XERV, for example with oauth2-proxy, or use --expose none.',
     reads:
       'Ingress, HTTPRoute, Istio gateways and the Service type; authentication annotations; address ranges; AuthorizationPolicy',
     needsTypedName: {
@@ -59,6 +60,7 @@ export const networkChecks: readonly Check[] = [
     category: 'network',
     title: 'XERV tells its clients apart',
     why: 'Each pod limits a client address to 20 requests per second and answers more with 429. Behind a proxy, an ingress controller or a gateway all clients of a pod share one address.',
+    fix: 'Let the proxy preserve client addresses, or run more replicas: each pod counts separately.',
     reads: 'the mesh and its mode; Ingress and HTTPRoute; podAnnotations',
     applies: ({ values, objects }) =>
       isInjected(values) || findExposures(objects).some(({ kind }) => kind !== 'Service'),
@@ -69,6 +71,7 @@ export const networkChecks: readonly Check[] = [
     category: 'network',
     title: 'No other NetworkPolicy cuts XERV off',
     why: 'A namespace often denies all traffic that no NetworkPolicy allows. The pods start and stay ready, since the kubelet may always ask them, but reach no server and no other pod, and nobody reaches the API.',
+    fix: 'Give XERV a NetworkPolicy of its own: --network-policy --api-clients NAMESPACE.',
     reads: 'the NetworkPolicies of the namespace; networkPolicy.enabled',
     applies: ({ values, objects }) =>
       !values.networkPolicy.enabled && objects.every(({ kind }) => kind !== 'NetworkPolicy'),

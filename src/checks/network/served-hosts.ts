@@ -14,6 +14,7 @@ export const servedHostsCheck: Check = {
   category: 'network',
   title: 'No other object serves the host',
   why: 'Where two Ingresses or HTTPRoutes have the same host and path, only one of them gets the requests, usually the older one.',
+  fix: 'Give XERV a host or a path of its own.',
   reads:
     'the hosts and paths of all Ingresses and HTTPRoutes, and the Services that they lead to; the IngressClasses',
   applies: ({ objects }) => objects.some((object) => sitesOf(object).length > 0),

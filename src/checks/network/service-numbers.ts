@@ -60,6 +60,7 @@ export const serviceNumbersCheck: Check = {
   category: 'network',
   title: 'No other Service has the same node port or address',
   why: 'A node port and a cluster address belong to one Service of the whole cluster. The API server refuses a second one.',
+  fix: 'Remove the fixed node port or address from the values, so that Kubernetes chooses a free one.',
   reads: 'service.nodePort, service.clusterIP and extraPorts; all Services of the cluster',
   anyChart: true,
   stopsHelm: true,

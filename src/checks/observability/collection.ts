@@ -31,6 +31,7 @@ export const collectionChecks: readonly Check[] = [
     category: 'observability',
     title: 'The metrics that are read are collected',
     why: 'Alerts and KEDA query Prometheus, not XERV. If Prometheus does not scrape XERV, alerts stay silent and KEDA always sees 0.',
+    fix: 'Add --service-monitor or metrics.scrapeAnnotations. If Prometheus collects them another way, set metrics.matchers.',
     reads:
       'metrics, monitoring.alerts, the Prometheus triggers of keda, autoscaling.metrics; monitors and prometheus.io/scrape annotations; if the release has none, the cluster’s monitors and the Prometheus that KEDA queries',
     applies: (input) => scalersOnMetrics(input.values).length > 0 || alertsAreOn(input),

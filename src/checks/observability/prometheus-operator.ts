@@ -33,6 +33,7 @@ export const prometheusOperatorChecks: readonly Check[] = [
     category: 'observability',
     title: 'The Prometheus Operator is installed',
     why: 'Monitors and alerts are Prometheus Operator kinds. Without their CRDs, the cluster refuses them and the install stops.',
+    fix: 'Install the Prometheus Operator, for example with kube-prometheus-stack, or turn monitors and alerts off.',
     reads: 'metrics.serviceMonitor, metrics.podMonitor, monitoring.alerts; the installed CRDs',
     applies: usesOperator,
     run: async ({ values, target }, cluster) => {
@@ -52,6 +53,7 @@ export const prometheusOperatorChecks: readonly Check[] = [
     category: 'observability',
     title: 'The Prometheus Operator is running',
     why: 'Monitors and alerts are only declarations. Without the operator nothing reads them, and nothing reports it.',
+    fix: 'Install or start the operator. Ignore this if another program reads monitors and alerts.',
     reads: 'Deployments labelled as the Prometheus Operator, and how many of their pods are ready',
     applies: usesOperator,
     run: async (_, cluster) => {
@@ -77,6 +79,7 @@ export const prometheusOperatorChecks: readonly Check[] = [
     category: 'observability',
     title: 'A Prometheus selects the monitors and alerts',
     why: 'A Prometheus uses only objects whose labels and namespace it selects; kube-prometheus-stack those with its release label. Others are silently ignored.',
+    fix: 'Give the objects the labels that your Prometheus selects, with --prometheus-labels, in a namespace that it watches.',
     reads:
       'labels and namespace of each rendered ServiceMonitor, PodMonitor and PrometheusRule; every Prometheus’s selectors; the namespaces’ labels',
     applies: usesOperator,

@@ -15,6 +15,7 @@ export const scrapingChecks: readonly Check[] = [
     category: 'observability',
     title: 'Alerts and monitors have metrics',
     why: 'Without metrics.enabled the chart creates no monitors and no alerts, even if they are turned on.',
+    fix: 'Turn metrics on with --metrics, or turn monitors and alerts off.',
     reads: 'metrics.enabled, metrics.serviceMonitor, metrics.podMonitor, monitoring.alerts',
     applies: ({ values }) => operatorKinds(values).length > 0,
     run: ({ values }) => {
@@ -44,6 +45,7 @@ export const scrapingChecks: readonly Check[] = [
     category: 'observability',
     title: 'Metrics are scraped on a port that answers',
     why: `${xervFeatures.metricsPort.missing} Nothing answers on metrics.port: the target is down, and XervInstanceDown fires permanently.`,
+    fix: 'Set metrics.onApiPort to true.',
     reads: 'image.tag, metrics.onApiPort, monitors and alerts',
     applies: isRead,
     run: ({ values: { image, metrics } }) => {
@@ -65,6 +67,7 @@ export const scrapingChecks: readonly Check[] = [
     category: 'observability',
     title: 'XERV serves metrics',
     why: 'No public version of XERV up to January 2026 starts its metrics, whatever image is built from it. Alerts other than XervInstanceDown stay silent, and autoscalers that read them see 0.',
+    fix: 'Watch CPU, memory and the pods’ readiness until XERV has metrics.',
     reads: 'image.tag, monitors, alerts, the triggers of autoscalers',
     applies: isRead,
     run: ({ values: { image } }) =>
@@ -79,6 +82,7 @@ export const scrapingChecks: readonly Check[] = [
     category: 'observability',
     title: 'Metrics are collected once',
     why: 'A ServiceMonitor and a PodMonitor find the same pods: every series exists twice, and sums are doubled.',
+    fix: 'Turn metrics.podMonitor off.',
     reads: 'metrics.serviceMonitor, metrics.podMonitor',
     applies: ({ values }) => values.metrics.enabled && monitorsOf(values).length > 0,
     run: ({ values }) =>
@@ -99,6 +103,7 @@ export const scrapingChecks: readonly Check[] = [
     category: 'observability',
     title: 'A scrape ends before the next one begins',
     why: 'The Prometheus Operator skips a monitor whose scrapeTimeout exceeds its interval: nothing is collected, and only the operator’s log says so.',
+    fix: 'Shorten scrapeTimeout to the interval.',
     reads: 'interval and scrapeTimeout of metrics.serviceMonitor and metrics.podMonitor',
     applies: ({ values }) => values.metrics.enabled && monitorsOf(values).length > 0,
     run: ({ values }) => {

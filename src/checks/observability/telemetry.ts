@@ -33,6 +33,7 @@ export const telemetryChecks: readonly Check[] = [
     category: 'observability',
     title: 'Grafana finds the dashboard',
     why: 'Grafana’s sidecar loads ConfigMaps with its label, in the namespaces it watches. Any other ConfigMap is ignored.',
+    fix: 'Turn on Grafana’s dashboard sidecar, and put the dashboard where it looks with --dashboard-namespace. Or import it by hand.',
     reads:
       'labels, namespace and folder of the dashboard; the environment of Grafana’s sidecars for dashboards',
     applies: ({ values }) => values.monitoring.dashboards.enabled,
@@ -43,6 +44,7 @@ export const telemetryChecks: readonly Check[] = [
     category: 'observability',
     title: 'Traces are sent to a collector',
     why: 'XERV sends OTLP over gRPC, usually to port 4317. On 4318 collectors speak HTTP, and without an address nothing is sent.',
+    fix: 'Name the collector’s gRPC port with --tracing-endpoint, such as http://tempo:4317.',
     reads: 'monitoring.tracing.endpoint',
     applies: tracingIsOn,
     run: (input) => judgeEndpoint(tracingOf(input).endpoint),
@@ -52,6 +54,7 @@ export const telemetryChecks: readonly Check[] = [
     category: 'observability',
     title: 'The collector exists',
     why: 'Traces that cannot be delivered are silently dropped.',
+    fix: 'Name the Service of your collector with --tracing-endpoint, or turn tracing off.',
     reads: 'monitoring.tracing.endpoint; the Service of that name, its ports and endpoints',
     applies: (input) =>
       tracingIsOn(input) &&
@@ -73,6 +76,7 @@ export const telemetryChecks: readonly Check[] = [
     category: 'observability',
     title: 'XERV sends traces',
     why: 'No public version of XERV up to January 2026 reads the settings for OpenTelemetry, not even one that is built with otel: the collector stays empty.',
+    fix: 'Turn tracing off, or leave it on until XERV sends traces.',
     reads: 'monitoring.tracing.enabled, image.tag',
     applies: tracingIsOn,
     run: ({ values: { image } }) =>
@@ -93,6 +97,7 @@ export const telemetryChecks: readonly Check[] = [
     category: 'observability',
     title: 'extraEnv does not contradict other values',
     why: 'A variable in extraEnv overrides the one that the chart sets. The value meant for it then has no effect, and whatever the chart derives from that value no longer matches.',
+    fix: 'Remove the variable from extraEnv, and set the chart’s value for it.',
     reads: 'extraEnv, compared with the variables that the chart sets',
     applies: ({ values }) => values.extraEnv.length > 0,
     run: ({ values }) => judgeEnvironment(values),

@@ -1,3 +1,4 @@
+import { capitalise } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { awaitAll } from '../../facts/reads.ts';
 import {
@@ -26,6 +27,7 @@ export const capacityChecks: readonly Check[] = [
     category: 'pods',
     title: 'The nodes have room for the pods',
     why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out.',
+    fix: 'Run fewer or smaller replicas, let them share nodes, tolerate the nodes’ taints, or add nodes.',
     reads:
       'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes',
     applies: ({ objects }) => hasPods(objects),
@@ -58,7 +60,7 @@ function judgeLostVolumes(
     );
     if (!user) return [];
     const { kind, name, replicas } = user.workload;
-    const message = `${capitalize(describeLostVolume(volume))}.`;
+    const message = `${capitalise(describeLostVolume(volume))}.`;
     const remedies = lostVolumeRemedies(volume, target.namespace, {
       pod: kind === 'StatefulSet' ? `${name}-${user.ordinal}` : undefined,
       hasCopies: values.dispatch.backend === 'raft' && hasQuorum(replicas, lost.length),
@@ -66,8 +68,6 @@ function judgeLostVolumes(
     return [(action === 'upgrade' ? warn : fail)(message, { remedies })];
   });
 }
-
-const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
 function checkPlacement(
   input: CheckInput,

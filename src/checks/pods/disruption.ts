@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { counted } from '../../base/text.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
@@ -47,6 +48,7 @@ export const disruptionChecks: readonly Check[] = [
     category: 'pods',
     title: 'The disruption budget keeps the raft quorum',
     why: 'A drain evicts as many pods as the budget allows. Without a majority raft cannot decide anything, and XERV stops.',
+    fix: 'Remove minAvailable and maxUnavailable from podDisruptionBudget. The chart then allows one pod at a time.',
     reads: 'podDisruptionBudget, replicaCount',
     applies: (input) => isRaft(input) && input.values.podDisruptionBudget.enabled,
     run: ({ values }) => judgeQuorum(values.podDisruptionBudget, values.replicaCount),
@@ -56,6 +58,7 @@ export const disruptionChecks: readonly Check[] = [
     category: 'pods',
     title: 'The disruption budget lets nodes be drained',
     why: 'A budget that allows no disruption blocks every drain of the pod’s node, and with it cluster upgrades.',
+    fix: 'Let podDisruptionBudget allow one unavailable pod, as the chart does by default.',
     reads: 'podDisruptionBudget, replicaCount or the autoscaler’s minimum',
     applies: (input) => !isRaft(input) && input.values.podDisruptionBudget.enabled,
     run: ({ values }) => {
@@ -72,6 +75,7 @@ export const disruptionChecks: readonly Check[] = [
     category: 'pods',
     title: 'The pods keep away from their own release only',
     why: 'A rule that selects app.kubernetes.io/name alone also repels the pods of every other XERV release in the namespace, which may then fit on no node.',
+    fix: 'Also select app.kubernetes.io/instance, or let the chart write the rule with podAntiAffinity.type.',
     reads: 'affinity.podAntiAffinity as you set it',
     applies: ({ values }) => values.affinity.podAntiAffinity !== undefined,
     run: ({ values, target }) => {
@@ -124,6 +128,7 @@ export const disruptionChecks: readonly Check[] = [
     category: 'pods',
     title: 'One disruption budget covers the pods',
     why: 'Kubernetes refuses to evict a pod that two PodDisruptionBudgets select. No node with such a pod can be drained.',
+    fix: 'Turn podDisruptionBudget off, or narrow the selector of the other budget.',
     reads: 'the PodDisruptionBudgets of the namespace; podDisruptionBudget.enabled',
     applies: ({ values, objects }) =>
       values.podDisruptionBudget.enabled && scheduledWorkloads(objects).length > 0,
@@ -192,7 +197,7 @@ function judgeQuorum(budget: Budget, replicas: number): Verdict {
 
 function judgeBlocked(budget: Budget, replicas: number): Verdict {
   return warn(
-    `With ${replicas} ${replicas === 1 ? 'replica' : 'replicas'} the budget allows no disruption: a node with a replica cannot be drained.`,
+    `With ${counted(replicas, 'replica')} the budget allows no disruption: a node with a replica cannot be drained.`,
     { evidence: [describe(budget)], remedies: [leaveToChart] },
   );
 }

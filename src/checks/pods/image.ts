@@ -20,6 +20,7 @@ export const imageChecks: readonly Check[] = [
     category: 'pods',
     title: 'The nodes can run the image',
     why: 'A pod whose image cannot be pulled never starts; one whose image is built for another architecture exits at once.',
+    fix: 'Create the pull secret in the release’s namespace, with the type kubernetes.io/dockerconfigjson. Beside Windows nodes, select Linux with nodeSelector.',
     reads:
       'image.repository, global.imageRegistry, the OS of the nodes that the pods may run on, the pods’ pull secrets; the registry itself is not queried',
     applies: ({ objects }) => hasPods(objects),
@@ -41,6 +42,7 @@ export const imageChecks: readonly Check[] = [
     category: 'pods',
     title: 'The image names are valid',
     why: 'The API server accepts any text as an image. The kubelet does not: with upper-case letters, spaces or two tags the pod is stuck with InvalidImageName, and no registry is asked.',
+    fix: 'Write the image as REGISTRY/REPOSITORY:TAG, with the repository in lower case and one tag.',
     reads: 'the image of every rendered container, including those of extraObjects',
     anyChart: true,
     applies: ({ objects }) => namedImages(objects).length > 0,
@@ -128,8 +130,8 @@ async function judgePullSecrets(
     return fail(`There is no pull secret ${missing.join(', ')} in namespace ${target.namespace}.`, {
       evidence: missing.map((name) => `imagePullSecrets: ${name}; no Secret of that name`),
       remedies: missing.map((name) => ({
-        text: 'Create it:',
-        command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --docker-server=REGISTRY --docker-username=USER --docker-password=PASSWORD`,
+        text: 'Create it from a Docker config FILE that holds the login:',
+        command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --from-file=.dockerconfigjson=FILE`,
       })),
     });
   if (wrong.length > 0)

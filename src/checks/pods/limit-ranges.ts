@@ -28,6 +28,7 @@ export const limitRangeChecks: readonly Check[] = [
     category: 'pods',
     title: 'The pods fit the namespace’s limit ranges',
     why: 'A LimitRange bounds what a container, a pod or a PVC may request. The API server accepts the workload, then refuses its pods.',
+    fix: 'Keep --cpu, --memory and the volumes’ size within the LimitRange, or ask the namespace’s owner to change it.',
     reads: 'the namespace’s limit ranges; the rendered pods and PVCs, with mesh sidecars',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {

@@ -35,6 +35,7 @@ export const podQuotaChecks: readonly Check[] = [
     category: 'pods',
     title: 'The namespace’s quota has room for the pods',
     why: 'The API server accepts the workload, then refuses each pod that exceeds the quota; only the namespace’s events say so.',
+    fix: 'Run fewer or smaller replicas, set the resources that the quota demands, or ask the namespace’s owner to raise it.',
     reads:
       'the namespace’s quotas and their usage; the rendered pods, with mesh sidecars, and how many an autoscaler may want; in an upgrade, whether pods are replaced',
     applies: ({ objects }) => hasPods(objects),

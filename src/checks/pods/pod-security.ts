@@ -14,6 +14,7 @@ export const podSecurityChecks: readonly Check[] = [
     category: 'pods',
     title: 'Pod Security admits the pods',
     why: 'The API server accepts the workload, then refuses its pods: the install looks fine, but no pod ever appears.',
+    fix: 'Use the chart’s own security contexts, which meet the level restricted, or ask the namespace’s owner for another level.',
     reads:
       'the API server’s answer to a pod of each template; warnings for the workload; the namespace’s labels',
     anyChart: true,
@@ -26,6 +27,7 @@ export const podSecurityChecks: readonly Check[] = [
     category: 'pods',
     title: 'The cluster allows the pods’ user',
     why: 'OpenShift assigns each namespace a range of user IDs and refuses pods that ask for others, unless their ServiceAccount may use an SCC such as anyuid. On OpenShift the chart sets no IDs.',
+    fix: 'Remove the fixed user and group ids from the security contexts, so that OpenShift chooses them.',
     reads:
       'podSecurityContext and securityContext, as rendered and as you set them; whether the cluster is OpenShift',
     applies: ({ objects }) => hasPods(objects),

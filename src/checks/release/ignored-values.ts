@@ -7,6 +7,7 @@ export const ignoredValuesCheck: Check = {
   category: 'release',
   title: 'The global values take effect',
   why: 'The chart accepts any key under global, because other charts share these values. It reads only imageRegistry and imagePullSecrets.',
+  fix: 'Use the chart’s own value that the check names. Ignore this if the value is meant for another chart.',
   reads: 'global',
   applies: ({ values }) => Object.keys(values.global).length > 0,
   run: ({ given }) => {

@@ -117,6 +117,7 @@ export const immutableFieldCheck: Check = {
   category: 'release',
   title: 'No immutable field would change',
   why: 'Selectors, claim templates and some other fields of an existing object are immutable; the upgrade would fail halfway.',
+  fix: 'Keep the field’s value. To change it, uninstall with --keep-data and install again.',
   reads: 'the live workload and PVCs, compared with what is rendered',
   anyChart: true,
   stopsHelm: true,

@@ -12,6 +12,7 @@ export const manualChangesCheck: Check = {
   category: 'release',
   title: 'No manual change is overwritten unasked',
   why: 'helm sets every field of the chart again. A quick fix with kubectl, such as another image or more replicas, would be gone without notice.',
+  fix: 'Choose --manual-changes keep or --manual-changes overwrite.',
   reads:
     'the live objects and who set their fields; helm’s release record; the API server’s answer to a dry run',
   anyChart: true,

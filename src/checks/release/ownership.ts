@@ -172,6 +172,7 @@ export const foreignObjectCheck: Check = {
   category: 'release',
   title: 'No object of the same name has another owner',
   why: 'helm does not take over objects it did not create, and stops there.',
+  fix: 'Choose another --release or namespace, or remove the other object.',
   reads: 'each rendered object that the release does not have yet, with its labels and annotations',
   anyChart: true,
   stopsHelm: true,
@@ -185,6 +186,26 @@ export const foreignObjectCheck: Check = {
   },
 };
 
+export const takeOverCheck: Check = {
+  id: 'XV-906',
+  category: 'release',
+  title: 'No objects of XERV were applied without helm',
+  why: 'An install takes over objects that were applied with kubectl, such as the output of render. From then on helm changes and deletes them.',
+  fix: 'Stop the script or pipeline that applies them, then let the install take them over.',
+  reads: 'the labels, annotations and owners of existing objects with the name of a rendered one',
+  needsTypedName: 'always',
+  anyChart: true,
+  stopsHelm: true,
+  applies: () => true,
+  run: async (input, cluster) => {
+    const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
+      findForeignObjects(input, api),
+    );
+    const found = takeOverNotices(foreign, input.target).map((one) => report('warn', one));
+    return orPass([...found, ...unseen], 'No objects of XERV were applied without helm.');
+  },
+};
+
 export const ownershipChecks: readonly Check[] = [
   foreignObjectCheck,
   {
@@ -192,6 +213,7 @@ export const ownershipChecks: readonly Check[] = [
     category: 'release',
     title: 'No other tool manages the release',
     why: 'Flux, Argo CD and similar tools keep a release as their own source describes it. They undo changes made here, or fail afterwards.',
+    fix: 'Make the change in that tool’s source, or pause the tool first.',
     reads:
       "the labels, annotations and field managers of the release's workloads; helm's release record",
     anyChart: true,
@@ -204,22 +226,5 @@ export const ownershipChecks: readonly Check[] = [
         : pass('No other tool manages the release.');
     },
   },
-  {
-    id: 'XV-906',
-    category: 'release',
-    title: 'No objects of XERV were applied without helm',
-    why: 'An install takes over objects that were applied with kubectl, such as the output of render. From then on helm changes and deletes them.',
-    reads: 'the labels, annotations and owners of existing objects with the name of a rendered one',
-    needsTypedName: 'always',
-    anyChart: true,
-    stopsHelm: true,
-    applies: () => true,
-    run: async (input, cluster) => {
-      const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
-        findForeignObjects(input, api),
-      );
-      const found = takeOverNotices(foreign, input.target).map((one) => report('warn', one));
-      return orPass([...found, ...unseen], 'No objects of XERV were applied without helm.');
-    },
-  },
+  takeOverCheck,
 ];

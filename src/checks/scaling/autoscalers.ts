@@ -1,3 +1,4 @@
+import { isInRange } from '../../base/versions.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
@@ -9,7 +10,7 @@ import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { judgeService } from '../network/service-address.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
-import { describeDown, isAtLeast } from '../shared/add-ons.ts';
+import { describeDown } from '../shared/add-ons.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
 import { fail, pass, unknown, warn } from '../verdicts.ts';
 import { findMetricsApi, type MetricsApi, usesExternalMetrics } from './find-metrics-api.ts';
@@ -44,6 +45,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'KEDA is installed',
     why: 'ScaledObject is a KEDA kind. Without its CRD, the cluster refuses it and the install stops.',
+    fix: 'Install KEDA, or use --autoscaling hpa or none.',
     reads: 'keda.enabled; the CRDs of keda.sh',
     applies: isKeda,
     run: async (_, cluster) => {
@@ -60,6 +62,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'KEDA is running',
     why: 'Without its operator a ScaledObject does nothing: no autoscaler is created, and the number of replicas never changes.',
+    fix: 'Install KEDA’s operator, or find out why its pods are not ready.',
     reads: 'Deployments labelled as KEDA’s, and how many of their pods are ready',
     applies: isKeda,
     run: async (_, cluster) => {
@@ -82,6 +85,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'KEDA can take over from the HorizontalPodAutoscaler',
     why: `KEDA refuses a workload that another autoscaler controls. Only KEDA ${takesOverSince} and newer can be told to take it over; with an older one the upgrade stops in the middle.`,
+    fix: 'Update KEDA, or upgrade twice: first without an autoscaler, then with KEDA.',
     reads: 'autoscaling.enabled in the live release; keda.enabled; the version of KEDA',
     applies: (input) => isKeda(input) && hadHpa(input),
     run: async (_, cluster) => {
@@ -89,7 +93,7 @@ export const autoscalerChecks: readonly Check[] = [
       // XV-405 reports it.
       if (!served) return [];
       const { version = '' } = controllers.find(({ name }) => name === 'keda-operator') ?? {};
-      const isNewEnough = isAtLeast(version, takesOverSince);
+      const isNewEnough = isInRange(version, `>=${takesOverSince}`);
       if (isNewEnough) return pass(`KEDA ${version} can.`);
       const remedies = [
         { ...installKeda, text: `Update KEDA to ${takesOverSince} or newer.` },
@@ -109,6 +113,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'KEDA serves external metrics',
     why: 'The autoscaler that KEDA creates reads external metrics, which a single server provides for the whole cluster. If that is another one, it knows nothing of KEDA’s triggers, and nothing scales beyond one replica.',
+    fix: 'Install KEDA’s metrics server as the only server of external.metrics.k8s.io, or use --autoscaling hpa.',
     reads: 'the APIService of external.metrics.k8s.io and its Service',
     applies: (input) => isKeda(input) && usesExternalMetrics(input),
     run: async (_, cluster) => {
@@ -150,6 +155,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The Prometheus that KEDA queries exists',
     why: 'A trigger whose Prometheus does not answer never scales; after some failures KEDA falls back to keda.fallback.replicas.',
+    fix: 'Name your Prometheus with --prometheus-address, or scale without it: --keda-triggers cpu.',
     reads: 'keda.triggers.*.serverAddress; the Service of that name; the Prometheus objects',
     applies: (input) => isKeda(input) && prometheusAddresses(input).length > 0,
     run: async (input, cluster) => {
@@ -173,6 +179,7 @@ export const autoscalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Each KEDA query returns one number',
     why: 'KEDA expects a single number from Prometheus. A query that returns one per pod fails as soon as there are two pods, and the trigger stops.',
+    fix: 'Wrap the query in sum().',
     reads: 'keda.triggers.*.query, and the queries among keda.extraTriggers',
     applies: (input) => isKeda(input) && ownQueries(input.values).length > 0,
     run: ({ values }) => {

@@ -39,6 +39,7 @@ export const metricsApiChecks: readonly Check[] = [
     category: 'scaling',
     title: 'CPU and memory usage is measured',
     why: 'Autoscalers read CPU and memory usage from metrics-server. Without it they do nothing, and say so only in their conditions.',
+    fix: 'Install metrics-server, or turn off what scales on CPU or memory usage.',
     reads: 'the APIService of metrics.k8s.io; the targets of the autoscaler; vpa.enabled',
     applies: ({ values }) => resourcesScaledOn(values).length > 0 || values.vpa.enabled,
     run: async (input, cluster) =>
@@ -56,6 +57,7 @@ export const metricsApiChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The autoscaler’s metrics are served',
     why: 'A HorizontalPodAutoscaler reads pod metrics from custom.metrics.k8s.io and others from external.metrics.k8s.io. Only an adapter serves them, and only those it is configured for; without one the autoscaler stops with ScalingActive False.',
+    fix: 'Let an adapter such as prometheus-adapter serve the metric, scale on CPU and memory only, or use KEDA.',
     reads:
       'autoscaling.metrics, autoscaling.customMetrics; the APIServices, and the metrics that they list',
     applies: (input) => isHpa(input) && adapterGroups(input).length > 0,

@@ -25,6 +25,7 @@ export const otherScalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Nothing else scales XERV',
     why: 'Two autoscalers of one workload undo each other’s work. If only the other one scales, each upgrade resets the number of replicas.',
+    fix: 'Keep one autoscaler: remove the other one, or turn off that of the release.',
     reads: 'autoscalers in the namespace, what they scale, and the release that owns them',
     applies: () => true,
     run: async (input, cluster) =>
@@ -35,6 +36,7 @@ export const otherScalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Turning an autoscaler on keeps the replicas',
     why: 'With an autoscaler the chart no longer sets the replica count. This program keeps the number in that upgrade. If another tool applies the release, the number can drop to one until the autoscaler acts.',
+    fix: 'Upgrade while the load is low, and restore the number with kubectl scale right after.',
     reads: 'the live values; the replicas of the live workload; the tool that applies the release',
     applies: ({ live, values }) =>
       live !== undefined && scalerOf(values) !== undefined && !wasScaled(live),

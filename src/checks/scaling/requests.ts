@@ -25,6 +25,7 @@ export const requestChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Every resource scaled on is requested',
     why: 'CPU and memory utilization is a percentage of the pods’ requests. If any container requests none, even a mesh proxy, there is no percentage, and the autoscaler does nothing or is refused.',
+    fix: 'Request that resource in every container, also in the mesh’s proxy.',
     reads:
       'resources; the autoscaler’s CPU and memory targets; every container of the rendered pods, with mesh proxies; limit range defaults',
     applies: ({ values }) => scalerOf(values) !== undefined,

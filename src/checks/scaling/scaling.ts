@@ -22,6 +22,7 @@ export const scalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'No autoscaler scales raft',
     why: 'A raft cluster has fixed members. An autoscaler that removed some could lose the majority, and XERV would stop.',
+    fix: 'Turn the autoscaler off with --autoscaling none, or use Redis or NATS as the backend.',
     reads: 'dispatch.backend, autoscaling.enabled, keda.enabled',
     applies: ({ values }) => values.dispatch.backend === 'raft',
     run: ({ values }) => {
@@ -44,6 +45,7 @@ export const scalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The minimum is not above the maximum',
     why: 'An autoscaler whose minimum exceeds its maximum is refused or misbehaves.',
+    fix: 'Raise --max-replicas, or lower --min-replicas.',
     reads: 'minimum and maximum of the autoscaler; replicaCount',
     applies: isScaled,
     run: ({ values, given }) => {
@@ -79,6 +81,7 @@ export const scalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'XERV can wake from scale-to-zero',
     why: `At zero replicas only a schedule or a trigger of your own can start XERV again: its metrics come from its pods. ${xervFeatures.sharedQueue.missing} So nothing in Redis or NATS would wake it. Without such a trigger the chart keeps one replica.`,
+    fix: 'Keep one replica with --min-replicas 1, or add a schedule in keda.triggers.cron.',
     reads: 'keda.minReplicaCount, compared with what the chart renders',
     applies: ({ values }) => scalerOf(values) === 'keda' && values.keda.minReplicaCount === 0,
     run: ({ objects }) => {
@@ -105,6 +108,7 @@ export const scalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Nothing calls XERV at zero replicas',
     why: `At zero replicas API calls and webhooks are refused, not queued, and schedules inside flows do not run. ${xervFeatures.keptPipelines.missing}`,
+    fix: 'Keep one replica: --min-replicas 1.',
     reads:
       'keda.minReplicaCount and idleReplicaCount as rendered; ingress, httpRoute, the Service type',
     applies: ({ values }) => scalerOf(values) === 'keda',
@@ -139,6 +143,7 @@ export const scalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The KEDA fallback is within the maximum',
     why: 'KEDA falls back to this number of replicas while it cannot read its triggers; above the maximum it is never reached. With CPU and memory triggers only, KEDA accepts no fallback.',
+    fix: 'Lower keda.fallback.replicas to the maximum, or turn keda.fallback off.',
     reads: 'keda.fallback.replicas, keda.maxReplicaCount; the triggers as rendered',
     applies: ({ values }) => scalerOf(values) === 'keda' && values.keda.fallback.enabled,
     run: ({ values: { keda }, objects, given }) => {

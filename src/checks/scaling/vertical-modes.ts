@@ -1,10 +1,11 @@
+import { isInRange } from '../../base/versions.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
-import { describeDown, isAtLeast } from '../shared/add-ons.ts';
+import { describeDown } from '../shared/add-ons.ts';
 import type { Remedy, Verdict } from '../types.ts';
 import { fail, pass, unknown, warn } from '../verdicts.ts';
 
@@ -76,7 +77,9 @@ export function judgeComponents(found: Vpa, mode: Mode, distribution: string | u
 async function canResize(cluster: Cluster): Promise<boolean> {
   const [api, found] = await Promise.all([cluster.ifKnown(server), cluster.ifKnown(vpa)]);
   if (!api || api.minor < inPlaceMinor) return false;
-  return isAtLeast(found?.recommender?.version ?? '', inPlaceSince.InPlaceOrRecreate) === true;
+  return (
+    isInRange(found?.recommender?.version ?? '', `>=${inPlaceSince.InPlaceOrRecreate}`) === true
+  );
 }
 
 /** Checks that the cluster and the autoscaler support the mode. */
@@ -100,7 +103,7 @@ export async function judgeMode({ values, given }: CheckInput, cluster: Cluster)
   const version = found?.recommender?.version ?? '';
   const instead =
     mode === 'InPlace' ? await lessDisruptiveMode(cluster) : use('Recreate', 'Use Recreate.');
-  if (isAtLeast(version, inPlaceSince[mode]) === false)
+  if (isInRange(version, `>=${inPlaceSince[mode]}`) === false)
     return fail(`The Vertical Pod Autoscaler ${version} does not know ${mode}.`, {
       evidence,
       remedies: [instead, { ...installVpa, text: `Or install ${inPlaceSince[mode]} or newer.` }],

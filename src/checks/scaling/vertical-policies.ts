@@ -14,6 +14,7 @@ export const verticalPolicyChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Horizontal and vertical scaling follow different resources',
     why: 'If both follow the same resource, they fight: more pods lower the usage of each, smaller requests raise it. The chart excludes from vertical scaling whatever horizontal scaling follows.',
+    fix: 'Scale horizontally on one resource, and limit vpa.containerPolicies to the other.',
     reads: 'the horizontal autoscaler’s targets; vpa.containerPolicies as you set them',
     applies: (input) =>
       isOn(input) &&
@@ -26,6 +27,7 @@ export const verticalPolicyChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Mesh proxies are not resized',
     why: 'Resizing a proxy gets the pod replaced over and over. The chart leaves proxies alone unless a policy names them.',
+    fix: 'Turn the proxy’s entry in vpa.containerPolicies off, or remove it.',
     reads: 'vpa.containerPolicies',
     applies: isOn,
     run: ({ values: { vpa } }) => {

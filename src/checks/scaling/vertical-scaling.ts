@@ -26,6 +26,7 @@ export const verticalScalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The Vertical Pod Autoscaler is installed',
     why: 'Without its CRDs, the cluster refuses the VerticalPodAutoscaler and the install stops.',
+    fix: 'Install the Vertical Pod Autoscaler, or turn vpa.enabled off.',
     reads: 'vpa.enabled; the CRDs of autoscaling.k8s.io',
     applies: isOn,
     run: async (_, cluster) => {
@@ -42,6 +43,7 @@ export const verticalScalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The Vertical Pod Autoscaler’s components are running',
     why: 'The recommender estimates what the pods need, the admission controller applies it to new pods, the updater replaces old ones. Each mode needs its components.',
+    fix: 'Start the missing component, or choose an update mode that does not need it.',
     reads:
       'vpa.updateMode; the three components’ Deployments, and how many of their pods are ready',
     applies: isOn,
@@ -57,6 +59,7 @@ export const verticalScalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'The update mode is supported',
     why: 'Auto is deprecated and means Recreate. InPlaceOrRecreate needs Kubernetes 1.33 and autoscaler 1.5: an older autoscaler refuses it; on an older Kubernetes it acts as Recreate. InPlace needs autoscaler 1.7 with its feature gate.',
+    fix: 'Choose a vpa.updateMode that your versions support, such as Recreate or Initial.',
     reads: 'vpa.updateMode as you set it; versions of Kubernetes and of the autoscaler',
     applies: isOn,
     run: judgeMode,
@@ -66,6 +69,7 @@ export const verticalScalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'A pod can be replaced without an outage',
     why: 'The updater replaces a pod only while vpa.minReplicas are alive. With fewer replicas it never does; with a single one XERV is down while it restarts.',
+    fix: 'Run more replicas, or set vpa.updateMode to Initial. Keep vpa.minReplicas within the number of replicas.',
     reads: 'vpa.updateMode, vpa.minReplicas, the number of replicas',
     applies: (input) => isOn(input) && !isPassive(input.values.vpa.updateMode),
     run: async ({ values }, cluster) => {
@@ -96,6 +100,7 @@ export const verticalScalingChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Replacing pods keeps the quorum and the volumes',
     why: 'Each new recommendation replaces pods. A raft member that stops takes a vote with it, and a single-writer volume must be detached from the old pod before the new one starts.',
+    fix: 'Set vpa.updateMode to Initial, or allow one eviction at a time with podDisruptionBudget.',
     reads: 'vpa.updateMode, dispatch.backend, podDisruptionBudget.enabled; rendered PVCs',
     applies: (input) => isOn(input) && recreatesPods(input.values.vpa.updateMode),
     run: judgeVolumes,

@@ -13,6 +13,7 @@ export const leftDataCheck: Check = {
   category: 'storage',
   title: 'No removed release left its data here',
   why: 'The names of the PVCs begin with the release’s name. Under another name XERV gets new, empty volumes, and the old data stays where it is.',
+  fix: 'To use the old data, install under the old name, or set fullnameOverride or persistence.existingClaim.',
   reads: 'the PVCs of XERV in the namespace, and whether their release still has a workload',
   applies: ({ action, objects }) => action !== 'upgrade' && newClaims(objects, []).length > 0,
   run: async ({ objects, values }, cluster) => {

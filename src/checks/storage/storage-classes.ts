@@ -218,6 +218,7 @@ export const storageClassCheck: Check = {
   category: 'storage',
   title: 'The volumes can be provisioned',
   why: 'Pods wait for their volumes. Without a StorageClass that provisions them, they stay Pending forever.',
+  fix: 'Name an existing class with --storage-class or --persistence-class, mark one as the default, or install its driver.',
   reads:
     'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers',
   anyChart: true,

@@ -22,6 +22,7 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'Every raft replica has its own volume',
     why: 'Each raft replica writes to its own volume. A shared access mode asks for something that is not needed, and many classes cannot provide it.',
+    fix: 'Set storage.accessMode to ReadWriteOnce.',
     reads: 'storage.accessMode; the version of Kubernetes',
     applies: ({ values }) => values.dispatch.backend === 'raft',
     run: async ({ values }, cluster) => {
@@ -59,6 +60,7 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'Persistent data has a volume',
     why: 'XERV locks its log, so a single-writer volume cannot serve several pods. With several replicas the chart uses scratch space instead, which is lost with the pod.',
+    fix: 'Run one replica, or share the volume: persistence.accessMode ReadWriteMany, with a class that supports it.',
     reads: 'persistence, replicaCount or the autoscaler’s maximum',
     applies: ({ values }) => values.dispatch.backend !== 'raft' && values.persistence.enabled,
     run: ({ values }) => {
@@ -90,6 +92,7 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'An upgrade releases the volume first',
     why: 'A rolling update starts the new pod while the old one still holds the volume: the new pod waits for it forever, and the old one stays until the new one is ready.',
+    fix: 'Remove updateStrategy from the values. The chart then uses Recreate.',
     reads: 'updateStrategy as you set it, persistence',
     applies: ({ values, objects }) =>
       values.persistence.enabled && claimOfDeployment(objects) !== '',
@@ -121,6 +124,7 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'Data outlives the pod',
     why: 'XERV 0.1.0 holds deployed pipelines, queued work and workflow runs in the process, with every backend and with a volume too. After a restart all of them are gone. A pipeline that is part of the release (--pipeline FILE) is loaded again at every start.',
+    fix: 'Make the pipeline part of the release with --pipeline FILE.',
     reads:
       'image.tag, pipeline.existingSecret; context and namespace names that look like production',
     applies: ({ action }) => action !== 'upgrade',
@@ -146,6 +150,7 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'One StorageClass is the default',
     why: 'If several classes are marked as the default, Kubernetes uses the newest. The volumes may come from another class than you expect.',
+    fix: 'Name the class with --storage-class or --persistence-class, or ask a cluster admin to mark only one.',
     reads: 'storage.class or persistence.storageClass; which StorageClasses are the default',
     applies: ({ values }) => {
       const path = storageClassPath(values);

@@ -15,6 +15,7 @@ export const unitChecks: readonly Check[] = [
     category: 'storage',
     title: 'CPU, memory and volumes have their unit',
     why: 'Kubernetes accepts amounts without a unit, and reads them as bytes or whole CPUs: a volume of 100 holds 100 bytes.',
+    fix: 'Write the unit, such as 500m or 10Gi.',
     reads: 'resources, storage.size, persistence.size; what the live release has may stay',
     applies: () => true,
     run: (input) => {

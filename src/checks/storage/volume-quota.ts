@@ -26,6 +26,7 @@ export const volumeQuotaChecks: readonly Check[] = [
     category: 'storage',
     title: 'The namespace’s quota has room for the volumes',
     why: 'A StatefulSet’s PVCs are created pod by pod, long after helm reported success. If the quota refuses one, its pod and those after it are never created.',
+    fix: 'Use smaller volumes or fewer replicas, or ask the namespace’s owner to raise the quota.',
     reads:
       'the namespace’s quotas on storage and PVCs, and their usage; PVCs that are rendered or made from a template, and existing ones',
     applies: ({ objects }) => newClaims(objects, []).length > 0,

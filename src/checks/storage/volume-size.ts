@@ -17,6 +17,7 @@ export const volumeSizeChecks: readonly Check[] = [
     category: 'storage',
     title: 'Workflow runs have enough disk space',
     why: 'Each workflow run takes a 16 MiB file on /data while it lasts. If they fill the volume, XERV fails; if they exceed the ephemeral storage limit, the pod is evicted.',
+    fix: 'Enlarge the volume or the limit of ephemeral storage, or lower executor.maxConcurrentTraces.',
     reads:
       'executor.maxConcurrentTraces; the size of the volume or the existing PVC, or resources.limits.ephemeral-storage',
     applies: () => true,
@@ -27,6 +28,7 @@ export const volumeSizeChecks: readonly Check[] = [
     category: 'storage',
     title: 'The volumes can grow',
     why: 'Only a StorageClass with allowVolumeExpansion lets a PVC grow. With any other class a larger volume means a new one, and the data must be moved.',
+    fix: 'Keep the size, or set allowVolumeExpansion in the StorageClass if its driver supports that.',
     reads: 'PVC sizes, live and requested; their StorageClasses',
     applies: ({ live }) => live !== undefined,
     run: async (input, cluster) => {

@@ -1,7 +1,7 @@
 import type { Flag } from '../flag.ts';
 
 /** Consent, data and output of commands that change something. */
-export const changeFlags: readonly Flag[] = [
+export const changeFlags = [
   {
     name: 'yes',
     short: 'y',
@@ -70,4 +70,4 @@ export const changeFlags: readonly Flag[] = [
     group: 'planned',
     help: 'apply exactly what plan --out saved; refuse if anything has changed since',
   },
-];
+] as const satisfies readonly Flag[];

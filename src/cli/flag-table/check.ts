@@ -1,7 +1,7 @@
 import type { Flag } from '../flag.ts';
 
 /** What the checks read, and how results are printed. */
-export const checkFlags: readonly Flag[] = [
+export const checkFlags = [
   {
     name: 'skip-check',
     kind: 'list',
@@ -52,4 +52,4 @@ export const checkFlags: readonly Flag[] = [
     group: 'findings',
     help: 'json: one document; junit: a report for CI',
   },
-];
+] as const satisfies readonly Flag[];

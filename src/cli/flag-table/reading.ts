@@ -1,7 +1,7 @@
 import type { Flag } from '../flag.ts';
 
 /** Flags of `list` and `logs`, named as in helm and kubectl. */
-export const readingFlags: readonly Flag[] = [
+export const readingFlags = [
   {
     name: 'all-namespaces',
     short: 'A',
@@ -45,4 +45,4 @@ export const readingFlags: readonly Flag[] = [
     group: 'logs',
     help: 'another container of the release, such as a sidecar (default: xerv)',
   },
-];
+] as const satisfies readonly Flag[];

@@ -1,7 +1,7 @@
 import type { Flag } from '../flag.ts';
 
 /** How the program talks to the user. */
-export const screenFlags: readonly Flag[] = [
+export const screenFlags = [
   {
     name: 'resume',
     kind: 'boolean',
@@ -40,4 +40,4 @@ export const screenFlags: readonly Flag[] = [
     group: 'screen',
     help: 'show this help',
   },
-];
+] as const satisfies readonly Flag[];

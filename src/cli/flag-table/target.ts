@@ -1,6 +1,6 @@
 import type { Flag } from '../flag.ts';
 
-export const targetFlags: readonly Flag[] = [
+export const targetFlags = [
   {
     name: 'kubeconfig',
     kind: 'text',
@@ -51,4 +51,8 @@ export const targetFlags: readonly Flag[] = [
     group: 'target',
     help: 'how long one request to the cluster may take (default: 15s)',
   },
-];
+] as const satisfies readonly Flag[];
+
+export const defaultNamespace = 'xerv';
+
+export const defaultRelease = 'xerv';

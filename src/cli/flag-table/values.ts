@@ -1,7 +1,7 @@
 import type { Flag } from '../flag.ts';
 
 /** The sources of values, and rendering. */
-export const valuesFlags: readonly Flag[] = [
+export const valuesFlags = [
   {
     name: 'preset',
     kind: 'list',
@@ -105,4 +105,4 @@ export const valuesFlags: readonly Flag[] = [
     group: 'render',
     help: 'an API to assume the cluster serves; may be repeated',
   },
-];
+] as const satisfies readonly Flag[];

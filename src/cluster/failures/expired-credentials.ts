@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { describeDuration } from '../../base/text.ts';
 import { cmd } from '../../shell/command.ts';
 import { type ChosenEntries, readChosenEntries } from '../kubeconfig/chosen-entries.ts';
 import type { ApiFailure, ClusterAccess } from '../types.ts';
@@ -125,7 +126,7 @@ export async function explainStaleCredential(
   const context = access?.context ? ` (context ${access.context})` : '';
   const { what, is, at, where } = stale;
   const time = `${at.toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-  const span = durationText(Math.abs(now.getTime() - at.getTime()));
+  const span = describeDuration(Math.abs(now.getTime() - at.getTime()));
   const answer = `The cluster answers: ${failure.message}`;
   return is === 'expired'
     ? {
@@ -145,12 +146,3 @@ const renewal: Readonly<Record<StaleCredential['what'], string>> = {
     "Get a new kubeconfig from a cluster admin, or log in again with your provider's command line. On a kubeadm cluster: kubeadm certs renew admin.conf",
   token: `Log in again, or get a new one from a cluster admin. For a ServiceAccount: ${cmd`kubectl create token NAME`}`,
 };
-
-function durationText(milliseconds: number): string {
-  const minutes = Math.floor(milliseconds / 60_000);
-  const of = (count: number, unit: string) => `${count} ${unit}${count === 1 ? '' : 's'}`;
-  if (minutes < 1) return 'less than a minute';
-  if (minutes < 60) return of(minutes, 'minute');
-  if (minutes < 48 * 60) return of(Math.floor(minutes / 60), 'hour');
-  return of(Math.floor(minutes / (24 * 60)), 'day');
-}

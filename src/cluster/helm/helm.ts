@@ -1,3 +1,4 @@
+import { isInRange } from '../../base/versions.ts';
 import { retry } from '../api/retry.ts';
 import { childEnvironment, type Environment } from '../process/child-environment.ts';
 import type {
@@ -230,7 +231,7 @@ function failed(
 }
 
 /** The oldest helm that the tests run. */
-const oldestHelm = { major: 3, minor: 12 } as const;
+const oldestHelm = '3.12';
 
 /**
  * Parses the output of `helm version --template '{{.Version}}'`: "v3.17.3", "v4.1.4+gabc".
@@ -241,8 +242,6 @@ export function parseHelmVersion(output: string): HelmVersion | undefined {
   const [, version, major, minor] = /^\s*v?((\d+)\.(\d+)\.\d+[^\s+]*)/.exec(output) ?? [];
   if (version === undefined) return undefined;
   const parsed = { major: Number(major), minor: Number(minor) };
-  const tooOld =
-    parsed.major < oldestHelm.major ||
-    (parsed.major === oldestHelm.major && parsed.minor < oldestHelm.minor);
+  const tooOld = !isInRange(version, `>=${oldestHelm}`);
   return { version, ...parsed, tooOld };
 }

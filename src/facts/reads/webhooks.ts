@@ -138,11 +138,9 @@ function handles(
 ): boolean {
   if (!operations.some((one) => ['*', 'CREATE', 'UPDATE'].includes(one))) return false;
   return [...ours].some(([resource, isNamespaced]) => {
-    const [group = '', plural = ''] = resource.split('/');
     return (
       (!scope || scope === '*' || scope === (isNamespaced ? 'Namespaced' : 'Cluster')) &&
-      (apiGroups.includes('*') || apiGroups.includes(group)) &&
-      resources.some((one) => one === '*' || one === '*/*' || one === plural)
+      apiGroups.some((group) => resources.some((one) => matchesRule(`${group}/${one}`, resource)))
     );
   });
 }
@@ -180,4 +178,12 @@ async function isReachable(api: ReadApi, { clientConfig }: Webhook): Promise<boo
   if (!clientConfig.service) return null;
   const ready = await readReadyEndpoints(api, clientConfig.service);
   return ready.ok ? ready.value > 0 : null;
+}
+
+/** Whether a webhook's `group/resource` covers one of ours. */
+export function matchesRule(rule: string, resource: string): boolean {
+  // The resource may name a subresource such as pods/status, which an install does not change.
+  const [group, ...rest] = rule.split('/');
+  const [ownGroup, ownPlural = ''] = resource.split('/');
+  return (group === '*' || group === ownGroup) && ['*', '*/*', ownPlural].includes(rest.join('/'));
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { servers } from '../../base/servers.ts';
+import { counted } from '../../base/text.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -117,7 +118,7 @@ function amount(
   return name === 'maxSurge' ? Math.ceil(share * replicas) : Math.floor(share * replicas);
 }
 
-const pods = (count: number) => `${count} ${count === 1 ? 'pod' : 'pods'}`;
+const pods = (count: number) => counted(count, 'pod');
 
 function read(object: Tree | undefined): Workload | undefined {
   return object && z.safeParse(workload, object).data;

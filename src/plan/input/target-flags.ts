@@ -1,11 +1,11 @@
 import type { Problem } from '../../base/errors.ts';
 import { parseDuration } from '../../cli/duration.ts';
+import { defaultNamespace, defaultRelease } from '../../cli/flag-table/target.ts';
 import type { FlagValues } from '../../cli/flag-values.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { Invocation } from '../../cli/parse.ts';
 import { correctName, explainBadName, type NameKind } from '../../values/target-names.ts';
 
-export const defaultNamespace = 'xerv';
 const defaultRequestTimeout = '15s';
 
 /** Namespace, release and time limits from the flags. */
@@ -21,7 +21,7 @@ export interface TargetFlags {
 /** @param invocation for the corrected command after an invalid name */
 export function readTargetFlags(flags: FlagValues, invocation?: Invocation): TargetFlags {
   const namespace = flags.text('namespace') ?? defaultNamespace;
-  const release = flags.text('release') ?? 'xerv';
+  const release = flags.text('release') ?? defaultRelease;
   const problems = findBadNames({ namespace, release }, invocation);
   const duration = (flag: string, fallback?: string) => {
     const text = flags.text(flag) ?? fallback;

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { type ReadOptions, readTextFile } from '../../files/read-text.ts';
+import { parseVersionedJson } from '../../files/versioned-json.ts';
 import { type PlanFile, planFile } from './schema.ts';
 
 /** A saved plan as text. */
@@ -22,20 +23,7 @@ export async function readPlanFile(
 
 /** @param path where the text came from, for the error */
 export function parsePlanFile(text: string, path: string): PlanFile {
-  let data: unknown;
-  try {
-    data = JSON.parse(text);
-  } catch {
-    throw notAPlan(path, 'It is not JSON.');
-  }
-  const head = z.safeParse(z.looseObject({ format: z.string(), version: z.number() }), data);
-  if (head.success && head.data.version !== 1)
-    throw notAPlan(path, `It has version ${head.data.version}; this program reads version 1.`);
-  const parsed = z.safeParse(planFile, data);
-  if (parsed.success) return parsed.data;
-  const [issue] = parsed.error.issues;
-  const where = issue?.path.join('.');
-  throw notAPlan(path, `${where ? `At ${where}: ` : ''}${issue?.message ?? 'invalid'}.`);
+  return parseVersionedJson(text, planFile, (why) => notAPlan(path, why));
 }
 
 function notAPlan(path: string, why: string): DeployError {

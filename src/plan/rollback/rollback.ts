@@ -1,8 +1,9 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
-import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
+import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
 import type { Check, Finding } from '../../checks/types.ts';
@@ -48,7 +49,7 @@ import { readRollbackRevision } from './rollback-revision.ts';
  * that need consent. `judgeServer` replaces XV-904.
  */
 const rollbackChecks: readonly Check[] = catalogue.filter(
-  (check) => check.stopsHelm || (check.needsTypedName && check.id !== 'XV-904'),
+  (check) => check.stopsHelm || (check.needsTypedName && check !== chartVersionCheck),
 );
 
 interface RollbackRequest {

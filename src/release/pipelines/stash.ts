@@ -2,10 +2,11 @@ import * as z from 'zod/mini';
 import { ownCommand } from '../../cli/own-command.ts';
 import { parseAnswer } from '../../cluster/api/api-answer.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { anyObject, type Pod, pod as podSchema, secret } from '../../cluster/objects/objects.ts';
-import type { Api, ReadApi } from '../../cluster/types.ts';
+import { type Pod, pod as podSchema, secret } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { serverOf } from '../pods/request-xerv.ts';
+import type { ReleaseName } from '../target.ts';
 
 const savedPipeline = z.object({
   pod: z.string(),
@@ -18,17 +19,15 @@ const savedPipeline = z.object({
 });
 export type SavedPipeline = z.infer<typeof savedPipeline>;
 
-type ReleaseName = Pick<CommandTarget, 'namespace' | 'release'>;
-
 /**
  * The Secret in which pipelines wait while their pods restart. Files alone would not do: the next
  * command may run on another machine, and a cancelled CI job loses its folder.
  */
 export const stashName = ({ release }: ReleaseName): string => `${release}-saved-pipelines`;
 
-const stashPath = (target: ReleaseName) =>
+export const stashPath = (target: ReleaseName) =>
   `${paths.secrets(target.namespace)}/${stashName(target)}`;
-const type = 'xerv.io/saved-pipelines';
+export const stashType = 'xerv.io/saved-pipelines';
 
 /** The pipelines that an earlier command saved and did not deploy again. */
 export async function readStash(
@@ -37,30 +36,10 @@ export async function readStash(
   signal?: AbortSignal,
 ): Promise<SavedPipeline[]> {
   const read = await api.get(stashPath(target), secret, signal);
-  if (!read.ok || read.value.type !== type) return [];
+  if (!read.ok || read.value.type !== stashType) return [];
   const text = Buffer.from(read.value.data.pipelines ?? '', 'base64').toString();
   const parsed = parseAnswer(text, z.array(savedPipeline), 'the saved pipelines');
   return parsed.ok ? parsed.value : [];
-}
-
-/** @returns whether the Secret holds exactly these pipelines now; without any it is deleted */
-export async function writeStash(
-  api: Api,
-  target: ReleaseName,
-  pipelines: readonly SavedPipeline[],
-): Promise<boolean> {
-  const path = stashPath(target);
-  if (pipelines.length === 0)
-    return (await readStash(api, target)).length === 0 || (await api.delete(path)).ok;
-  // A Secret's type is immutable, so the patch cannot change a namesake of the user.
-  const content = { type, stringData: { pipelines: JSON.stringify(pipelines) } };
-  const metadata = {
-    name: stashName(target),
-    labels: { 'app.kubernetes.io/instance': target.release },
-  };
-  const body = { apiVersion: 'v1', kind: 'Secret', metadata, ...content };
-  const made = await api.post(paths.secrets(target.namespace), body, anyObject);
-  return made.ok || (await api.patch(path, content, anyObject)).ok;
 }
 
 /** Changes whenever XERV in a pod of this name starts anew, and so forgets. */

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { inParallel } from '../../base/in-parallel.ts';
+import { compareNames } from '../../base/text.ts';
 import { parseAnswer } from '../../cluster/api/api-answer.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -57,9 +58,7 @@ export function askXervPatiently(
 ): Promise<XervAnswer[]> {
   const running = pods
     .filter(runsXerv)
-    .sort((one, other) =>
-      one.metadata.name.localeCompare(other.metadata.name, 'en', { numeric: true }),
-    );
+    .sort((one, other) => compareNames(one.metadata.name, other.metadata.name));
   return inParallel(running, mostAtOnce, async (pod) => {
     const { name } = pod.metadata;
     const reply = await readFromXerv(access, namespace, pod, '/status', signal);

@@ -1,5 +1,6 @@
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import { defaultRelease } from '../../cli/flag-table/target.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ApiFailure, ClusterAccess } from '../../cluster/types.ts';
@@ -20,7 +21,7 @@ export function readError(
 export function notFoundError(target: CommandTarget, what: string): DeployError {
   return new DeployError(exitCodes.unfit, {
     message: `Found no ${what} of release ${target.release} in namespace ${target.namespace}.`,
-    next: `See where XERV is installed: ${ownCommand({ ...target, namespace: '', release: 'xerv' }, 'list', '-A')}`,
+    next: `See where XERV is installed: ${ownCommand({ ...target, namespace: '', release: defaultRelease }, 'list', '-A')}`,
   });
 }
 

@@ -1,15 +1,13 @@
 import { paths } from '../../cluster/api/paths.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { RunInPod } from '../../cluster/process/run-in-pod.ts';
-import type { Api, ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
+import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 
 /** The two ways to XERV in a pod. */
 export interface XervAccess {
   readonly api: ReadApi;
   readonly runInPod: RunInPod;
 }
-
-export type XervWriter = XervAccess & { readonly api: Api };
 
 /** XERV's answer to a request, or why there is none. */
 export type XervReply =
@@ -30,23 +28,7 @@ export function readFromXerv(
   path: string,
   signal?: AbortSignal,
 ): Promise<XervReply> {
-  return request(runInPod, api.text, { namespace, pod, path }, signal);
-}
-
-/** Posts YAML, which may hold passwords and so never becomes an argument. */
-export function postToXerv(
-  { api, runInPod }: XervWriter,
-  namespace: string,
-  pod: Pod,
-  path: string,
-  input: string,
-): Promise<XervReply> {
-  return request(runInPod, (url, limit) => api.postYaml(url, input, limit), {
-    namespace,
-    pod,
-    path,
-    input,
-  });
+  return requestXerv(runInPod, api.text, { namespace, pod, path }, signal);
 }
 
 interface XervRequest {
@@ -60,7 +42,7 @@ interface XervRequest {
  * Asks through the API server's proxy. A network policy, a mesh, a firewall or missing rights may close
  * that way: then curl asks from inside the pod.
  */
-async function request(
+export async function requestXerv(
   runInPod: RunInPod,
   proxy: (url: string, signal?: AbortSignal) => Promise<ApiResult<string>>,
   { namespace, pod, path, input }: XervRequest,

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { describeDuration } from '../../base/text.ts';
 import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -99,17 +100,8 @@ function operationOf({ status }: Release): string {
 
 /** Such as "5 minutes ago (2026-01-31T10:00:00Z)". */
 function since(time: string, now: number): string {
-  const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
-  if (!Number.isFinite(seconds)) return 'at an unknown time';
-  const units: readonly [number, string][] = [
-    [86_400, 'day'],
-    [3600, 'hour'],
-    [60, 'minute'],
-    [1, 'second'],
-  ];
-  const [size, unit] = units.find(([length]) => seconds >= length) ?? [1, 'second'];
-  const count = Math.floor(seconds / size);
-  return `${count} ${unit}${count === 1 ? '' : 's'} ago (${time})`;
+  const age = now - Date.parse(time);
+  return Number.isFinite(age) ? `${describeDuration(age)} ago (${time})` : 'at an unknown time';
 }
 
 /** Reports that the release is not installed, and names XERV releases elsewhere. */

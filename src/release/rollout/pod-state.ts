@@ -1,3 +1,4 @@
+import { counted } from '../../base/text.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { PodState } from '../events.ts';
 import { isPodReady } from './snapshot.ts';
@@ -95,7 +96,7 @@ function restartsOf(pod: Pod): number {
 
 /** "1 restart", "2 restarts". */
 export function countRestarts(restarts: number): string {
-  return restarts === 1 ? '1 restart' : `${restarts} restarts`;
+  return counted(restarts, 'restart');
 }
 
 /** Whole seconds since an RFC 3339 time; 0 if it is missing or in the future. */

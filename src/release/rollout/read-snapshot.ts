@@ -1,3 +1,4 @@
+import { compareNames } from '../../base/text.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import {
@@ -154,7 +155,7 @@ function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: re
 function uniqueClaims(claims: readonly PersistentVolumeClaim[]): PersistentVolumeClaim[] {
   const byName = new Map(claims.map((claim) => [claim.metadata.name, claim]));
   return [...byName.values()].sort((one, other) =>
-    one.metadata.name.localeCompare(other.metadata.name, 'en', { numeric: true }),
+    compareNames(one.metadata.name, other.metadata.name),
   );
 }
 

@@ -1,3 +1,4 @@
+import { compareNames } from '../../base/text.ts';
 import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { ClaimState, PodState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
@@ -47,7 +48,7 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
           withKubeletsWords(describePod(pod, !isKnownOld(workload, pod), now), pod, snapshot),
         ),
       )
-      .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
+      .sort((one, other) => compareNames(one.name, other.name)),
     claims: snapshot.claims.map(describeClaim),
     done: waitingFor.length === 0,
     waitingFor,

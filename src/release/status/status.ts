@@ -1,6 +1,7 @@
-import { bundledChartVersion, isNewer } from '../../base/bundled-chart.ts';
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import type { Problem } from '../../base/errors.ts';
 import { servers } from '../../base/servers.ts';
+import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';

@@ -1,3 +1,4 @@
+import { compareNames } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import {
   claimsOf,
@@ -74,7 +75,7 @@ export function findReleaseClaims(input: ReleaseClaimsInput): ReleaseClaim[] {
     const owner = ownerOfClaim(claim, input);
     return owner ? [toEntry(claim, owner, input)] : [];
   });
-  return entries.sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
+  return entries.sort((one, other) => compareNames(one.name, other.name));
 }
 
 /** PVC names from the chart's claim template `data`, for any StatefulSet. */

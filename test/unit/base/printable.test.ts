@@ -1,20 +1,10 @@
 import { expect, test } from 'vitest';
-import { toAscii, toPrintable } from '../../../src/base/printable.ts';
+import { toAscii, toTerminal } from '../../../src/base/printable.ts';
 
-test('a text with nothing to fix stays as it is', () => {
-  expect(toPrintable('A plain text ~', false)).toBe('A plain text ~');
-  expect(toPrintable('Looking… → “done”', true)).toBe('Looking… → “done”');
-});
-
-test('control characters are spelled out, and a text of the screen stays on its line', () => {
-  for (const unicode of [true, false])
-    expect(toPrintable('a\tb\r\nc\u001b[2Jd\u007fe\u009bf\u202eg', unicode)).toBe(
-      String.raw`a  b c\u001b[2Jd\u007fe\u009bf\u202eg`,
-    );
-});
-
-test('where only ASCII is shown, glyphs of ours become their twins and names stay', () => {
-  expect(toPrintable('Looking… → “done” ✓ Zürich', false)).toBe('Looking... -> "done" + Zürich');
+test('control characters are spelled out, while text, tabs and line ends stay', () => {
+  expect(toTerminal('a…\tb\r\nc\u001b[2Jd\u007fe\u009bf\u202eg')).toBe(
+    'a…\tb\r\nc\\u001b[2Jd\\u007fe\\u009bf\\u202eg',
+  );
 });
 
 test('without glyphs, colours, line ends and names stay', () => {

@@ -12,6 +12,7 @@ const check = (id: Check['id'], parts: Partial<Check>): Check => ({
   id,
   category: 'cluster',
   title: 'All is well',
+  fix: '',
   why: 'Because.',
   reads: 'nothing',
   applies: () => true,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { bundledChartVersion, isNewer } from '../../../src/base/bundled-chart.ts';
+import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
+import { isNewer } from '../../../src/base/versions.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import {
   type CarriedNote,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { bundledChartVersion, isNewer } from '../../../../src/base/bundled-chart.ts';
+import { bundledChartVersion } from '../../../../src/base/bundled-chart.ts';
+import { isNewer } from '../../../../src/base/versions.ts';
 import { runCheck, statusesOf } from '../../../support/check-input.ts';
 
 const madeWith = (chartVersion: string) => ({

@@ -1,0 +1,23 @@
+import coerce from 'semver/functions/coerce.js';
+import gt from 'semver/functions/gt.js';
+import satisfies from 'semver/functions/satisfies.js';
+
+/** Reads `1.2.3-rc.1` or `v1.5`, but no tag that merely has a number in it. */
+function read(version: string, includePrerelease: boolean) {
+  return /^v?\d+\.\d+/.test(version) ? coerce(version, { includePrerelease }) : null;
+}
+
+/** In SemVer order; false if one of them is no version. */
+export function isNewer(version: string, other: string): boolean {
+  const [one, two] = [read(version, true), read(other, true)];
+  return one !== null && two !== null && gt(one, two);
+}
+
+/**
+ * Whether a version lies in a range such as `>=2.14`. Vendors' suffixes do not count.
+ * @returns undefined if it is no version
+ */
+export function isInRange(version: string, range: string): boolean | undefined {
+  const known = read(version, false);
+  return known ? satisfies(known, range) : undefined;
+}

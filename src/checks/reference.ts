@@ -36,9 +36,9 @@ export function checksPage(): string {
 
 /** The description of a check, here and in `explain`. */
 export function referenceOf(check: Check) {
-  const { id, category, title, why, reads } = check;
+  const { id, category, title, why, fix, reads } = check;
   const consent = consentText(check);
-  return { id, category, title, why, reads, ...(consent === undefined ? {} : { consent }) };
+  return { id, category, title, why, fix, reads, ...(consent === undefined ? {} : { consent }) };
 }
 
 /** The consent that this check's finding requires; undefined if `--yes` is enough. */
@@ -52,11 +52,13 @@ function consentText({ needsTypedName }: Pick<Check, 'needsTypedName'>): string 
 }
 
 function section(check: Check): string[] {
-  const { id, title, why, reads, consent } = referenceOf(check);
+  const { id, title, why, fix, reads, consent } = referenceOf(check);
   return [
     `### ${id}: ${title}`,
     '',
     why,
+    '',
+    `Fix: ${fix}`,
     '',
     `Reads: ${reads}.`,
     '',

@@ -6,6 +6,7 @@ export interface CheckReference {
   readonly category: string;
   readonly title: string;
   readonly why: string;
+  readonly fix: string;
   readonly reads: string;
   /** The consent that it needs; undefined if `--yes` is enough. */
   readonly consent?: string;
@@ -26,10 +27,10 @@ export function formatChecks(checks: readonly CheckReference[], { strong }: Pale
 }
 
 export function formatCheck(
-  { id, title, why, reads, consent }: CheckReference,
+  { id, title, why, fix, reads, consent }: CheckReference,
   { strong }: Palette,
 ): string {
-  const paragraphs = [strong(`${id}  ${title}`), why, `Reads: ${reads}`, consent];
+  const paragraphs = [strong(`${id}  ${title}`), why, `Fix: ${fix}`, `Reads: ${reads}`, consent];
   return `${paragraphs.filter((paragraph) => paragraph !== undefined).join('\n\n')}\n`;
 }
 

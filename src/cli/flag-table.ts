@@ -1,3 +1,4 @@
+import type { ServerName } from '../base/servers.ts';
 import { questions } from '../questions/catalogue.ts';
 import { type Question, sections, yesNo } from '../questions/question.ts';
 import type { FlagGroup } from './command-table.ts';
@@ -24,6 +25,17 @@ export const flagTable: readonly Flag[] = [
   ...screenFlags,
   ...questions.map(questionFlag),
 ];
+
+type FixedFlags =
+  | typeof targetFlags
+  | typeof valuesFlags
+  | typeof changeFlags
+  | typeof checkFlags
+  | typeof readingFlags
+  | typeof screenFlags;
+
+/** The flags that code reads by name. */
+export type FlagName = FixedFlags[number]['name'] | `${ServerName}-${'url' | 'secret' | 'bundled'}`;
 
 /** The only file flag of commands that take no values. */
 function isFile({ name }: Flag): boolean {

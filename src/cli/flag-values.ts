@@ -1,15 +1,20 @@
 import type { GivenFlags } from '../shell/typed-command.ts';
+import type { FlagName } from './flag-table.ts';
+
+/** A name that is written out must be a flag's. One that comes from a table is any text. */
+type Read<T> = <Name extends string>(name: Name & (string extends Name ? unknown : FlagName)) => T;
+
 /** The flags of an invocation, from arguments and environment variables. */
 export interface FlagValues {
   /** The last value; undefined if there is none. */
-  readonly text: (name: string) => string | undefined;
+  readonly text: Read<string | undefined>;
   /** All values, in order. */
-  readonly list: (name: string) => readonly string[];
+  readonly list: Read<readonly string[]>;
   /** The last value as text, for any kind of flag: a boolean gives `true` or `false`. */
-  readonly answer: (name: string) => string | undefined;
+  readonly answer: Read<string | undefined>;
   /** Undefined if neither `--name` nor `--no-name` was given. */
-  readonly choice: (name: string) => boolean | undefined;
-  readonly isOn: (name: string) => boolean;
+  readonly choice: Read<boolean | undefined>;
+  readonly isOn: Read<boolean>;
 }
 
 export function readFlagValues(given: GivenFlags): FlagValues {

@@ -70,7 +70,7 @@ describe('parseInvocation', () => {
     expect(flags.text('redis-url')).toBe('redis://redis.data:6379');
     expect(flags.isOn('yes')).toBe(true);
     expect(flags.list('preset')).toEqual(['redis', 'istio']);
-    expect(flags.text('backend')).toBe('redis');
+    expect(flags.text<string>('backend')).toBe('redis');
     expect(flags.text('context')).toBeUndefined();
   });
 
@@ -202,17 +202,17 @@ describe('flags of yes-or-no questions', () => {
   it('take no value and have an opposite', () => {
     const { flags, problems } = parse('install --alerts --no-metrics --dashboards=false');
     expect(problems).toEqual([]);
-    expect(flags.answer('alerts')).toBe('true');
-    expect(flags.answer('metrics')).toBe('false');
-    expect(flags.answer('dashboards')).toBe('false');
-    expect(flags.answer('service-monitor')).toBeUndefined();
+    expect(flags.answer<string>('alerts')).toBe('true');
+    expect(flags.answer<string>('metrics')).toBe('false');
+    expect(flags.answer<string>('dashboards')).toBe('false');
+    expect(flags.answer<string>('service-monitor')).toBeUndefined();
   });
 
   it('are taken from the environment, too', () => {
     const environment = { XERV_DEPLOY_ALERTS: 'false', XERV_DEPLOY_MESH: 'istio' };
     const { flags } = parse('install', environment);
-    expect(flags.answer('alerts')).toBe('false');
-    expect(flags.answer('mesh')).toBe('istio');
+    expect(flags.answer<string>('alerts')).toBe('false');
+    expect(flags.answer<string>('mesh')).toBe('istio');
     expect(messages('install', { XERV_DEPLOY_ALERTS: 'maybe' })).toEqual([
       'XERV_DEPLOY_ALERTS must be true or false',
     ]);
@@ -256,4 +256,10 @@ describe('a flag without its value', () => {
     expect(problems).toEqual([]);
     expect([flags.text('values-out'), ...flags.list('values')]).toEqual(['--odd', '-', '-1.yaml']);
   });
+});
+
+test('a misspelt flag name does not compile', () => {
+  const { flags } = parseInvocation(['install', '--dry-run'], {});
+  // @ts-expect-error
+  expect([flags.isOn('dry-run'), flags.isOn('dryrun')]).toEqual([true, false]);
 });

@@ -1,8 +1,10 @@
 import { describeRepair, findDamage, repairRecord } from '../apply/repair.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
+import type { Reporter } from '../plain/reporter.ts';
 import type { Session } from '../plan/session.ts';
 import type { Action } from '../release/events.ts';
 import { readTargetState } from '../release/record/target-state.ts';
@@ -12,8 +14,20 @@ import { createReporter } from './report.ts';
 /** Whether helm's record alone prevents the change. */
 export function isOnlyRecord(findings: readonly Finding[]): boolean {
   const failed = findings.filter(({ status }) => status === 'fail');
-  return failed.length > 0 && failed.every(({ check }) => check === 'XV-901');
+  return failed.length > 0 && failed.every(({ check }) => check === releaseRecordCheck.id);
 }
+
+export interface RepairDialogue {
+  /** Asks the user to type the release's name. */
+  readonly confirm: (why: string, name: string) => Promise<boolean>;
+  readonly report?: Reporter['event'];
+}
+
+const promptFor = (context: CommandContext): RepairDialogue => ({
+  confirm: (why, name) =>
+    context.ask.typed(`${why} To repair it, type the release's name (${name}):`, name),
+  report: createReporter(context).event,
+});
 
 /**
  * Repairs helm's record if helm would refuse the change. This needs its own consent: the release's name,
@@ -25,8 +39,9 @@ export async function offerRepair(
   context: CommandContext,
   session: Session,
   action: Action,
+  { confirm, report }: RepairDialogue = promptFor(context),
 ): Promise<boolean> {
-  const { flags, terminal, ask, signal } = context;
+  const { flags, terminal, signal } = context;
   const { target, api } = session;
   const { release: name } = target;
   const isConfirmed = flags.text('confirm') === name;
@@ -37,13 +52,12 @@ export async function offerRepair(
   if (history?.newest.chartName !== 'xerv') return false;
   const damage = await findDamage(api, history, action, signal);
   if (!damage) return false;
-  const question = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret. To repair it, type the release's name (${name}):`;
-  if (!isConfirmed && !(await ask.typed(question, name))) return false;
-  const reporter = createReporter(context);
+  const why = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
+  if (!isConfirmed && !(await confirm(why, name))) return false;
   const events = repairRecord(session.withConsent(consentGiven), target, history, damage, signal);
   for (;;) {
     const next = await events.next();
-    if (!next.done) reporter.event(next.value);
+    if (!next.done) report?.(next.value);
     else if (next.value) throw new DeployError(exitCodes.unfit, next.value);
     else return true;
   }

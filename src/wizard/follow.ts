@@ -38,5 +38,6 @@ export function endingOf(
 /** Makes the ending true for the whole run: after a change, quitting tells how that one ended. */
 export function completeEnding({ context, ended }: WizardState, ending: Ending): Ending {
   const last = ended.at(-1);
-  return last && ending === left ? endingOf(context, last) : ending;
+  if (ending !== left) return ending;
+  return last ? endingOf(context, last) : { ...left, lines: [context.writes.describe()] };
 }

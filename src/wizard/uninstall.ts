@@ -1,10 +1,9 @@
-import { ownClaims, planUninstall, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
-import { missingDeletePermission } from '../apply/uninstall/protect.ts';
-import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
-import { typedNameFor, uninstallEffects } from '../plan/typed-name.ts';
-import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
+import { ownClaims, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
+import { counted } from '../base/text.ts';
+import { defaultRelease } from '../cli/flag-table/target.ts';
+import { typedNameFor } from '../plan/typed-name.ts';
 import { consentGiven } from '../review/consent.ts';
-import { uninstallLines } from '../review/review.ts';
+import { confirmUninstall } from '../review/uninstall.ts';
 import { problemLines } from './connect.ts';
 import { type Failure, follow } from './follow.ts';
 import type { Ending, WizardState } from './state.ts';
@@ -14,50 +13,41 @@ export async function uninstall(state: WizardState): Promise<Ending | Failure | 
   const { ui, cluster, context } = state;
   if (!cluster) return undefined;
   const { session } = cluster;
-  const { target, timeoutSeconds } = session;
-  const plan = await ui.busy('Looking at the release', () =>
-    planUninstall(session, target, context.signal),
-  );
-  for (;;) {
-    const choice = await chooseData(state, plan);
-    if (choice === undefined) return undefined;
-    const deletes = choice === 'delete';
-    const forbidden = deletes ? await missingDeletePermission(session, plan) : undefined;
-    const problems = [...plan.problems, ...(forbidden ? [forbidden] : [])];
-    const kept = deletes ? {} : await planKeptValues(context, plan);
-    const reply = await ui.review({
-      title: `Uninstall ${target.release === 'xerv' ? 'XERV' : target.release} from ${target.context}?`,
-      lines: [
-        ...problems.flatMap(problemLines),
-        ...uninstallLines(plan, deletes),
-        ...keptValuesLines(kept),
-      ],
-      verb: 'uninstall',
-      refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
-      typed: typedNameFor([], target, uninstallEffects(plan, deletes)),
-    });
-    if (reply.kind === 'chosen') {
-      const options = {
-        deleteData: deletes,
-        ...kept,
-        ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
-      };
-      const changing = session.withConsent(consentGiven);
-      const events = uninstallRelease(changing, plan, options, context.signal);
-      return follow(state, 'Uninstalling XERV', events);
-    }
-    if (ownClaims(plan).length === 0) return undefined;
-  }
+  const { target } = session;
+  const events = await confirmUninstall(context, session, {
+    busy: (work) => ui.busy('Looking at the release', work),
+    repair: {
+      confirm: async (why, word) => {
+        const reply = await ui.review({
+          title: 'Repair helm’s record?',
+          verb: 'repair',
+          typed: { word, why },
+        });
+        return reply.kind === 'chosen';
+      },
+    },
+    chooseData: (plan) => chooseData(state, plan),
+    confirm: async ({ lines, problems, effects }) => {
+      const reply = await ui.review({
+        title: `Uninstall ${target.release === defaultRelease ? 'XERV' : target.release} from ${target.context}?`,
+        lines: [...problems.flatMap(problemLines), ...lines],
+        verb: 'uninstall',
+        refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
+        typed: typedNameFor([], target, effects),
+      });
+      return reply.kind === 'chosen' ? consentGiven : 'back';
+    },
+  });
+  return events && follow(state, 'Uninstalling XERV', events);
 }
 
-/** Keeping is the default. Nothing is asked where there is no data. */
+/** Keeping is the default. */
 async function chooseData(
   { ui }: WizardState,
   plan: UninstallPlan,
 ): Promise<'keep' | 'delete' | undefined> {
   const own = ownClaims(plan);
-  if (own.length === 0) return 'keep';
-  const volumes = own.length === 1 ? '1 volume' : `${own.length} volumes`;
+  const volumes = counted(own.length, 'volume');
   const reply = await ui.choose({
     title: 'What should happen to the data?',
     lines: own.map(({ name, size, storageClass }) => ({

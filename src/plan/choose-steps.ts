@@ -29,6 +29,7 @@ import { writeValues } from '../apply/steps/write-values.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import { type PlannedObject, tally } from '../release/preview.ts';
+import { isPodReady } from '../release/rollout/snapshot.ts';
 import type { StoppingPods } from './compare/stopping-pods.ts';
 import type { ObjectDryRun } from './dry-run/dry-run.ts';
 
@@ -64,7 +65,8 @@ export function chooseSteps(input: StepsInput): Step[] {
       .filter(({ needs }) => needs === need)
       .map(({ entry }) => entry.object.split('/')[1]);
   const [growing, replaced] = [namesOf('growth'), namesOf('replacement')];
-  const members = findMemberChange(wanted, (name) => input.live(`StatefulSet/${name}`));
+  const first = podsToChangeFirst(input);
+  const members = membersToMove(input, first);
   const handOvers = findHandOvers(former, wanted).filter(({ kind, name, to }) => {
     const replicas = input.live(`${kind}/${name}`)?.spec.replicas;
     // Kubernetes defaults to 1, so 1 needs no step.
@@ -72,7 +74,6 @@ export function chooseSteps(input: StepsInput): Step[] {
   });
   const forKeda = autoscalersForKeda(former, wanted);
   const isStopped = handOvers.length === 0 && startsFromZero(input);
-  const first = podsToChangeFirst(input);
   const helm = `helm ${plan.action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
   const addMembers = members !== undefined && {
     step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
@@ -236,6 +237,14 @@ export const watchStep = (seconds: number): Step => ({
 const podNames = (pods: readonly Pod[]): string[] => [
   ...new Set(pods.map(({ metadata }) => metadata.name)),
 ];
+
+/** The change of Raft members that a step makes, one member at a time. */
+function membersToMove({ plan, live, stops }: StepsInput, first: number | undefined) {
+  const members = findMemberChange(plan.manifest.objects, (name) => live(`StatefulSet/${name}`));
+  if (!members || members.after < members.before || first !== undefined) return members;
+  // After a failed rollout, new members would start from its template. helm repairs and adds at once.
+  return stops.outdated.every(isPodReady) ? members : undefined;
+}
 
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
 function startsFromZero({ plan, live }: StepsInput): boolean {

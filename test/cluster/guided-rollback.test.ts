@@ -5,6 +5,21 @@ import { openWorkplace } from '../support/on-cluster.ts';
 import { openDependencies } from '../support/release.ts';
 
 describeCluster('a rollback that helm alone cannot do', (cluster) => {
+  test.each([
+    ['adds members that a failed upgrade removed', 5, 3],
+    ['removes members that were added by hand after a failed upgrade', 3, 5],
+  ])('%s', async (_, before, scaled) => {
+    const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
+    await run(['install', '--backend', 'raft', '--replicas', `${before}`, '--yes']);
+    const broken = ['--image', 'ghcr.io/unpullable/xerv:0.1.0', '--replicas', '3'];
+    expect(await run(['upgrade', ...broken, '--confirm=xerv'])).toMatchObject({ code: 4 });
+    await kubectl('scale', 'statefulset/xerv', `--replicas=${scaled}`);
+
+    const back = await run(['rollback', '--confirm=xerv', '--manual-changes=overwrite']);
+
+    expect(back.stdout).toContain(`XERV is running: ${before} of ${before} ready`);
+  });
+
   test('removes added raft members and keeps larger volumes, also after a failed upgrade', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl } = await openWorkplace(cluster, namespace, { helm: 'helm3' });

@@ -106,7 +106,7 @@ async function* awaitMembers(
       target,
       shape: releaseShape(plan.live?.manifest.objects ?? []),
       timeoutSeconds,
-      ...(isBefore && staying.length > 0 && { isEnough: haveSettled(staying) }),
+      ...(staying.length > 0 && { isEnough: isBefore ? haveSettled(staying) : haveLeft(staying) }),
     },
     signal,
   );
@@ -126,9 +126,22 @@ async function* awaitMembers(
   };
 }
 
-/** Whether all members that stay are ready, and none is still stopping. */
+/**
+ * Whether members may leave: none is still stopping, and all that stay are ready. Members that are not
+ * ready may always leave, since the majority does not rest on them.
+ */
 export function haveSettled(staying: readonly string[]) {
-  return ({ pods }: Pick<RolloutState, 'pods'>): boolean =>
-    pods.every(({ state }) => state !== 'terminating') &&
-    staying.every((name) => pods.some((pod) => pod.name === name && pod.state === 'ready'));
+  return ({ pods }: Pick<RolloutState, 'pods'>): boolean => {
+    const ready = pods.filter(({ state }) => state === 'ready').map(({ name }) => name);
+    return (
+      pods.every(({ state }) => state !== 'terminating') &&
+      (staying.every((name) => ready.includes(name)) ||
+        ready.every((name) => staying.includes(name)))
+    );
+  };
 }
+
+const haveLeft =
+  (staying: readonly string[]) =>
+  ({ pods }: Pick<RolloutState, 'pods'>) =>
+    pods.every(({ name }) => staying.includes(name));

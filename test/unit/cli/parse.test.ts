@@ -258,7 +258,7 @@ describe('a flag without its value', () => {
   });
 });
 
-test('a misspelt flag name does not compile', () => {
+it('a misspelt flag name does not compile', () => {
   const { flags } = parseInvocation(['install', '--dry-run'], {});
   // @ts-expect-error
   expect([flags.isOn('dry-run'), flags.isOn('dryrun')]).toEqual([true, false]);

@@ -32,6 +32,6 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart has pipeline.existingSecret, dispatch.redis.bundled and dispatch.nats.bundled."
+      description: "The chart has pipeline.existingSecret, dispatch.redis.bundled, dispatch.nats.bundled, httpRoute.gkeHealthCheck, global.imageRegistry and global.imagePullSecrets."
     - kind: changed
       description: "The chart salts the checksum of a URL with a password. With plain helm and such a URL, the pods restart once. Old ReplicaSets keep the unsalted checksum, so change a weak password."

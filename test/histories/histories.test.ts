@@ -71,6 +71,15 @@ const known: Readonly<Record<string, History>> = {
       ['interrupt', 'upgrade --log-level=debug --yes', 'SIGKILL', 1, 'again'],
     ],
   },
+  'a revision of plain helm that ran, then an edit': {
+    helm: 'helm4',
+    moves: [
+      ['run', 'install --yes'],
+      ['helm', '--reuse-values --set=podLabels.team=a'],
+      ['kubectl', 'set resources WORKLOAD --limits=memory=3Gi'],
+      ['run', 'upgrade --manual-changes=overwrite --dry-run'],
+    ],
+  },
 };
 
 const found = await ensureControlPlane({ cacheDirectory: cacheDirectory(), log: console.log });

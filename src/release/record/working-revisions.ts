@@ -2,7 +2,7 @@ import { inParallel } from '../../base/in-parallel.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
-import { followsTemplate } from '../rollout/pod-template.ts';
+import { followsTemplate, hasImagesOf } from '../rollout/pod-template.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import {
   isCurrentPod,
@@ -47,9 +47,10 @@ export async function readRevisions(
   if (!read.ok || xervWorkloads(read.value).every(({ replicas }) => replicas === 0)) return history;
   const { workloads } = read.value;
   const isUnfinished = !workloads.every(isRolledOut);
-  // Pods that run only since a fix with kubectl say nothing about the revision.
+  // After a failure, any change with kubectl may be the fix. Otherwise only another image counts.
+  const follows = stateOf(history, newest.revision) === 'failed' ? followsTemplate : hasImagesOf;
   const isAsStored = workloads.every((one) =>
-    followsTemplate(one.live?.spec.template, templateOf(newest, one)),
+    follows(one.live?.spec.template, templateOf(newest, one)),
   );
   if (newest.status === 'deployed' && !isUnfinished && isAsStored)
     return withRan(history, newest.revision);

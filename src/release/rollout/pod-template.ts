@@ -3,7 +3,7 @@ import { isSmaller } from '../../values/quantity.ts';
 import { getNode, isList, isTree } from '../../values/tree.ts';
 
 /** Whether a live pod or pod template has all that a revision's template sets. The cluster adds more. */
-export function followsTemplate(live: unknown, template: Workload['spec']['template']): boolean {
+export function followsTemplate(live: unknown, template: Template): boolean {
   if (!template) return false;
   const { labels, annotations } = template.metadata;
   return contains(live, { metadata: { labels, annotations }, spec: template.spec }, []);
@@ -32,12 +32,19 @@ export function templateKey({ spec }: Workload): string {
   return JSON.stringify(spec.template, (key, value) => (key === restartedAt ? undefined : value));
 }
 
+type Template = Workload['spec']['template'];
+
+/** Whether a live pod template has all images of a revision's. */
+export function hasImagesOf(live: Template, wanted: Template): boolean {
+  const imagesOf = (template: Template) =>
+    template?.spec.containers.map(({ image }) => image) ?? [];
+  return imagesOf(wanted).every((image) => imagesOf(live).includes(image));
+}
+
 /** Whether kubectl has replaced an image. A webhook that points it to a mirror does not count. */
 export function hasManualImage(live: Workload, wanted: Workload): boolean {
-  const imagesOf = ({ spec }: Workload) =>
-    spec.template?.spec.containers.map(({ image }) => image) ?? [];
   return (
-    imagesOf(wanted).some((image) => !imagesOf(live).includes(image)) &&
+    !hasImagesOf(live.spec.template, wanted.spec.template) &&
     live.metadata.managedFields.some(
       ({ manager = '', fieldsV1 = {} }) =>
         manager.startsWith('kubectl') && JSON.stringify(fieldsV1).includes('"f:image"'),

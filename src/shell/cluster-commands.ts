@@ -43,11 +43,6 @@ export function kubectlCommand(target: CommandTarget, ...args: readonly string[]
   return join('kubectl', toCluster('kubectl', target), namespaceFlag(target), args);
 }
 
-/** A helm command that a user can paste. */
-export function helmCommand(target: CommandTarget, ...args: readonly string[]): Command {
-  return join('helm', args, toCluster('helm', target), namespaceFlag(target));
-}
-
 /** Leads a command that was made without a target to the target's cluster. */
 export function onCluster(target: CommandTarget, command: Command): Command {
   return mapCalls(command, (call) => {

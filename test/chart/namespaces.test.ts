@@ -17,7 +17,7 @@ const namespaceValues = leavesOf(describeValues().flatMap(({ values }) => values
 const everything = {
   networkPolicy: on,
   ingress: on,
-  httpRoute: on,
+  httpRoute: { ...on, gkeHealthCheck: true },
   persistence: on,
   podDisruptionBudget: on,
   vpa: on,
@@ -49,6 +49,7 @@ const releases = {
     ...redis,
     keda: { enabled: true, triggers: { pendingTraces: on } },
   },
+  'a bundled server': { ...everything, dispatch: { backend: 'redis', redis: { bundled: on } } },
   'linkerd, memory, hpa': { ...everything, ...linkerd, autoscaling: on },
   'linkerd, raft, open to the outside': {
     ...everything,

@@ -136,7 +136,7 @@ export function haveSettled(staying: readonly string[]) {
     return (
       pods.every(({ state }) => state !== 'terminating') &&
       (staying.every((name) => ready.includes(name)) ||
-        ready.every((name) => staying.includes(name)))
+        (pods.length > staying.length && ready.every((name) => staying.includes(name))))
     );
   };
 }

@@ -8,7 +8,7 @@ import {
   typedCommand,
 } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { helmCommand, kubectlCommand, onCluster } from '../../../src/shell/cluster-commands.ts';
+import { kubectlCommand, onCluster } from '../../../src/shell/cluster-commands.ts';
 import { chain, cmd, inTurn } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 
@@ -18,8 +18,8 @@ test('commands meet the same cluster, and can be pasted', () => {
   expect(printed(kubectlCommand(target, 'describe', 'pod', 'flow-0'))).toBe(
     "kubectl --context 'admin@lab (eu)' -n xerv describe pod flow-0",
   );
-  expect(printed(helmCommand(target, 'rollback', 'flow', '2'))).toBe(
-    "helm rollback flow 2 --kube-context 'admin@lab (eu)' -n xerv",
+  expect(printed(onCluster(target, cmd`helm rollback flow 2`))).toBe(
+    "helm --kube-context 'admin@lab (eu)' rollback flow 2",
   );
   expect(printed(ownCommand(target, 'status'))).toBe(
     "create-xerv-deploy status --context 'admin@lab (eu)' -n xerv --release flow",
@@ -53,8 +53,8 @@ test('commands repeat what the user gave, each program by its own flags', () => 
   expect(printed(kubectlCommand(site, 'get', 'pods'))).toBe(
     "kubectl --kubeconfig 'sites/north east.yaml' --context default --as ci --as-group ops --as-group dev -n xerv get pods",
   );
-  expect(printed(helmCommand(site, 'history', 'xerv'))).toBe(
-    "helm history xerv --kubeconfig 'sites/north east.yaml' --kube-context default --kube-as-user ci --kube-as-group ops --kube-as-group dev -n xerv",
+  expect(printed(onCluster(site, cmd`helm history xerv`))).toBe(
+    "helm --kubeconfig 'sites/north east.yaml' --kube-context default --kube-as-user ci --kube-as-group ops --kube-as-group dev history xerv",
   );
   const where = "--kubeconfig 'sites/north east.yaml' --as ci --as-group ops --as-group dev";
   expect(printed(ownCommand(site, 'uninstall'))).toBe(

@@ -53,6 +53,7 @@ spec:
     expect(settled(pods('ready', 'ready', 'pending'))).toBe(true);
     expect(settled(pods('ready', 'starting', 'ready'))).toBe(false);
     expect(settled(pods('ready', 'ready', 'terminating'))).toBe(false);
+    expect(settled(pods('ready', 'failing', 'failing'))).toBe(true);
     expect(settled(pods('ready'))).toBe(false);
   });
 });

@@ -221,6 +221,9 @@ function describeChange({ deps, plan, done }: StepContext, left: UndoResult): st
   return [
     release,
     ...(deps.writes.any() ? [deps.writes.describe()] : []),
+    ...done.secrets
+      .filter((name) => !left.secrets.includes(name))
+      .map((name) => `Secret ${name} was deleted again.`),
     ...left.sets,
     ...(done.namespaceCreated ? [`Namespace ${target.namespace} was created and stays.`] : []),
     ...(valuesFile && done.wroteValues

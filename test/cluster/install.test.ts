@@ -152,7 +152,8 @@ describeCluster('install', (cluster) => {
 
     // helm refuses the foreign Service before it writes anything.
     expect(outcomeOf(events).problems[0]?.message).toContain('Service xerv');
-    expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
+    // The Secret was a write, though it is gone.
+    expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(await names(cluster, 'secrets', target.namespace)).toEqual([]);
     expect(await names(cluster, 'services', target.namespace)).toEqual(['xerv']);
   });
@@ -200,7 +201,9 @@ describeCluster('install', (cluster) => {
     onTestFinished(() => rm(dirname(path), { recursive: true }));
     const valuesFile = { path, shown: path, text: 'replicaCount: 1\n' };
     const plan = await makePlan(deps, target, { valuesFile, values: { replicaCount: 1 } });
-    await install(deps, target, { values: { executor: { maxConcurrentTraces: 7 } } });
+    await install(await openDependencies(cluster), target, {
+      values: { executor: { maxConcurrentTraces: 7 } },
+    });
 
     const { events, result } = await run(applyRelease(deps, plan, never));
 
@@ -253,8 +256,9 @@ describeCluster('install', (cluster) => {
     });
 
     expect(result.outcome).toBe('cancelled');
+    const name = plan.secrets[0]?.name;
     expect(outcomeOf(events).state).toBe(
-      'No release xerv was created. ./v.yaml contains the new values, but they are not applied. The URL of redis with its password is not in it: set XERV_DEPLOY_REDIS_URL again.',
+      `No release xerv was created. Changed so far: secrets/${name}. Secret ${name} was deleted again. ./v.yaml contains the new values, but they are not applied. The URL of redis with its password is not in it: set XERV_DEPLOY_REDIS_URL again.`,
     );
     expect(await ourSecrets(target.namespace)).toEqual([]);
   });

@@ -27,8 +27,8 @@ async function startParent(
   await build({
     stdin: {
       contents: `
-        import { openApi } from './src/cluster/connection.ts';
-        import { versionInfo } from './src/cluster/objects.ts';
+        import { openApi } from './src/cluster/api/connection.ts';
+        import { versionInfo } from './src/cluster/objects/objects.ts';
         const [, , kubeconfig, kubectl, temporaryDirectory, ends] = process.argv;
         const access = { kubeconfig, impersonateGroups: [], requestTimeoutMilliseconds: 9000 };
         const api = openApi(access, { kubectl, env: process.env, temporaryDirectory });

@@ -119,8 +119,9 @@ describeCluster('uninstall', (cluster) => {
     const plan = await planUninstall(deps, target);
     await install(deps, target, { values: raft });
 
+    const own = await openDependencies(cluster);
     for (const deleteData of [true, false]) {
-      const { events, result } = await run(uninstallRelease(deps, plan, { deleteData }, never));
+      const { events, result } = await run(uninstallRelease(own, plan, { deleteData }, never));
       const outcome = outcomeOf(events);
       expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
       expect(outcome.message).toMatch(/^The uninstall was not started: .* after you reviewed it/);
@@ -140,7 +141,8 @@ describeCluster('uninstall', (cluster) => {
     const ofVolumes = await planUninstall(deps, target);
     await install(deps, target, { values });
 
-    const refused = await run(uninstallRelease(deps, ofVolumes, { deleteData: true }, never));
+    const own = await openDependencies(cluster);
+    const refused = await run(uninstallRelease(own, ofVolumes, { deleteData: true }, never));
 
     expect(refused.result).toEqual({ outcome: 'failed', exitCode: 3 });
     expect(await names(cluster, 'pvc', target.namespace)).toEqual(['data-xerv-0']);

@@ -101,6 +101,7 @@ function isSurplus(pod: Pod, before: Tree | undefined, after: Tree): boolean {
 /** Whether the controller replaces this pod when its template is not the newest. */
 function isRolled(pod: Pod, after: Tree): boolean {
   if (after.kind !== 'StatefulSet') return true;
+  if (ordinalOfPod(pod) >= replicasOf(after)) return false;
   const strategy = getNode(after, ['spec', 'updateStrategy']);
   const partition = Number(getNode(strategy, ['rollingUpdate', 'partition']) ?? 0);
   return getNode(strategy, ['type']) !== 'OnDelete' && ordinalOfPod(pod) >= partition;

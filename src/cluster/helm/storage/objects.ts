@@ -78,7 +78,13 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
     const noted = Buffer.from(found.value.data[inputsKey] ?? '', 'base64').toString();
     const inputDigests = parseJson(noted, digestsSchema);
     return release
-      ? { ok: true, value: storedIn(revision.namespace, { ...release, inputDigests }) }
+      ? {
+          ok: true,
+          value: storedIn(revision.namespace, {
+            ...release,
+            ...(inputDigests && { inputDigests }),
+          }),
+        }
       : unreadable(revision);
   };
 

@@ -61,7 +61,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
       '--contextproduction',
       '-fwritten-values.yaml',
       '--replicas5',
-      'monitoring.logging.level="warn"',
+      '--setmonitoring.logging.level=warn',
       'XV-801=twomorenodes',
     ];
     for (const part of parts) expect(text).toContain(part);

@@ -139,7 +139,7 @@ export const storageChecks: readonly Check[] = [
         {
           evidence: [`context ${target.context}, namespace ${target.namespace}`],
           remedies: [
-            { text: 'Keep them in files too, and deploy them again after every restart.' },
+            { text: 'Make the pipeline part of the release.', flags: '--pipeline FILE' },
           ],
         },
       );

@@ -1,5 +1,5 @@
 // Measures speed and size of the program, and prints the table of docs/performance.md:
-// node bench/limits.mjs [ROUNDS [PART]]. Takes about 4 minutes on an otherwise idle machine.
+// node bench/limits.mjs [ROUNDS [PART]]. Takes 5 minutes or more on an otherwise idle machine.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -74,7 +74,7 @@ function addRow(name, measured, isFine, limit) {
  */
 function addRows(limit, results) {
   for (const { name, baseline, milliseconds, ratio } of results) {
-    const measured = `${ratio.toFixed(1)} × \`${baseline}\` (${milliseconds.toFixed(0)} ms)`;
+    const measured = `${milliseconds.toFixed(0)} ms, ${ratio.toFixed(1)} × \`${baseline}\``;
     addRow(name, measured, ratio <= limit, String(limit));
   }
 }

@@ -26,9 +26,12 @@ const closingLine: Reporter = {
       // A file that could not be loaded has no test that failed.
       count.failed += module.errors().length;
       for (const test of module.children.allTests()) {
-count[test.result().state] += 1;
-if (test.diagnostic()?.flaky) console.log(`Passed only on its second try: ${module.relativeModuleId} > ${test.fullName}`);
-}
+        count[test.result().state] += 1;
+        if (test.diagnostic()?.flaky)
+          console.log(
+            `Passed only on its second try: ${module.relativeModuleId} > ${test.fullName}`,
+          );
+      }
     }
     console.log(`${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped`);
   },

@@ -138,9 +138,7 @@ export const storageChecks: readonly Check[] = [
         'Every restart makes XERV forget its pipelines, the workflows that you gave it.',
         {
           evidence: [`context ${target.context}, namespace ${target.namespace}`],
-          remedies: [
-            { text: 'Make the pipeline part of the release.', flags: '--pipeline FILE' },
-          ],
+          remedies: [{ text: 'Make the pipeline part of the release.', flags: '--pipeline FILE' }],
         },
       );
     },

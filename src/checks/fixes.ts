@@ -1,4 +1,4 @@
-import { deleteNode, type Node, setNode, type Tree } from '../values/tree.ts';
+import { deleteNode, setNode, type Tree, type TreeNode } from '../values/tree.ts';
 import type { Finding, ValueChange } from './types.ts';
 
 /** A change of a value, with the finding that it fixes. */
@@ -27,7 +27,7 @@ export function fixesOf(findings: readonly Finding[]): readonly Fix[] {
 export function applyChanges(values: Tree, changes: readonly ValueChange[]): Tree {
   return changes.reduce(
     (tree, { path, value }) =>
-      value === undefined ? deleteNode(tree, path) : setNode(tree, path, value as Node),
+      value === undefined ? deleteNode(tree, path) : setNode(tree, path, value as TreeNode),
     values,
   );
 }

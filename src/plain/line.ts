@@ -15,7 +15,7 @@ export interface Line {
 const labelWidth = 15;
 
 /** A label that fills the column pushes its text to the right. */
-export const widthOf = (label: string): number =>
+export const labelColumnWidth = (label: string): number =>
   label.length < labelWidth ? labelWidth : label.length + 2;
 
 /** Rows that share a label: only the first shows it. */
@@ -45,7 +45,7 @@ function formatLine({ text, label, sign, tone }: Line, palette: Palette): string
   const [first = '', ...others] = text.split('\n');
   if (label !== undefined)
     return [
-      `  ${label.padEnd(widthOf(label))}${first}`,
+      `  ${label.padEnd(labelColumnWidth(label))}${first}`,
       ...others.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
     ];
   const style = sign === undefined ? (shown: string) => shown : styleOf(sign, palette);

@@ -4,7 +4,7 @@ import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
-import type { Option, Question, QuestionContext } from './question.ts';
+import type { Question, QuestionContext, QuestionOption } from './question.ts';
 
 export const backendQuestions: readonly Question[] = [
   choiceQuestion({
@@ -86,7 +86,7 @@ function lacksNodes(count: string, { values, facts }: QuestionContext): string |
     : undefined;
 }
 
-function counts({ dispatch }: Values): readonly Option[] {
+function counts({ dispatch }: Values): readonly QuestionOption[] {
   switch (dispatch.backend) {
     case 'memory':
       return [plainOption('1', 'each replica would have its own queue')];

@@ -5,7 +5,13 @@ import type { Tree } from '../values/tree.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { knownFact, plainOption } from './options.ts';
 import { parseSecretReference } from './parse.ts';
-import { accept, type Option, type Question, type QuestionContext, reject } from './question.ts';
+import {
+  accept,
+  type Question,
+  type QuestionContext,
+  type QuestionOption,
+  reject,
+} from './question.ts';
 
 /** Merging the layers clears an earlier address: see `withoutReplacedServer`. */
 function bundledQuestion(backend: ServerName): Question {
@@ -57,7 +63,10 @@ function readReference(server: Values['dispatch'][ServerName]): string {
 }
 
 /** Every key of every Secret; first those that sound like the URL of this server. */
-function secretOptions(backend: ServerName, facts: QuestionContext['facts']): readonly Option[] {
+function secretOptions(
+  backend: ServerName,
+  facts: QuestionContext['facts'],
+): readonly QuestionOption[] {
   const { opaque = [], keys = {} } = knownFact(facts, 'secretNames') ?? {};
   const entries = opaque.flatMap((name) => (keys[name] ?? [urlKey]).map((key) => ({ name, key })));
   const rank = ({ name, key }: (typeof entries)[number]) =>

@@ -1,7 +1,14 @@
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
 import { examples } from './examples.ts';
-import { type Answer, accept, type Option, type Question, reject, yesNo } from './question.ts';
+import {
+  type Answer,
+  accept,
+  type Question,
+  type QuestionOption,
+  reject,
+  yesNo,
+} from './question.ts';
 
 type Parts = Omit<Question, 'flag' | 'kind' | 'choices' | 'placeholder' | 'write'>;
 
@@ -19,7 +26,7 @@ export function choiceQuestion({
   write,
   ...parts
 }: Omit<Parts, 'options'> & {
-  answers: readonly Option[];
+  answers: readonly QuestionOption[];
   write: (answer: string) => Tree;
 }): Question {
   const choices = answers.map(({ value }) => value);

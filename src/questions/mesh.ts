@@ -2,7 +2,7 @@ import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { knownFact, plainOption, words } from './options.ts';
 import { parseName } from './parse.ts';
-import { accept, type Option, type Question, type QuestionContext } from './question.ts';
+import { accept, type Question, type QuestionContext, type QuestionOption } from './question.ts';
 
 const isIstio = ({ serviceMesh }: Values) =>
   serviceMesh.enabled && serviceMesh.provider === 'istio';
@@ -115,7 +115,7 @@ function readMtls({
   return mtls === 'DISABLE' ? undefined : mtls.toLowerCase();
 }
 
-function revisionOptions({ facts }: QuestionContext): readonly Option[] {
+function revisionOptions({ facts }: QuestionContext): readonly QuestionOption[] {
   const istio = knownFact(facts, 'istio');
   return [
     {

@@ -2,7 +2,13 @@ import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion, yesNoQuestion } from './kinds.ts';
 import { classOptions, knownFact, plainOption, words } from './options.ts';
 import { hostName, namespaceName, parseList, parseName } from './parse.ts';
-import { accept, type Option, type Question, type QuestionContext, reject } from './question.ts';
+import {
+  accept,
+  type Question,
+  type QuestionContext,
+  type QuestionOption,
+  reject,
+} from './question.ts';
 
 /** Answers of `expose` that set the type of the Service. */
 const serviceTypes = { 'load-balancer': 'LoadBalancer', 'node-port': 'NodePort' } as const;
@@ -220,7 +226,7 @@ function readGateway({ httpRoute: { parentRefs } }: Values): string | undefined 
 const isGke = (facts: QuestionContext['facts']) =>
   knownFact(facts, 'server')?.distribution === 'gke';
 
-function ingressClassOptions({ values, facts }: QuestionContext): readonly Option[] {
+function ingressClassOptions({ values, facts }: QuestionContext): readonly QuestionOption[] {
   const classes = knownFact(facts, 'ingressClasses');
   const describe = ({ controller }: { readonly controller: string }) =>
     words(controller, controller === 'k8s.io/ingress-nginx' && 'no longer maintained');

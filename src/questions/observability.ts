@@ -4,7 +4,13 @@ import type { Tree } from '../values/tree.ts';
 import { choiceQuestion, textQuestion, yesNoQuestion } from './kinds.ts';
 import { knownFact, plainOption, words } from './options.ts';
 import { parseList, parseName } from './parse.ts';
-import { accept, type Option, type Question, type QuestionContext, reject } from './question.ts';
+import {
+  accept,
+  type Question,
+  type QuestionContext,
+  type QuestionOption,
+  reject,
+} from './question.ts';
 
 const monitoring = (values: Tree): Tree => ({ monitoring: values });
 
@@ -206,7 +212,7 @@ function selectedLabels(facts: QuestionContext['facts']) {
   });
 }
 
-function grafanaOptions({ facts }: QuestionContext): readonly Option[] {
+function grafanaOptions({ facts }: QuestionContext): readonly QuestionOption[] {
   const namespaces = (knownFact(facts, 'grafana') ?? []).flatMap(
     ({ namespace, searchNamespaces }) =>
       searchNamespaces.includes('ALL')

@@ -1,6 +1,6 @@
 import type { ClusterFacts, FactName, FactValue } from '../facts/facts.ts';
 import { getNode, type Path, type Tree } from '../values/tree.ts';
-import type { Option } from './question.ts';
+import type { QuestionOption } from './question.ts';
 
 /** A fact, or undefined if it is unknown. */
 export function knownFact<Name extends FactName>(
@@ -12,7 +12,7 @@ export function knownFact<Name extends FactName>(
 }
 
 /** An option whose label is its value. */
-export function plainOption(value: string, description: string): Option {
+export function plainOption(value: string, description: string): QuestionOption {
   return { value, label: value, description };
 }
 
@@ -32,7 +32,7 @@ export function classOptions<Class extends { readonly name: string; readonly isD
     /** The consequence if the cluster has no default. */
     readonly without: string;
   },
-): readonly Option[] {
+): readonly QuestionOption[] {
   const usual = classes?.find(({ isDefault }) => isDefault);
   const others = (classes ?? [])
     .filter((one) => one !== usual)

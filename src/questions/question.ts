@@ -34,7 +34,7 @@ export interface ChangeContext extends QuestionContext {
   readonly live: Values | undefined;
 }
 
-export interface Option {
+export interface QuestionOption {
   /** The same text as for the flag. */
   readonly value: string;
   readonly label: string;
@@ -85,7 +85,7 @@ export interface Question {
   /** Questions that its answer can raise. They come next where `when` holds. */
   readonly followedBy?: readonly string[];
   /** The options on this cluster. */
-  readonly options?: (context: QuestionContext) => readonly Option[];
+  readonly options?: (context: QuestionContext) => readonly QuestionOption[];
   /**
    * Checks that rule out options: an option that makes one of them fail is dimmed, with the reason.
    * They must not need rendered objects. A check that fails with every option is not about this

@@ -6,7 +6,13 @@ import type { Tree } from '../values/tree.ts';
 import { textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseHostAndPort, parseHttpUrl, splitList } from './parse.ts';
-import { accept, type Option, type Question, type QuestionContext, reject } from './question.ts';
+import {
+  accept,
+  type Question,
+  type QuestionContext,
+  type QuestionOption,
+  reject,
+} from './question.ts';
 
 /** KEDA triggers by their names in answers; `queue` is the queue in Redis or NATS. */
 const names = ['queue', 'pending', 'active', 'cpu', 'memory'] as const;
@@ -163,7 +169,7 @@ function isOn(of: Values['keda']['triggers'], key: keyof Values['keda']['trigger
   return 'enabled' in trigger && trigger.enabled;
 }
 
-function triggerOptions({ values }: QuestionContext): readonly Option[] {
+function triggerOptions({ values }: QuestionContext): readonly QuestionOption[] {
   const server = serverOf(values.dispatch.backend);
   const caveat = hasFeature('sharedQueue', values.image) ? '' : '; this XERV reports none';
   return [

@@ -2,7 +2,7 @@ import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' }
 import { isNewer } from '../base/versions.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
-import { areEqual, getNode, type Node, type Tree } from '../values/tree.ts';
+import { areEqual, getNode, type Tree, type TreeNode } from '../values/tree.ts';
 import { versionIn } from './xerv-version.ts';
 
 /** What a new version changes for existing releases. */
@@ -18,7 +18,7 @@ export interface CarriedNote extends UpgradeNote {
    * Limits the note to releases whose values match: allowed values by path, where null means not
    * set. All paths must match.
    */
-  readonly when?: Readonly<Record<string, readonly Node[]>>;
+  readonly when?: Readonly<Record<string, readonly TreeNode[]>>;
   /** Limits the note to releases that set this value. */
   readonly whenSet?: string;
 }

@@ -1,6 +1,6 @@
 import { Box, useWindowSize } from 'ink';
 import { useContext } from 'react';
-import { findDetails, type Line, type Sign, widthOf } from '../plain/line.ts';
+import { findDetails, type Line, labelColumnWidth, type Sign } from '../plain/line.ts';
 import { breakCommands } from '../plain/wrap.ts';
 import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
@@ -49,11 +49,11 @@ function Row({
   readonly indent: number;
 }) {
   const { shell } = useContext(Look);
-  const taken = indent + (label === undefined ? 0 : widthOf(label)) + (sign ? 2 : 0);
+  const taken = indent + (label === undefined ? 0 : labelColumnWidth(label)) + (sign ? 2 : 0);
   return (
     <Box paddingLeft={indent}>
       {label !== undefined && (
-        <Box width={widthOf(label)} flexShrink={0}>
+        <Box width={labelColumnWidth(label)} flexShrink={0}>
           <Text dimColor>{label}</Text>
         </Box>
       )}

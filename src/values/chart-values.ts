@@ -1,5 +1,5 @@
 import { type Values, valuesSchema } from './schema/index.ts';
-import { isList, isTree, type Node, type Path, setKey, setNode, type Tree } from './tree.ts';
+import { isList, isTree, type Path, setKey, setNode, type Tree, type TreeNode } from './tree.ts';
 
 /** The bundled chart's defaults. */
 export const chartDefaults: Tree = valuesSchema.parse({}) as object as Tree;
@@ -12,8 +12,8 @@ export function typedValues(effective: Tree): Values {
   return fill(chartDefaults, effective, []) as object as Values;
 }
 
-function fill(byDefault: Tree, given: Node | undefined, path: Path): Tree {
-  const filled: Record<string, Node> = isTree(given) ? { ...given } : {};
+function fill(byDefault: Tree, given: TreeNode | undefined, path: Path): Tree {
+  const filled: Record<string, TreeNode> = isTree(given) ? { ...given } : {};
   for (const [key, fallback] of Object.entries(byDefault)) {
     const inner = [...path, key];
     const node = filled[key] ?? undefined;
@@ -27,7 +27,7 @@ function fill(byDefault: Tree, given: Node | undefined, path: Path): Tree {
 /**
  * An empty value of the default's type, or the default itself if the schema accepts nothing empty.
  */
-function emptyFor(fallback: Node, path: Path): Node {
+function emptyFor(fallback: TreeNode, path: Path): TreeNode {
   // The schema has no empty amount, but pods can do without a request or a limit.
   if (path[0] === 'resources') return '';
   const empty =

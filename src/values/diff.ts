@@ -1,12 +1,17 @@
 import { maskValues } from './masked-manifest.ts';
 import { printPath } from './path.ts';
-import { areEqual, isTree, type Node, type Path, type Tree } from './tree.ts';
+import { areEqual, isTree, type Path, type Tree, type TreeNode } from './tree.ts';
 
 /** One value that differs between two trees. */
 export type Difference =
-  | { readonly kind: 'added'; readonly path: Path; readonly after: Node }
-  | { readonly kind: 'removed'; readonly path: Path; readonly before: Node }
-  | { readonly kind: 'changed'; readonly path: Path; readonly before: Node; readonly after: Node };
+  | { readonly kind: 'added'; readonly path: Path; readonly after: TreeNode }
+  | { readonly kind: 'removed'; readonly path: Path; readonly before: TreeNode }
+  | {
+      readonly kind: 'changed';
+      readonly path: Path;
+      readonly before: TreeNode;
+      readonly after: TreeNode;
+    };
 
 /**
  * The differences, value by value. Lists are compared as a whole, because helm replaces them as a
@@ -27,7 +32,7 @@ export function diffTrees(before: Tree, after: Tree, at: Path = []): Difference[
 }
 
 /** Lists the contents of an added or removed map. */
-function addedOrRemoved(kind: 'added' | 'removed', path: Path, node: Node): Difference[] {
+function addedOrRemoved(kind: 'added' | 'removed', path: Path, node: TreeNode): Difference[] {
   if (isTree(node) && Object.keys(node).length > 0)
     return Object.entries(node).flatMap(([key, child]) =>
       addedOrRemoved(kind, [...path, key], child),
@@ -52,12 +57,12 @@ function describeChange(change: Difference): string {
   }
 }
 
-function maskAt(path: Path, node: Node): Node | undefined {
+function maskAt(path: Path, node: TreeNode): TreeNode | undefined {
   const key = String(path.at(-1) ?? '');
   return maskValues({ [key]: node })[key];
 }
 
-function showNode(node: Node, path: Path): string {
+function showNode(node: TreeNode, path: Path): string {
   return JSON.stringify(maskAt(path, node));
 }
 
@@ -77,7 +82,7 @@ export function describeTransition(change: Difference): string {
 }
 
 function sidesOf(change: Difference) {
-  const show = (node: Node) => {
+  const show = (node: TreeNode) => {
     const masked = maskAt(change.path, node);
     const text = typeof masked === 'string' ? masked || '""' : JSON.stringify(masked);
     return text.length > longest ? `${text.slice(0, longest - 1)}…` : text;

@@ -10,10 +10,10 @@ import {
   getChild,
   getNode,
   isTree,
-  type Node,
   type Path,
   setNode,
   type Tree,
+  type TreeNode,
 } from './tree.ts';
 
 /** Where a file differs from its release, from the release's value to the file's. */
@@ -67,7 +67,7 @@ export function carryChanges(file: Tree, before: Tree, after: Tree): Tree {
   return (carry(file, before, after) ?? {}) as Tree;
 }
 
-type Slot = Node | undefined;
+type Slot = TreeNode | undefined;
 
 function carry(file: Slot, before: Slot, after: Slot): Slot {
   if (areEqual(before, after)) return file;
@@ -101,7 +101,7 @@ export const valueAfter = (one: Difference): Slot =>
 
 interface Leaf {
   readonly path: Path;
-  readonly node: Node;
+  readonly node: TreeNode;
 }
 
 /** Scalars and lists by their printed path. helm replaces a list as a whole. */
@@ -121,10 +121,10 @@ function hasRun(checksums: readonly string[], path: Path, node: Slot): boolean {
   return !checksums.some((one) => one.startsWith(start));
 }
 
-const checksumOf = (path: Path, node: Node): string => hash(path) + hash(node);
+const checksumOf = (path: Path, node: TreeNode): string => hash(path) + hash(node);
 
 /** Stored in users' files: never change it. Keys are sorted, because helm sorts them. */
-function hash(node: Node): string {
+function hash(node: TreeNode): string {
   const sorted = (_: string, one: unknown) =>
     isTree(one)
       ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))

@@ -22,7 +22,7 @@ import {
   startsLine,
   withCommentsAbove,
 } from './source-text.ts';
-import { areEqual, getNode, isList, isTree, type Node, type Tree } from './tree.ts';
+import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from './tree.ts';
 import { escapeUnreadable, helmYaml, maxAliasCount } from './yaml.ts';
 
 interface Source {
@@ -65,9 +65,9 @@ export function editText(original: string, wanted: Tree): string | undefined {
 }
 
 /** Undefined if an alias has lost its anchor. */
-function read({ document }: Source, node: unknown): Node | undefined {
+function read({ document }: Source, node: unknown): TreeNode | undefined {
   try {
-    return isNode(node) ? (node.toJS(document, { maxAliasCount }) as Node) : null;
+    return isNode(node) ? (node.toJS(document, { maxAliasCount }) as TreeNode) : null;
   } catch {
     return undefined;
   }
@@ -100,7 +100,7 @@ function editValue(
   source: Source,
   parent: Collection,
   node: unknown,
-  wanted: Node,
+  wanted: TreeNode,
   tokens: readonly CST.SourceToken[] = [],
 ): Splice[] {
   const { text, style, lineBreak } = source;
@@ -186,7 +186,7 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
 }
 
 /** For each wanted item, the index of the old one with its value, name or place; else -1. */
-function matchItems(source: Source, list: YAMLSeq, wanted: readonly Node[]): number[] {
+function matchItems(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): number[] {
   const old = list.items.map((item) => read(source, item));
   const matches = wanted.map(() => -1);
   const taken = new Set<number>();
@@ -205,7 +205,7 @@ function matchItems(source: Source, list: YAMLSeq, wanted: readonly Node[]): num
   return matches;
 }
 
-function editBlockList(source: Source, list: YAMLSeq, wanted: readonly Node[]): Splice[] {
+function editBlockList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
   const { text, style } = source;
   const { items, srcToken } = list;
   const matches = matchItems(source, list, wanted);
@@ -226,7 +226,7 @@ function editBlockList(source: Source, list: YAMLSeq, wanted: readonly Node[]): 
   return [[first, nextLine(text, endOf(list)), parts.join('')]];
 }
 
-function editFlowList(source: Source, list: YAMLSeq, wanted: readonly Node[]): Splice[] {
+function editFlowList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
   const { items } = list;
   if (items.length < wanted.length) return appendInFlow(source, list, wanted.slice(items.length));
   if (items.length === wanted.length)
@@ -239,7 +239,7 @@ function editFlowList(source: Source, list: YAMLSeq, wanted: readonly Node[]): S
   );
 }
 
-function appendInFlow(source: Source, collection: Collection, added: Node): Splice[] {
+function appendInFlow(source: Source, collection: Collection, added: TreeNode): Splice[] {
   const { text, style } = source;
   const last = collection.items.at(-1);
   const isJson = /^\s*\{\s*"/.test(text.slice(startOf(source.document.contents)));

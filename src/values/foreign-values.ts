@@ -1,7 +1,7 @@
 import { chartDefaults } from './chart-values.ts';
 import { pullSecretName } from './global.ts';
 import { printPath } from './path.ts';
-import { getNode, isList, isTree, leaves, type Node, type Path, type Tree } from './tree.ts';
+import { getNode, isList, isTree, leaves, type Path, type Tree, type TreeNode } from './tree.ts';
 
 /** Our values, and what other charts call them. */
 const foreignNames: Readonly<Record<string, readonly string[]>> = {
@@ -176,10 +176,10 @@ export function findIgnoredValues(values: Tree): readonly IgnoredValue[] {
 }
 
 /** Whether a value holds nothing, at any depth. */
-export const isEmpty = (node: Node): boolean =>
+export const isEmpty = (node: TreeNode): boolean =>
   node === null ||
   node === '' ||
-  ((isList(node) || isTree(node)) && Object.values<Node>(node).every(isEmpty));
+  ((isList(node) || isTree(node)) && Object.values<TreeNode>(node).every(isEmpty));
 
 function describeGlobal(path: Path, values: Tree): IgnoredValue | undefined {
   const ignored = (part: Path, next: string): IgnoredValue => ({

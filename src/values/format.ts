@@ -1,5 +1,5 @@
 import { Document, isCollection, Scalar, visit } from 'yaml';
-import type { Node } from './tree.ts';
+import type { TreeNode } from './tree.ts';
 import { escapeUnreadable, helmYaml, unreadableCharacter } from './yaml.ts';
 
 /** The author's YAML formatting, so that new lines look like the others. */
@@ -34,7 +34,11 @@ interface Form {
 }
 
 /** Values as YAML from which helm reads the same. */
-export function formatYaml(value: Node, style: Style, { flow = false, quotes }: Form = {}): string {
+export function formatYaml(
+  value: TreeNode,
+  style: Style,
+  { flow = false, quotes }: Form = {},
+): string {
   const document = new Document(value, { ...helmYaml, aliasDuplicateObjects: false });
   if (flow && isCollection(document.contents)) document.contents.flow = true;
   visit(document, {

@@ -1,7 +1,7 @@
 import { servers } from '../base/servers.ts';
 import { decode, findUserInfo, hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
 import type { SecretMaterial } from './secret-material.ts';
-import { isList, isTree, type Node } from './tree.ts';
+import { isList, isTree, type TreeNode } from './tree.ts';
 
 /**
  * Removes the given secrets from a text: as they are, URL-encoded or in base64. For a secret URL,
@@ -106,7 +106,7 @@ function plainLength(expression: string): number {
  *
  * @param key the value's own key, if known
  */
-export function maskNode(node: Node, key?: string): Node {
+export function maskNode(node: TreeNode, key?: string): TreeNode {
   if (typeof node === 'string') {
     return key !== undefined && node !== '' && isSecretName(key) ? secretMask : maskUrl(node);
   }

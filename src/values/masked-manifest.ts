@@ -1,7 +1,7 @@
 import { parseAllDocuments, stringify } from 'yaml';
 import { maskUrl, secretMask } from '../base/url-credentials.ts';
 import { maskNode } from './mask.ts';
-import { areEqual, isList, isTree, type Node, type Tree } from './tree.ts';
+import { areEqual, isList, isTree, type Tree, type TreeNode } from './tree.ts';
 import { helmYaml } from './yaml.ts';
 
 /** A manifest as it may be shown: a document without anything secret stays as it was rendered. */
@@ -14,7 +14,9 @@ export function maskManifest(manifest: string): string {
 
 function maskText(text: string): string {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
-  const object = (Array.isArray(documents) ? documents[0]?.toJS() : undefined) as Node | undefined;
+  const object = (Array.isArray(documents) ? documents[0]?.toJS() : undefined) as
+    | TreeNode
+    | undefined;
   const masked = isTree(object) ? maskSecrets(maskNode(object)) : object;
   if (areEqual(masked, object)) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
@@ -22,7 +24,7 @@ function maskText(text: string): string {
 }
 
 /** Whether an object in a text, which is a template, may hold a secret. Nobody knows where that ends. */
-function holdsSecret(object: Node): boolean {
+function holdsSecret(object: TreeNode): boolean {
   if (typeof object !== 'string') return false;
   try {
     return /\bkind"?: *["']?Secret\b/.test(object) || maskManifest(object) !== object;
@@ -42,7 +44,7 @@ export function maskValues(values: Tree): Tree {
 }
 
 /** Masks the data of every Secret, also within a list. */
-function maskSecrets(node: Node): Node {
+function maskSecrets(node: TreeNode): TreeNode {
   if (isList(node)) return node.map(maskSecrets);
   if (!isTree(node)) return node;
   return Object.fromEntries(

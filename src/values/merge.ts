@@ -1,11 +1,11 @@
-import { isTree, type Node, setKey, type Tree } from './tree.ts';
+import { isTree, setKey, type Tree, type TreeNode } from './tree.ts';
 
 /**
  * Merges values as helm merges several `-f` files: maps are merged, lists and scalars replaced.
  * `null` is kept, so that it can remove a default later.
  */
 export function mergeTrees(weaker: Tree, stronger: Tree): Tree {
-  const merged: Record<string, Node> = { ...weaker };
+  const merged: Record<string, TreeNode> = { ...weaker };
   for (const [key, value] of Object.entries(stronger)) {
     const below = Object.hasOwn(weaker, key) ? weaker[key] : undefined;
     setKey(merged, key, isTree(value) && isTree(below) ? mergeTrees(below, value) : value);
@@ -21,7 +21,7 @@ export function mergeTrees(weaker: Tree, stronger: Tree): Tree {
 export function coalesce(defaults: Tree, values: Tree): Tree {
   const given = Object.entries(values);
   if (given.length === 0) return defaults;
-  const result: Record<string, Node> = {};
+  const result: Record<string, TreeNode> = {};
   for (const [key, value] of given) {
     const byDefault = Object.hasOwn(defaults, key) ? defaults[key] : undefined;
     if (value === null && byDefault !== undefined) continue;

@@ -4,7 +4,7 @@ import type { Layer } from './layers.ts';
 import { maskExpression } from './mask.ts';
 import { mergeTrees } from './merge.ts';
 import { parsePath, printPath } from './path.ts';
-import { getNode, isList, isTree, type Node, type Path, setNode, type Tree } from './tree.ts';
+import { getNode, isList, isTree, type Path, setNode, type Tree, type TreeNode } from './tree.ts';
 
 /** The flags in the order in which helm applies them, whatever their order on the command line. */
 export const setKinds = ['set-json', 'set', 'set-string', 'set-file'] as const;
@@ -108,7 +108,7 @@ function applySet(
 
 interface Assignment {
   readonly path: Path;
-  readonly value: Node;
+  readonly value: TreeNode;
 }
 
 /**
@@ -117,7 +117,7 @@ interface Assignment {
  */
 function parseAssignments(
   expression: string,
-  readText: ((text: string) => Node) | undefined,
+  readText: ((text: string) => TreeNode) | undefined,
 ): readonly Assignment[] {
   const assignments: Assignment[] = [];
   let rest = expression;
@@ -135,7 +135,7 @@ function parseAssignments(
   return assignments;
 }
 
-function takeText(rest: string, read: (text: string) => Node) {
+function takeText(rest: string, read: (text: string) => TreeNode) {
   const unescaped = (text: string) => read(text.replace(/\\([\s\S])/g, '$1'));
   const [list, items] = /^\{((?:\\[\s\S]|[^\\}])*)\}(?=,|$)/.exec(rest) ?? [];
   if (list !== undefined && items !== undefined)
@@ -159,18 +159,18 @@ function takeJson(rest: string) {
   throw new SetProblem('What follows "=" is not JSON.');
 }
 
-function parseJson(text: string): Node | undefined {
+function parseJson(text: string): TreeNode | undefined {
   try {
-    return JSON.parse(text) as Node;
+    return JSON.parse(text) as TreeNode;
   } catch {
     return undefined;
   }
 }
 
 /** Converts text as `--set` does: to an integer, a boolean or null, or else to text. */
-function readTyped(text: string): Node {
+function readTyped(text: string): TreeNode {
   const word = text.toLowerCase();
-  if (word === 'true' || word === 'false' || word === 'null') return JSON.parse(word) as Node;
+  if (word === 'true' || word === 'false' || word === 'null') return JSON.parse(word) as TreeNode;
   if (!/^(?:0|[-+]?[1-9]\d*)$/.test(text)) return text;
   if (Number.isSafeInteger(Number(text))) return Number(text);
   throw new SetProblem(

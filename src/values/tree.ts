@@ -1,8 +1,8 @@
 /** Plain YAML or JSON data, such as helm's values. Immutable. */
 export type Scalar = string | number | boolean | null;
-export type Node = Scalar | readonly Node[] | Tree;
+export type TreeNode = Scalar | readonly TreeNode[] | Tree;
 export interface Tree {
-  readonly [key: string]: Node;
+  readonly [key: string]: TreeNode;
 }
 
 /** Map keys and list indexes, from the root. */
@@ -12,12 +12,12 @@ export function isTree(node: unknown): node is Tree {
   return typeof node === 'object' && node !== null && !Array.isArray(node);
 }
 
-export function isList(node: unknown): node is readonly Node[] {
+export function isList(node: unknown): node is readonly TreeNode[] {
   return Array.isArray(node);
 }
 
 /** The direct child of a node; undefined if there is none. */
-export function getChild(node: Node | undefined, step: string | number): Node | undefined {
+export function getChild(node: TreeNode | undefined, step: string | number): TreeNode | undefined {
   if (isList(node)) return typeof step === 'number' ? node[step] : undefined;
   if (isTree(node) && typeof step === 'string' && Object.hasOwn(node, step)) return node[step];
   return undefined;
@@ -27,12 +27,12 @@ export function getChild(node: Node | undefined, step: string | number): Node | 
  * The node at a path; undefined if there is none.
  * @param root YAML or JSON data, such as values or an object of a manifest
  */
-export function getNode(root: unknown, path: Path): Node | undefined {
-  return path.reduce<Node | undefined>(getChild, root as Node | undefined);
+export function getNode(root: unknown, path: Path): TreeNode | undefined {
+  return path.reduce<TreeNode | undefined>(getChild, root as TreeNode | undefined);
 }
 
 /** Whether there is a node at the path; null counts. */
-export function hasNode(root: Node | undefined, path: Path): boolean {
+export function hasNode(root: TreeNode | undefined, path: Path): boolean {
   return getNode(root, path) !== undefined;
 }
 
@@ -42,7 +42,7 @@ export function hasNode(root: Node | undefined, path: Path): boolean {
  *
  * @throws Error if the path leads through a scalar, or uses a map as a list or the other way round
  */
-export function setNode(root: Tree, path: Path, value: Node): Tree {
+export function setNode(root: Tree, path: Path, value: TreeNode): Tree {
   if (path.length === 0) {
     if (!isTree(value)) throw new Error('the root of values must be a map');
     return value;
@@ -50,14 +50,14 @@ export function setNode(root: Tree, path: Path, value: Node): Tree {
   return setBelow(root, path, value) as Tree;
 }
 
-function setBelow(node: Node | undefined, path: Path, value: Node): Node {
+function setBelow(node: TreeNode | undefined, path: Path, value: TreeNode): TreeNode {
   const [step, ...rest] = path;
   if (step === undefined) return value;
   const child = setBelow(getChild(node, step), rest, value);
   if (typeof step === 'number') {
     const list = node ?? [];
     if (!isList(list)) throw new Error(`index ${step} of something that is not a list`);
-    const filled: Node[] = [...list];
+    const filled: TreeNode[] = [...list];
     while (filled.length < step) filled.push(null);
     filled[step] = child;
     return filled;
@@ -72,7 +72,7 @@ export function deleteNode(root: Tree, path: Path): Tree {
   return path.length > 0 && hasNode(root, path) ? (deleteBelow(root, path) as Tree) : root;
 }
 
-function deleteBelow(node: Node, path: Path): Node {
+function deleteBelow(node: TreeNode, path: Path): TreeNode {
   const [step, ...rest] = path;
   const child = step === undefined ? undefined : getChild(node, step);
   if (step === undefined || child === undefined) return node;
@@ -83,14 +83,14 @@ function deleteBelow(node: Node, path: Path): Node {
     );
   }
   return Object.fromEntries(
-    Object.entries(node as Tree).flatMap(([key, item]): [string, Node][] =>
+    Object.entries(node as Tree).flatMap(([key, item]): [string, TreeNode][] =>
       key !== step ? [[key, item]] : kept === undefined ? [] : [[key, kept]],
     ),
   );
 }
 
 /** Whether two nodes are equal; the order of map keys does not matter. */
-export function areEqual(a: Node | undefined, b: Node | undefined): boolean {
+export function areEqual(a: TreeNode | undefined, b: TreeNode | undefined): boolean {
   // Nodes are immutable, so that compared trees usually share most of them.
   if (a === b) return true;
   if (isList(a)) {
@@ -108,8 +108,11 @@ export function areEqual(a: Node | undefined, b: Node | undefined): boolean {
 }
 
 /** Every scalar, empty map and empty list with its path, in order. */
-export function* leaves(node: Node, path: Path = []): Generator<{ path: Path; node: Node }> {
-  const children: [string | number, Node][] = isList(node)
+export function* leaves(
+  node: TreeNode,
+  path: Path = [],
+): Generator<{ path: Path; node: TreeNode }> {
+  const children: [string | number, TreeNode][] = isList(node)
     ? node.map((item, index) => [index, item])
     : isTree(node)
       ? Object.entries(node)
@@ -131,7 +134,7 @@ export function withoutNulls(tree: Tree): Tree {
  * Sets a key of a new map. Safe for the key `__proto__`, which would otherwise change the
  * prototype.
  */
-export function setKey(map: Record<string, Node>, key: string, value: Node): void {
+export function setKey(map: Record<string, TreeNode>, key: string, value: TreeNode): void {
   if (key !== '__proto__') map[key] = value;
   else
     Object.defineProperty(map, key, {

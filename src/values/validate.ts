@@ -15,9 +15,9 @@ import {
   deleteNode,
   getNode,
   isTree,
-  type Node,
   type Path,
   type Tree,
+  type TreeNode,
   withoutNulls,
 } from './tree.ts';
 
@@ -120,7 +120,7 @@ const forms: Readonly<Record<string, string>> = {
   'ingress.tls': 'Write it as [{secretName: SECRET, hosts: [HOST]}], or as [] for none.',
 };
 
-function describeIssue(issue: z.core.$ZodIssue, node: Node | undefined): Problem[] {
+function describeIssue(issue: z.core.$ZodIssue, node: TreeNode | undefined): Problem[] {
   const path = issue.path as Path;
   const where = printPath(path);
   const problem = (what: string, next = ''): Problem[] => [
@@ -202,7 +202,7 @@ function pathsTo(key: string, tree: Tree, prefix: Path): Path[] {
 function describeWrongChoice(
   where: string,
   choices: readonly string[],
-  value: Node | undefined,
+  value: TreeNode | undefined,
 ): Problem {
   // Quote only short words: a long text may be a pasted secret.
   const word = typeof value === 'string' && /^[\w.-]{1,24}$/.test(value) ? value : undefined;
@@ -224,13 +224,13 @@ const types: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-function wrongType(expected: readonly string[], node: Node | undefined): string {
+function wrongType(expected: readonly string[], node: TreeNode | undefined): string {
   const wanted = `must be ${expected.map((type) => types[type] ?? type).join(' or ')}`;
   // "must be a whole number, not a number" would confuse.
   return expected.includes('int') ? wanted : `${wanted}, not ${kindOf(node)}`;
 }
 
-function kindOf(value: Node | undefined): string {
+function kindOf(value: TreeNode | undefined): string {
   if (value === undefined || value === null) return 'empty';
   if (Array.isArray(value)) return 'a list';
   if (isTree(value)) return 'a map';

@@ -16,7 +16,7 @@ import { type Stop, walk } from './walk.ts';
  * The path of a new install: how to run XERV, the topics, the review, the rollout.
  * @returns the ending, or another release that the user has gone to
  */
-export async function install(start: WizardState): Promise<Ending | WizardState> {
+export async function installFlow(start: WizardState): Promise<Ending | WizardState> {
   let moved: WizardState | undefined;
   const stops: readonly Stop[] = [
     {

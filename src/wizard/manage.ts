@@ -5,7 +5,7 @@ import { checkAgain } from './connect.ts';
 import { type Entry, entries, menuOptions } from './home/entries.ts';
 import {
   type ConnectedState,
-  type Overview,
+  type ReleaseOverview,
   readOverview,
   watchOverview,
 } from './home/overview.ts';
@@ -89,7 +89,7 @@ function newsOf({ message, problems }: Followed['event']): readonly Line[] {
 /** @returns the reply, and the overview that was on the screen then */
 async function showHome(
   state: ConnectedState,
-  first: Overview,
+  first: ReleaseOverview,
   selected: string | undefined,
   news: readonly Line[],
 ) {
@@ -111,7 +111,7 @@ async function showHome(
     selected,
   });
   const live: ChoiceScreen['live'] = (show, signal) => {
-    const report = (next: Overview) => {
+    const report = (next: ReleaseOverview) => {
       overview = next;
       show(screenOf());
     };
@@ -127,7 +127,7 @@ async function showHome(
 async function runEntry(
   entry: Entry,
   state: ConnectedState,
-  overview: Overview,
+  overview: ReleaseOverview,
 ): Promise<Ending | WizardState | undefined> {
   const done = await entry.run(state, overview);
   if (!done || !('event' in done)) return done;

@@ -2,13 +2,13 @@ import { type ServerName, serverNames, servers } from '../base/servers.ts';
 import type { Category } from '../checks/types.ts';
 import type { ClusterFacts, FactName } from '../facts/facts.ts';
 import { questions } from '../questions/catalogue.ts';
-import type { Option, Question, Section } from '../questions/question.ts';
+import type { Question, QuestionOption, Section } from '../questions/question.ts';
 import { originOf } from '../values/layers.ts';
 import { getNode } from '../values/tree.ts';
 import type { ChosenValues } from './values-of.ts';
 
 /** One way to decide: an answer to each question that it is about. */
-export interface DecisionOption extends Pick<Option, 'saysDefault'> {
+export interface DecisionOption extends Pick<QuestionOption, 'saysDefault'> {
   readonly label: string;
   readonly hint: string;
   readonly answers: Readonly<Record<string, string>>;

@@ -10,7 +10,7 @@ import { rollBack } from './roll-back.ts';
 import { askSetting, changeSetting } from './settings.ts';
 import { type Ending, type WizardState, withChoices } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
-import { uninstall } from './uninstall.ts';
+import { uninstallFlow } from './uninstall.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 
@@ -68,7 +68,7 @@ async function recoverBy(way: string, state: WizardState, { ranBefore }: Failure
     case 'edit':
       return changeSetting(state);
     case 'uninstall':
-      return uninstall(state);
+      return uninstallFlow(state);
     default:
       return state;
   }

@@ -11,7 +11,7 @@ import type { Ending, WizardState } from './state.ts';
 const verb = 'restart';
 
 /** Restarts the pods after a review. @returns undefined if the user goes back */
-export async function restart(state: WizardState): Promise<Ending | Failure | undefined> {
+export async function restartFlow(state: WizardState): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices } = state;
   if (!cluster) return undefined;
   const { session } = cluster;
@@ -40,7 +40,8 @@ export async function restart(state: WizardState): Promise<Ending | Failure | un
     typed,
     actions,
   });
-  if (reply.kind === 'action') return restart((await act(state, reply.id, failed, false)) ?? state);
+  if (reply.kind === 'action')
+    return restartFlow((await act(state, reply.id, failed, false)) ?? state);
   if (reply.kind !== 'chosen') return undefined;
   return follow(
     state,

@@ -8,7 +8,7 @@ import { writeFileAtomically } from '../files/write-file.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { isSecretName } from '../values/mask.ts';
 import { parsePath } from '../values/path.ts';
-import { type Node, setNode } from '../values/tree.ts';
+import { setNode, type TreeNode } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
 
 /** One file for all wizards: the last one wins. */
@@ -110,7 +110,7 @@ function withoutSecrets(choices: Choices): Choices {
 function isHarmlessEdit([name, json]: readonly [string, string]): boolean {
   const path = parsePath(name);
   if (!path || hasPassword(json)) return false;
-  const node = JSON.parse(json) as Node;
+  const node = JSON.parse(json) as TreeNode;
   if (typeof node === 'string' && node !== '' && isSecretName(String(path.at(-1)))) return false;
   return findCredentials(setNode({}, path, node)).length === 0;
 }

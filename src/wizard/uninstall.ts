@@ -9,7 +9,7 @@ import { type Failure, follow } from './follow.ts';
 import type { Ending, WizardState } from './state.ts';
 
 /** Removes the release, and its data only if the user chooses that. @returns undefined to go back */
-export async function uninstall(state: WizardState): Promise<Ending | Failure | undefined> {
+export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context } = state;
   if (!cluster) return undefined;
   const { session } = cluster;

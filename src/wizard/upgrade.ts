@@ -15,7 +15,7 @@ const field: Option = { value: 'other', label: 'Another version…', stays: true
  * The walk of an upgrade: the version, the notes for that step, the review and the rollout.
  * @returns the ending, or the state without the chosen version if the user goes back
  */
-export async function upgrade(start: WizardState): Promise<Ending | WizardState | undefined> {
+export async function upgradeFlow(start: WizardState): Promise<Ending | WizardState | undefined> {
   const { ui, context } = start;
   const planned = imageOf(currentValues(start).values);
   let state = start;

@@ -19,14 +19,14 @@ import type { Choices } from './choices.ts';
 import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
 import { completeEnding } from './follow.ts';
-import { install } from './install.ts';
+import { installFlow } from './install.ts';
 import { manage } from './manage.ts';
 import { readGivenPipeline } from './pipeline.ts';
 import { recover } from './recover.ts';
 import { offerSession, resumeAsFlagged } from './resume.ts';
 import { type Ending, left, liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
-import { uninstall } from './uninstall.ts';
+import { uninstallFlow } from './uninstall.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.
@@ -76,13 +76,13 @@ async function confirmRelease(state: WizardState): Promise<WizardState | undefin
 async function guide(state: WizardState): Promise<Ending | WizardState> {
   const live = liveOf(state);
   if (state.choices.intent === 'uninstall') {
-    const result = await uninstall(state);
+    const result = await uninstallFlow(state);
     const next = result && 'event' in result ? await recover(state, result) : result;
     return next && 'exitCode' in next ? next : left;
   }
   if (live) return manage(state);
   const offered = await offerSession(state);
-  return offered ? install(offered) : left;
+  return offered ? installFlow(offered) : left;
 }
 
 /** Reads the invocation: flags of questions become answers, and the --set flags become edits. */

@@ -2,12 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { parseQuantity } from '../../src/values/quantity.ts';
-import { getNode, type Node, setNode, type Tree } from '../../src/values/tree.ts';
+import { getNode, setNode, type Tree, type TreeNode } from '../../src/values/tree.ts';
 import { chart, render } from '../support/render.ts';
 import { changedDefaults, contexts, markers } from './support/drop-in-table.ts';
 
 const fixture = new URL('../fixtures/upstream-values.yaml', import.meta.url);
-const upstream = Object.entries(parse(await readFile(fixture, 'utf8')) as Record<string, Node>);
+const upstream = Object.entries(parse(await readFile(fixture, 'utf8')) as Record<string, TreeNode>);
 const defaults = parse(await readFile(`${chart}/values.yaml`, 'utf8')) as Tree;
 const paths = upstream.map(([path]) => path);
 
@@ -15,16 +15,19 @@ const contextOf = (path: string): Tree =>
   contexts.find(([prefix]) => path.startsWith(prefix))?.[1] ?? {};
 
 /** A value that differs from the default, and its expected effect on the rendered objects. */
-function markerOf(path: string, fallback: Node): { value: Node; effect: RegExp | undefined } {
+function markerOf(
+  path: string,
+  fallback: TreeNode,
+): { value: TreeNode; effect: RegExp | undefined } {
   const own = markers[path];
-  if (Array.isArray(own)) return { value: own[0] as Node, effect: own[1] as RegExp };
-  const value = (own as Node | undefined) ?? marker(path, fallback);
+  if (Array.isArray(own)) return { value: own[0] as TreeNode, effect: own[1] as RegExp };
+  const value = (own as TreeNode | undefined) ?? marker(path, fallback);
   if (typeof value === 'boolean') return { value, effect: undefined };
   const text = typeof value === 'object' ? 'marker-text' : String(value);
   return { value, effect: new RegExp(text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&')) };
 }
 
-function marker(path: string, fallback: Node): Node {
+function marker(path: string, fallback: TreeNode): TreeNode {
   if (typeof fallback === 'boolean') return !fallback;
   if (typeof fallback === 'number') return 2000 + paths.indexOf(path);
   if (typeof fallback === 'string') {

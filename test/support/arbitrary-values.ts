@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
-import { type Node, setNode, type Tree } from '../../src/values/tree.ts';
+import { setNode, type Tree, type TreeNode } from '../../src/values/tree.ts';
 import { chart } from './render.ts';
 
 /** A part of the chart's values.schema.json. */
@@ -14,7 +14,7 @@ interface ChartSchema {
   readonly required?: readonly string[];
   readonly items?: ChartSchema;
   readonly allOf?: readonly ChartSchema[];
-  readonly enum?: readonly Node[];
+  readonly enum?: readonly TreeNode[];
   readonly pattern?: string;
   readonly minimum?: number;
   readonly maximum?: number;
@@ -39,7 +39,7 @@ const awkward = [
 const plain = ['a', 'b-1', 'yes', '0777', '1e3', 'null'];
 
 /** Values that the schema of values.schema.json allows; of free-form ones only the empty one. */
-function anyOf(schema: ChartSchema, texts: readonly string[]): fc.Arbitrary<Node> {
+function anyOf(schema: ChartSchema, texts: readonly string[]): fc.Arbitrary<TreeNode> {
   if (schema.enum) return fc.constantFrom(...schema.enum);
   const types = [schema.type ?? []].flat();
   if (types.length === 0) return fc.constant({});
@@ -50,7 +50,7 @@ function anyOfType(
   type: string,
   schema: ChartSchema,
   texts: readonly string[],
-): fc.Arbitrary<Node> {
+): fc.Arbitrary<TreeNode> {
   const { minimum = 0, maximum = 2_147_483_647 } = schema;
   switch (type) {
     case 'boolean':
@@ -96,7 +96,7 @@ function textOf(schema: ChartSchema, texts: readonly string[]): fc.Arbitrary<str
     .filter((text) => text.length <= 40 && fitsText(schema, text));
 }
 
-function objectOf(schema: ChartSchema): fc.Arbitrary<Node> {
+function objectOf(schema: ChartSchema): fc.Arbitrary<TreeNode> {
   const { properties, required = [], additionalProperties, propertyNames } = schema;
   if (properties) {
     const known = Object.entries(properties).filter(
@@ -128,7 +128,7 @@ function describesItsParts(schema: ChartSchema): boolean {
 /** A value of the chart, by its path, and what it may be. */
 interface Choice {
   readonly path: readonly string[];
-  readonly value: fc.Arbitrary<Node>;
+  readonly value: fc.Arbitrary<TreeNode>;
 }
 
 /**
@@ -146,7 +146,7 @@ export async function arbitraryValues(except: readonly string[] = []): Promise<f
       const keys = path.split('.');
       const schema = keys.reduce((at, key) => at.properties?.[key] ?? {}, root);
       const allowed = anyOf(schema, awkward);
-      const shown = example === undefined ? [] : [fc.constant(example as Node)];
+      const shown = example === undefined ? [] : [fc.constant(example as TreeNode)];
       return { path: keys, value: fc.oneof(allowed, ...shown) };
     });
   return fc
@@ -156,7 +156,10 @@ export async function arbitraryValues(except: readonly string[] = []): Promise<f
       return fc
         .tuple(...picked.map(({ value }) => value))
         .map((values) =>
-          picked.reduce<Tree>((tree, { path }, at) => setNode(tree, path, values[at] as Node), {}),
+          picked.reduce<Tree>(
+            (tree, { path }, at) => setNode(tree, path, values[at] as TreeNode),
+            {},
+          ),
         );
     });
 }

@@ -28,7 +28,7 @@ import { services } from '../../src/facts/reads/services.ts';
 import { storageClasses } from '../../src/facts/reads/storage-classes.ts';
 import { vpa } from '../../src/facts/reads/vpa.ts';
 import { webhooks } from '../../src/facts/reads/webhooks.ts';
-import { workload } from '../../src/facts/reads/workload.ts';
+import { currentWorkload } from '../../src/facts/reads/workload.ts';
 import type { Cluster, Fact, ValueOf } from '../../src/facts/reads.ts';
 
 /** What tests name by its key in a facts file. */
@@ -64,7 +64,7 @@ export const reads = {
   storageClasses,
   vpa,
   webhooks,
-  workload,
+  workload: currentWorkload,
 } as const;
 
 export type FactName = keyof typeof reads;

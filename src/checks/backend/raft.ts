@@ -1,7 +1,7 @@
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
-import { workload } from '../../facts/reads/workload.ts';
+import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import type { Check, Remedy, Verdict } from '../types.ts';
@@ -30,7 +30,7 @@ export const raftChecks: readonly Check[] = [
     reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
     applies: (input) => isRaft(input) && input.live !== undefined,
     run: async ({ values: { replicaCount: after }, target }, cluster) => {
-      const live = await cluster.read(workload, 'the live StatefulSet');
+      const live = await cluster.read(currentWorkload, 'the live StatefulSet');
       if (live?.kind !== 'StatefulSet') return pass('There is no StatefulSet yet.');
       const change: MemberChange = { name: live.name, before: live.replicas, after };
       const verdict = judgeChange(change, target);

@@ -3,7 +3,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
-import { workload } from '../../facts/reads/workload.ts';
+import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { serviceNumbersCheck } from '../network/service-numbers.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
@@ -115,7 +115,7 @@ async function checkDryRun(
   const warned = results.flatMap(({ object, warnings }) =>
     warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
   );
-  const live = input.live && (await cluster.hint(workload));
+  const live = input.live && (await cluster.hint(currentWorkload));
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
   const verdicts = [
     ...describeReleaseName(misnamed, input),

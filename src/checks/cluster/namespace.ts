@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
-import { namespace as namespaceObject } from '../../cluster/objects/objects.ts';
+import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../cluster/failures/refusal.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
-import type { workload } from '../../facts/reads/workload.ts';
+import type { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { correctName } from '../../values/target-names.ts';
@@ -20,7 +20,7 @@ import { fail, orElse } from '../verdicts.ts';
 export type DryRunResult = ValueOf<typeof dryRun>[number];
 
 /** Undefined if there is none, or if it could not be read. */
-type LiveWorkload = ValueOf<typeof workload> | undefined;
+type LiveWorkload = ValueOf<typeof currentWorkload> | undefined;
 
 /** Wording of the API server: a warning for a workload, a refusal for a pod. */
 export const podSecurity = /would violate PodSecurity/;

@@ -3,7 +3,7 @@ import { gateways } from '../../facts/reads/gateways.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
-import { getNode, type Node } from '../../values/tree.ts';
+import { getNode, type TreeNode } from '../../values/tree.ts';
 import type { Remedy, Verdict } from '../types.ts';
 import { warn } from '../verdicts.ts';
 import { gkeGatewayController } from './cloud-load-balancers.ts';
@@ -87,7 +87,7 @@ async function findForRoute({ values, target }: CheckInput, cluster: Cluster) {
 
 /** Whether one of the user's rules opens the API to addresses. Only the user knows the right ones. */
 function admitsAddresses({ networkPolicy, server: { apiPort } }: Values): boolean {
-  const isApi = (one: Node) => {
+  const isApi = (one: TreeNode) => {
     const port = getNode(one, ['port']) ?? apiPort;
     const last = getNode(one, ['endPort']) ?? port;
     return port === 'http' || (Number(port) <= apiPort && apiPort <= Number(last));
@@ -95,7 +95,7 @@ function admitsAddresses({ networkPolicy, server: { apiPort } }: Values): boolea
   return networkPolicy.ingress.some(
     ({ from = [], ports = [] }) =>
       (from.length === 0 || from.some((peer) => 'ipBlock' in peer)) &&
-      (ports.length === 0 || (ports as Node[]).some(isApi)),
+      (ports.length === 0 || (ports as TreeNode[]).some(isApi)),
   );
 }
 

@@ -1,5 +1,5 @@
 import type { CheckInput } from '../../facts/check-input.ts';
-import type { Node } from '../../facts/scheduling/nodes.ts';
+import type { NodeFact } from '../../facts/scheduling/nodes.ts';
 import { requestOf, type Unplaced } from '../../facts/scheduling/place.ts';
 import { nodeResources, type PodSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -33,7 +33,7 @@ const steps = { cpu: 0.01, memory: 16 * 2 ** 20, 'ephemeral-storage': 16 * 2 ** 
 export function capacityFixes(
   input: CheckInput,
   unplaced: Unplaced,
-  nodes: readonly Node[],
+  nodes: readonly NodeFact[],
   fits: (change: Change) => boolean,
 ): readonly Remedy[] {
   // A bundled server only gets the room that XERV leaves, so shrink XERV.
@@ -92,7 +92,7 @@ function withFewerReplicas(
 function withSmallerRequests(
   { effective }: CheckInput,
   workload: ScheduledWorkload,
-  nodes: readonly Node[],
+  nodes: readonly NodeFact[],
 ): readonly Attempt[] {
   const now = serverResources(workload).requests;
   if (!effective.resources) return [];
@@ -166,7 +166,7 @@ const withoutNodeAffinity = ({ values }: CheckInput): readonly Attempt[] =>
  * Tolerates taints that an admin set to reserve nodes, never those of nodes that start or shut
  * down.
  */
-const withToleration = ({ values }: CheckInput, nodes: readonly Node[]): readonly Attempt[] =>
+const withToleration = ({ values }: CheckInput, nodes: readonly NodeFact[]): readonly Attempt[] =>
   nodes
     .filter(({ taints }) => taints.every(isForWorkloads))
     .flatMap(({ taints }) => taints)

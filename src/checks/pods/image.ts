@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
 import type { Cluster } from '../../facts/reads.ts';
-import { mayRunOn, type Node } from '../../facts/scheduling/nodes.ts';
+import { mayRunOn, type NodeFact } from '../../facts/scheduling/nodes.ts';
 import type { PodSpec } from '../../facts/scheduling/pods.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { cmd } from '../../shell/command.ts';
@@ -126,9 +126,12 @@ async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<
 }
 
 /** Whether the pods' own rules would keep them off their nodes if these ran Windows. */
-function avoidsWindows(pod: PodSpec, seen: readonly Node[]): boolean {
+function avoidsWindows(pod: PodSpec, seen: readonly NodeFact[]): boolean {
   const usable = seen.filter((node) => mayRunOn(node, pod));
-  const asWindows = (node: Node) => ({ ...node, labels: { ...node.labels, [osLabel]: 'windows' } });
+  const asWindows = (node: NodeFact) => ({
+    ...node,
+    labels: { ...node.labels, [osLabel]: 'windows' },
+  });
   return usable.length > 0 && !usable.some((node) => mayRunOn(asWindows(node), pod));
 }
 

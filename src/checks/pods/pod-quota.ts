@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
-import { workload } from '../../facts/reads/workload.ts';
+import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import type { Container } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
@@ -117,7 +117,7 @@ async function runningPods(
   cluster: Cluster,
 ) {
   const [main, found] = live
-    ? await Promise.all([cluster.hint(workload), cluster.hint(nodes)])
+    ? await Promise.all([cluster.hint(currentWorkload), cluster.hint(nodes)])
     : [];
   if (!main) return { pods: [], requests: {} };
   const pods = workloads.map((one) => ({

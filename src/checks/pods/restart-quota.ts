@@ -4,7 +4,7 @@ import type { Pod } from '../../cluster/objects/objects.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import type { Cluster } from '../../facts/reads.ts';
-import { podSpec } from '../../facts/scheduling/pods.ts';
+import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { amountForPods, type Quota, shortagesOf, shortageText } from '../shared/quotas.ts';
 import { workloadsWithDefaults } from '../shared/workloads.ts';
@@ -71,7 +71,7 @@ async function readPods({ object, pods }: Restarting, cluster: Cluster): Promise
   if (!own || !estimated) return [];
   const running = pods
     .filter(({ status }) => status.phase !== 'Failed' && status.phase !== 'Succeeded')
-    .flatMap(({ spec }) => z.safeParse(podSpec, spec).data ?? []);
+    .flatMap(({ spec }) => z.safeParse(schedulingSpec, spec).data ?? []);
   const containers = estimated.pod.containers.flatMap((container) =>
     own.pod.containers.some(({ name }) => name === container.name)
       ? container

@@ -14,7 +14,7 @@ import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.t
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
-import { workload as liveWorkload } from '../../facts/reads/workload.ts';
+import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
@@ -93,7 +93,7 @@ async function fix(
   cluster: Cluster,
 ): Promise<readonly Remedy[]> {
   if (!live) return [];
-  const [set, found] = await awaitAll([cluster.hint(liveWorkload), cluster.hint(claims)]);
+  const [set, found] = await awaitAll([cluster.hint(currentWorkload), cluster.hint(claims)]);
   const back = (path: Path, value: unknown): Remedy[] => [
     {
       text: `Leave it at ${value === undefined ? 'the default' : value}.`,

@@ -3,7 +3,7 @@ import { typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { isSecretName, maskNode } from '../../values/mask.ts';
-import type { Node } from '../../values/tree.ts';
+import type { TreeNode } from '../../values/tree.ts';
 import type { Check, Verdict } from '../types.ts';
 import { fail, pass, warn } from '../verdicts.ts';
 
@@ -74,7 +74,7 @@ function describeManualChange({ object, path, by, release, live }: ManualChange)
   const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
   const show = (value: unknown) => {
     if (value === undefined) return 'not set';
-    const masked = maskField(path, value as Node);
+    const masked = maskField(path, value as TreeNode);
     return typeof masked === 'string' ? masked : JSON.stringify(masked);
   };
   const who = by.length > 0 ? ` (set by ${by.join(', ')})` : '';
@@ -82,7 +82,7 @@ function describeManualChange({ object, path, by, release, live }: ManualChange)
 }
 
 /** The value of a field, masked if it may be a secret. */
-export function maskField(path: string, value: Node): Node {
+export function maskField(path: string, value: TreeNode): TreeNode {
   const entries = [...path.matchAll(/\[([^\]]+)\]/g)].map(([, name = '']) => name);
   return entries.some(isSecretName) ? secretMask : maskNode(value, /([\w-]+)$/.exec(path)?.[1]);
 }

@@ -1,6 +1,6 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { autoscalers } from '../../facts/reads/autoscalers.ts';
-import { workload } from '../../facts/reads/workload.ts';
+import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -42,7 +42,7 @@ export const otherScalerChecks: readonly Check[] = [
       live !== undefined && scalerOf(values) !== undefined && !wasScaled(live),
     run: async (input, cluster) => {
       const { values, target } = input;
-      const live = await cluster.read(workload, 'the live workload');
+      const live = await cluster.read(currentWorkload, 'the live workload');
       if (!live || live.replicas <= 1) return pass('There is no more than one replica.');
       // Another tool applies the release without our steps around helm.
       if (!(await otherOwner(input, cluster)))

@@ -3,7 +3,7 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
 import { connectionError } from '../failures/connection-error.ts';
 import { cannotImpersonate } from '../failures/failure-problem.ts';
-import { configMap, namespace as namespaceObject } from '../objects/objects.ts';
+import { configMap, namespaceObject } from '../objects/objects.ts';
 import type { ApiFailure, ClusterAccess, ReadApi } from '../types.ts';
 
 /** A cluster's identity, independent of its context names. */

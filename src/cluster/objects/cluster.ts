@@ -11,7 +11,7 @@ import {
   text,
 } from './parts.ts';
 
-export const namespace = z.looseObject({
+export const namespaceObject = z.looseObject({
   metadata: objectMetadata,
   /** Active or Terminating. */
   status: z._default(z.looseObject({ phase: text, conditions: listOf(condition) }), {

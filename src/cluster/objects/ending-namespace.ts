@@ -4,7 +4,7 @@ import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
 import { describeHeld, findHeldObjects } from './finalizers.ts';
 import { ownerOf, whereToEdit } from './object-owner.ts';
-import { apiService, namespace as namespaceObject } from './objects.ts';
+import { apiService, namespaceObject } from './objects.ts';
 
 /** What blocks the deletion of a namespace, each with its fix. */
 export async function findNamespaceHolders(

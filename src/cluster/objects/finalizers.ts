@@ -3,7 +3,7 @@ import type { Problem } from '../../base/errors.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
-import { namespace as namespaceObject } from './objects.ts';
+import { namespaceObject } from './objects.ts';
 
 /** An object that finalizers keep from being deleted. */
 interface HeldObject {

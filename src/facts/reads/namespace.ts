@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
-import { namespace as namespaceObject } from '../../cluster/objects/objects.ts';
+import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { defineRead, unwrapOptional } from '../reads.ts';
 import { labels, names } from './common-schemas.ts';

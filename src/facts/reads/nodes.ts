@@ -8,9 +8,9 @@ import { bundledServerOf } from '../../values/bundled-server.ts';
 import type { ReadScope } from '../read-scope.ts';
 import { defineRead, type ReadContext, unwrap } from '../reads.ts';
 import { type OurPods, repelledBy, repelledByOwn } from '../scheduling/anti-affinity.ts';
-import { mayRunOn, type Node, type NodeResources, nodeFact } from '../scheduling/nodes.ts';
+import { mayRunOn, type NodeFact, type NodeResources, nodeFact } from '../scheduling/nodes.ts';
 import { placePods } from '../scheduling/place.ts';
-import { amountsOf, nodeResources, podSpec, sumOf } from '../scheduling/pods.ts';
+import { amountsOf, nodeResources, schedulingSpec, sumOf } from '../scheduling/pods.ts';
 import type { ScheduledWorkload } from '../scheduling/workloads.ts';
 import { claims, placesByClaim } from './claims.ts';
 import { readNamespaceMetadata } from './namespace.ts';
@@ -37,7 +37,7 @@ const parallelNodes = 10;
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 
-const podObject = z.object({ metadata: objectMetadata, spec: podSpec });
+const podObject = z.object({ metadata: objectMetadata, spec: schedulingSpec });
 type Pod = z.infer<typeof podObject>;
 
 /**
@@ -59,9 +59,9 @@ export const nodes = defineRead({
       readNodePage(api, nodeObject),
     ]);
     const our = { ...subject, namespaceLabels: namespace.ok ? namespace.value.labels : {} };
-    const isCandidate = (node: Node) =>
+    const isCandidate = (node: NodeFact) =>
       node.ready && !node.unschedulable && subject.workloads.some(({ pod }) => mayRunOn(node, pod));
-    const seen: Node[] = [];
+    const seen: NodeFact[] = [];
     let token: string | undefined;
     let total = 0;
     let isDone = false;
@@ -111,7 +111,7 @@ const withSurge = (workload: ScheduledWorkload, isWhole: boolean): ScheduledWork
 });
 
 /** Puts nodes with our own pods first, then alternates between the zones. */
-function interleaveZones(nodes: readonly Node[]): readonly Node[] {
+function interleaveZones(nodes: readonly NodeFact[]): readonly NodeFact[] {
   const counts = new Map<string, number>();
   const ranked = nodes.map((node) => {
     const zone = node.labels[zoneLabel] ?? '';
@@ -125,7 +125,7 @@ function interleaveZones(nodes: readonly Node[]): readonly Node[] {
 function toNode(
   { metadata, spec, status }: NodeObject,
   ownPods: ReadonlyMap<string, readonly string[]>,
-): Node {
+): NodeFact {
   const allocatable = amountsOf(status.allocatable);
   const { cpu = 0, memory = 0, pods = 0, 'ephemeral-storage': disk = 0 } = allocatable;
   return {
@@ -158,7 +158,7 @@ async function findOwnPods({ api, subject }: ReadContext) {
 }
 
 /** Adds the free room to a node. Returns it unchanged if the user may not list its pods. */
-async function withRoom(api: ReadApi, node: Node, our: ReadScope & OurPods): Promise<Node> {
+async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods): Promise<NodeFact> {
   const fields = `spec.nodeName=${node.name},${notEnded}`;
   // With resourceVersion=0 the API server answers from its cache.
   const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;

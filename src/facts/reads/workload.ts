@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
-import { workload as liveWorkload, type Workload } from '../../cluster/objects/objects.ts';
+import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { defineRead, unwrapOptional } from '../reads.ts';
 import { names } from './common-schemas.ts';
 
@@ -24,7 +24,7 @@ const schema = z.nullable(
 );
 
 /** Reads the StatefulSet or Deployment with our name, even if another tool created it. */
-export const workload = defineRead({
+export const currentWorkload = defineRead({
   name: 'workload',
   words: 'the live workload',
   schema,
@@ -32,8 +32,8 @@ export const workload = defineRead({
     const { namespace, fullname } = subject;
     const name = encodeURIComponent(fullname);
     const [set, deployment] = await Promise.all([
-      api.get(`${paths.statefulSets(namespace)}/${name}`, liveWorkload),
-      api.get(`${paths.deployments(namespace)}/${name}`, liveWorkload),
+      api.get(`${paths.statefulSets(namespace)}/${name}`, workload),
+      api.get(`${paths.deployments(namespace)}/${name}`, workload),
     ]);
     const statefulSet = unwrapOptional(set);
     if (statefulSet) return toWorkload('StatefulSet', statefulSet);

@@ -1,5 +1,5 @@
 import { selects } from '../reads/selectors.ts';
-import type { Node } from './nodes.ts';
+import type { NodeFact } from './nodes.ts';
 import type { Labels, PodSpec, PodTerm } from './pods.ts';
 import type { ScheduledWorkload } from './workloads.ts';
 
@@ -20,7 +20,7 @@ interface RunningPod {
   readonly spec: Pick<PodSpec, 'antiAffinity'>;
 }
 
-type Repelling = NonNullable<Node['repelling']>;
+type Repelling = NonNullable<NodeFact['repelling']>;
 
 /** Finds required anti-affinity between a pod of others and ours, in either direction. */
 export function repelledBy(pod: RunningPod, our: OurPods): Repelling {

@@ -43,10 +43,10 @@ export const nodeFact = z.strictObject({
   /** Running pods of our release, because of their own required anti-affinity. */
   ownRepelling: repelling,
 });
-export type Node = z.infer<typeof nodeFact>;
-export type Taint = Node['taints'][number];
+export type NodeFact = z.infer<typeof nodeFact>;
+export type Taint = NodeFact['taints'][number];
 
-type NodeIdentity = Pick<Node, 'name' | 'labels' | 'taints'>;
+type NodeIdentity = Pick<NodeFact, 'name' | 'labels' | 'taints'>;
 
 /** True if the node's taints, labels and name allow the pod. */
 export const mayRunOn = (node: NodeIdentity, pod: PodSpec): boolean =>
@@ -54,7 +54,7 @@ export const mayRunOn = (node: NodeIdentity, pod: PodSpec): boolean =>
 
 /** The first taint that the pod does not tolerate. */
 export const untolerated = (
-  { taints }: Pick<Node, 'taints'>,
+  { taints }: Pick<NodeFact, 'taints'>,
   { tolerations }: PodSpec,
 ): Taint | undefined =>
   taints.find(
@@ -72,7 +72,7 @@ function tolerates({ key, operator, value, effect }: Toleration, taint: Taint): 
 
 /** True if the node matches the pod's nodeSelector and required node affinity. */
 export const hasRequiredLabels = (
-  node: Pick<Node, 'name' | 'labels'>,
+  node: Pick<NodeFact, 'name' | 'labels'>,
   { nodeSelector, nodeTerms }: PodSpec,
 ): boolean =>
   Object.entries(nodeSelector).every(([key, value]) => node.labels[key] === value) &&
@@ -81,7 +81,7 @@ export const hasRequiredLabels = (
 /** An empty term matches no node. */
 const meetsTerm = (
   { matchExpressions, matchFields }: NodeTerm,
-  { name, labels }: Pick<Node, 'name' | 'labels'>,
+  { name, labels }: Pick<NodeFact, 'name' | 'labels'>,
 ): boolean =>
   matchExpressions.length + matchFields.length > 0 &&
   matchExpressions.every((expression) => meetsExpression(expression, labels)) &&

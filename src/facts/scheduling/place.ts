@@ -1,6 +1,6 @@
 import { selects } from '../reads/selectors.ts';
 import { zoneKey } from '../reads/topology-terms.ts';
-import { hasRequiredLabels, type Node, type NodeResources, untolerated } from './nodes.ts';
+import { hasRequiredLabels, type NodeFact, type NodeResources, untolerated } from './nodes.ts';
 import { nodeResources, type PodTerm, sumOf } from './pods.ts';
 import type { ScheduledWorkload } from './workloads.ts';
 
@@ -33,7 +33,7 @@ export interface Unplaced {
 }
 
 interface NodeState {
-  readonly node: Node;
+  readonly node: NodeFact;
   readonly free: NodeResources;
   /** Number of our pods on the node, by workload. */
   readonly pods: Map<ScheduledWorkload, number>;
@@ -61,7 +61,7 @@ const epsilon = 1e-9;
  */
 export function placePods(
   workloads: readonly ScheduledWorkload[],
-  nodes: readonly Node[],
+  nodes: readonly NodeFact[],
   { volumes = new Map(), ownPods = 'leave', unseenNodes = 'full' }: PlaceOptions = {},
 ): Unplaced | undefined {
   const [main] = workloads;
@@ -122,7 +122,7 @@ function reasonsAgainst(
 
 const blockedLabelsOf = (
   { name }: ScheduledWorkload,
-  nodes: readonly Node[],
+  nodes: readonly NodeFact[],
   ownPods: PlaceOptions['ownPods'],
 ): PodToPlace['blockedLabels'] =>
   nodes.flatMap((node) =>
@@ -134,7 +134,7 @@ const blockedLabelsOf = (
 
 /** Pods on the node whose anti-affinity keeps new pods of ours away. */
 export const repellingPods = (
-  { repelling = [], ownRepelling = [] }: Node,
+  { repelling = [], ownRepelling = [] }: NodeFact,
   ownPods: PlaceOptions['ownPods'] = 'leave',
 ) => (ownPods === 'stay' ? [...repelling, ...ownRepelling] : repelling);
 
@@ -142,7 +142,7 @@ export const repellingPods = (
  * Whether the node is where the volume can be mounted. Its zone has a label of Kubernetes and one of the
  * volume's driver, and they may differ: AKS without zones has `0` and an empty one.
  */
-export const canUse = ({ labels }: Node, { zones, hosts }: VolumeTopology): boolean =>
+export const canUse = ({ labels }: NodeFact, { zones, hosts }: VolumeTopology): boolean =>
   (zones.length === 0 ||
     Object.entries(labels).some(([key, value]) => zoneKey.test(key) && zones.includes(value))) &&
   (hosts.length === 0 || hosts.includes(labels[hostLabel] ?? ''));
@@ -155,7 +155,7 @@ const choicesOf = (volumes: readonly VolumeTopology[]): number =>
 /** The nodes of the same topology domain: those with the same value of the label. */
 const inSameDomain = (
   states: readonly NodeState[],
-  { labels }: Node,
+  { labels }: NodeFact,
   key: string,
 ): readonly NodeState[] =>
   labels[key] === undefined ? [] : states.filter(({ node }) => node.labels[key] === labels[key]);

@@ -130,7 +130,7 @@ const rawPodSpec = z.object({
 });
 type RawPodSpec = z.infer<typeof rawPodSpec>;
 
-export const podSpec = z.pipe(rawPodSpec, z.transform(readPodSpec));
+export const schedulingSpec = z.pipe(rawPodSpec, z.transform(readPodSpec));
 
 function readPodSpec(spec: RawPodSpec): PodSpec {
   const { containers, initContainers, affinity } = spec;

@@ -10,7 +10,7 @@ import type { Workload } from '../../cluster/objects/objects.ts';
 import { optionalNumber, text } from '../../cluster/objects/parts.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { type Labels, type PodSpec, podSpec } from './pods.ts';
+import { type Labels, type PodSpec, schedulingSpec } from './pods.ts';
 
 /** A Deployment or StatefulSet, as far as it decides where pods run. All its pods are alike. */
 export interface ScheduledWorkload {
@@ -52,7 +52,7 @@ export function scheduledWorkloads(
 ): readonly ScheduledWorkload[] {
   const scalers = objects.flatMap((object) => z.safeParse(scaler, object).data?.spec ?? []);
   return allWorkloadsOf(objects).flatMap((one) => {
-    const pod = z.safeParse(podSpec, one.object.spec.template?.spec).data;
+    const pod = z.safeParse(schedulingSpec, one.object.spec.template?.spec).data;
     const scaled = scalers.find(({ scaleTargetRef }) => scaleTargetRef.name === one.name);
     return pod ? [toScheduled(one, pod, scaled)] : [];
   });

@@ -1,5 +1,5 @@
 import { parseQuantity } from '../../values/quantity.ts';
-import { getNode, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { getNode, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Sets the wanted fields in a live object, for when the API server gives no dry run. */
 export function applyLocally(live: Tree, { stringData, ...wanted }: Tree): Tree {
@@ -10,7 +10,7 @@ export function applyLocally(live: Tree, { stringData, ...wanted }: Tree): Tree 
   return merge(merge(live, wanted), { data: Object.fromEntries(encoded) }) as Tree;
 }
 
-function merge(live: Node | undefined, wanted: Node): Node | undefined {
+function merge(live: TreeNode | undefined, wanted: TreeNode): TreeNode | undefined {
   // The server leaves out most fields that are false, 0 or empty.
   if (hasValue(live, wanted) || (live === undefined && !wanted)) return live;
   if (isTree(live) && isTree(wanted)) {
@@ -18,7 +18,7 @@ function merge(live: Node | undefined, wanted: Node): Node | undefined {
     return { ...live, ...Object.fromEntries(merged.filter(([, node]) => node !== undefined)) };
   }
   if (!isList(live) || !isList(wanted) || !wanted.every(nameOf)) return wanted;
-  const find = (list: readonly Node[], item: Node) =>
+  const find = (list: readonly TreeNode[], item: TreeNode) =>
     list.find((one) => nameOf(one) === nameOf(item));
   return [
     ...live.map((item) => merge(item, find(wanted, item) ?? item) ?? item),
@@ -26,10 +26,10 @@ function merge(live: Node | undefined, wanted: Node): Node | undefined {
   ];
 }
 
-const nameOf = (item: Node) => getNode(item, ['name']) ?? getNode(item, ['metadata', 'name']);
+const nameOf = (item: TreeNode) => getNode(item, ['name']) ?? getNode(item, ['metadata', 'name']);
 
 /** Whether a live field still has the value that it was given. The server adds defaults. */
-export function hasValue(live: Node | undefined, given: Node | undefined): boolean {
+export function hasValue(live: TreeNode | undefined, given: TreeNode | undefined): boolean {
   if (isEmpty(given) || isEmpty(live)) return isEmpty(given) && isEmpty(live);
   if (isTree(given))
     return isTree(live) && Object.entries(given).every(([key, one]) => hasValue(live[key], one));
@@ -44,7 +44,7 @@ export function hasValue(live: Node | undefined, given: Node | undefined): boole
 }
 
 /** The server leaves out empty fields. */
-const isEmpty = (node: Node | undefined): node is undefined | null =>
+const isEmpty = (node: TreeNode | undefined): node is undefined | null =>
   node === undefined ||
   node === null ||
   (typeof node === 'object' && Object.keys(node).length === 0);

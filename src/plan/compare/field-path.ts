@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { managedObject } from '../../cluster/objects/objects.ts';
-import { getChild, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { identities } from './fields.ts';
 
 /** A segment of a path in a plan: a key, or the name of a list entry. */
@@ -14,8 +14,8 @@ export function segmentsOf(path: string): readonly Segment[] {
 }
 
 /** Reads the field of an object; undefined if it has none. */
-export function readField(object: Tree, path: string): Node | undefined {
-  return segmentsOf(path).reduce<Node | undefined>((node, segment) => {
+export function readField(object: Tree, path: string): TreeNode | undefined {
+  return segmentsOf(path).reduce<TreeNode | undefined>((node, segment) => {
     if ('key' in segment) return getChild(node, segment.key);
     if (!isList(node)) return undefined;
     return node.find(

@@ -1,7 +1,7 @@
 import { secretMask } from '../../base/url-credentials.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { isSecretName, maskNode } from '../../values/mask.ts';
-import { areEqual, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { areEqual, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */
 const serverFields: ReadonlySet<string> = new Set([
@@ -65,13 +65,13 @@ function isPublic(at: string, key: string): boolean {
   return at.startsWith('metadata') || key === 'metadata';
 }
 
-function isSecretText(key: string, ...nodes: readonly (Node | undefined)[]): boolean {
+function isSecretText(key: string, ...nodes: readonly (TreeNode | undefined)[]): boolean {
   return isSecretName(key) && nodes.some((node) => typeof node === 'string');
 }
 
 function compareNodes(
-  before: Node | undefined,
-  after: Node | undefined,
+  before: TreeNode | undefined,
+  after: TreeNode | undefined,
   path: string,
   secret: boolean,
 ): FieldChange[] {
@@ -84,8 +84,8 @@ function compareNodes(
     if (changes.length > 0) return changes;
     return [{ kind: 'changed', path, before: 'one order', after: 'another order' }];
   }
-  const show = (node: Node) => (secret ? secretMask : maskNode(node, lastKey(path)));
-  if (before === undefined) return [{ kind: 'added', path, after: show(after as Node) }];
+  const show = (node: TreeNode) => (secret ? secretMask : maskNode(node, lastKey(path)));
+  if (before === undefined) return [{ kind: 'added', path, after: show(after as TreeNode) }];
   if (after === undefined) return [{ kind: 'removed', path, before: show(before) }];
   return [{ kind: 'changed', path, before: show(before), after: show(after) }];
 }
@@ -94,12 +94,12 @@ function compareNodes(
 const mergeKeys = ['name', 'containerPort', 'port', 'mountPath', 'topologyKey', 'type', 'ip'];
 
 /** Objects in a list, such as claim templates, have their name in `metadata`. */
-export const identities: readonly ((item: Tree) => Node | undefined)[] = [
+export const identities: readonly ((item: Tree) => TreeNode | undefined)[] = [
   ...mergeKeys.map((key) => (item: Tree) => item[key]),
   ({ metadata }) => (isTree(metadata) ? metadata.name : undefined),
 ];
 
-function identityOf(items: readonly Node[]): ((item: Node) => string) | undefined {
+function identityOf(items: readonly TreeNode[]): ((item: TreeNode) => string) | undefined {
   const trees = items.filter(isTree);
   if (trees.length < items.length) return undefined;
   const read = identities.find((one) =>
@@ -109,9 +109,9 @@ function identityOf(items: readonly Node[]): ((item: Node) => string) | undefine
 }
 
 function compareLists(
-  before: readonly Node[],
-  after: readonly Node[],
-  identity: (item: Node) => string,
+  before: readonly TreeNode[],
+  after: readonly TreeNode[],
+  identity: (item: TreeNode) => string,
   path: string,
   secret: boolean,
 ): FieldChange[] {

@@ -6,7 +6,14 @@ import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { ordinalOfPod, readWorkloadPods } from '../../release/pods/running-pods.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
-import { areEqual, deleteNode, getNode, isTree, type Node, type Tree } from '../../values/tree.ts';
+import {
+  areEqual,
+  deleteNode,
+  getNode,
+  isTree,
+  type Tree,
+  type TreeNode,
+} from '../../values/tree.ts';
 import { type ObjectsInput, objectAfter } from './objects.ts';
 
 /** What a change does to one workload and to the pods that it has now. */
@@ -120,7 +127,7 @@ async function readTemplate(
   { metadata: { labels, ownerReferences } }: Pod,
   workload: Tree | undefined,
   signal: AbortSignal | undefined,
-): Promise<Node | undefined> {
+): Promise<TreeNode | undefined> {
   const newest = getNode(workload, templatePath);
   const revision = labels['controller-revision-hash'];
   if (revision && revision === getNode(workload, ['status', 'updateRevision'])) return newest;
@@ -133,7 +140,7 @@ async function readTemplate(
 }
 
 /** Without what controllers add to their copy of a template. */
-function comparable(template: Node | undefined): Node | undefined {
+function comparable(template: TreeNode | undefined): TreeNode | undefined {
   if (!isTree(template)) return undefined;
   const added = [
     ['$patch'],

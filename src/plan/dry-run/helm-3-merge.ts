@@ -1,4 +1,4 @@
-import { isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /**
  * Builds a merge patch (RFC 7386) that has the effect of helm 3's three-way merge, closely enough
@@ -9,8 +9,8 @@ import { isList, isTree, type Node, type Tree } from '../../values/tree.ts';
 export function mergePatchOf(former: Tree, wanted: Tree): Tree {
   const gone = Object.keys(former).filter((key) => !Object.hasOwn(wanted, key));
   return Object.fromEntries([
-    ...gone.map((key): [string, Node] => [key, null]),
-    ...Object.entries(wanted).map(([key, node]): [string, Node] => {
+    ...gone.map((key): [string, TreeNode] => [key, null]),
+    ...Object.entries(wanted).map(([key, node]): [string, TreeNode] => {
       const before = former[key];
       return [key, isTree(node) && isTree(before) ? mergePatchOf(before, node) : node];
     }),
@@ -24,20 +24,20 @@ export function mergePatchOf(former: Tree, wanted: Tree): Tree {
  */
 export function dropRemoved(stored: Tree, former: Tree, wanted: Tree): Tree {
   return Object.fromEntries(
-    Object.entries(stored).flatMap(([key, node]): [string, Node][] => {
+    Object.entries(stored).flatMap(([key, node]): [string, TreeNode][] => {
       if (!Object.hasOwn(former, key)) return [[key, node]];
       if (!Object.hasOwn(wanted, key)) return [];
-      return [[key, dropFrom(node, former[key] as Node, wanted[key] as Node)]];
+      return [[key, dropFrom(node, former[key] as TreeNode, wanted[key] as TreeNode)]];
     }),
   );
 }
 
-function dropFrom(stored: Node, former: Node, wanted: Node): Node {
+function dropFrom(stored: TreeNode, former: TreeNode, wanted: TreeNode): TreeNode {
   if (isTree(stored) && isTree(former) && isTree(wanted))
     return dropRemoved(stored, former, wanted);
   if (!isList(stored) || !isList(former) || !isList(wanted)) return stored;
   const [was, is] = [former, wanted].map((list) => new Map(list.map((one) => [nameOf(one), one])));
-  return stored.flatMap((item): Node[] => {
+  return stored.flatMap((item): TreeNode[] => {
     const name = nameOf(item);
     const old = was?.get(name);
     const now = is?.get(name);
@@ -46,6 +46,6 @@ function dropFrom(stored: Node, former: Node, wanted: Node): Node {
   });
 }
 
-function nameOf(node: Node): string | undefined {
+function nameOf(node: TreeNode): string | undefined {
   return isTree(node) && typeof node.name === 'string' ? node.name : undefined;
 }

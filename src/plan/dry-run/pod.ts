@@ -1,6 +1,6 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
-import { getNode, isList, isTree, type Node, type Tree } from '../../values/tree.ts';
+import { getNode, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 const podTemplates: Readonly<Record<string, readonly string[]>> = {
   StatefulSet: ['spec', 'template'],
@@ -38,9 +38,9 @@ export function podOfTemplate(
   const metadata = isTree(template.metadata) ? template.metadata : {};
   const { name } = object.metadata;
   const claims = getNode(object, ['spec', 'volumeClaimTemplates']);
-  const volumes: Node[] = [
+  const volumes: TreeNode[] = [
     ...(isList(template.spec.volumes) ? template.spec.volumes : []),
-    ...(isList(claims) ? claims : []).flatMap((claim): Node[] => {
+    ...(isList(claims) ? claims : []).flatMap((claim): TreeNode[] => {
       const claimed = getNode(claim, ['metadata', 'name']);
       if (typeof claimed !== 'string') return [];
       return [{ name: claimed, persistentVolumeClaim: { claimName: claimName(claimed, name, 0) } }];

@@ -3,7 +3,7 @@ import { fieldManager } from '../../apply/field-manager.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
-import { getNode, isList, type Node, setNode, type Tree } from '../../values/tree.ts';
+import { getNode, isList, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { classify } from './classify.ts';
 
 /**
@@ -92,9 +92,9 @@ function withReplaceable(set: Tree, other: Tree): Tree {
 
 const sizePath = ['spec', 'resources', 'requests', 'storage'];
 
-const nameOf = (template: Node) => getNode(template, ['metadata', 'name']);
+const nameOf = (template: TreeNode) => getNode(template, ['metadata', 'name']);
 
-function templatesOf(set: Tree): ReadonlyMap<Node | undefined, Node> {
+function templatesOf(set: Tree): ReadonlyMap<TreeNode | undefined, TreeNode> {
   const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
   return new Map((isList(templates) ? templates : []).map((one) => [nameOf(one), one]));
 }

@@ -6,7 +6,7 @@ import { managedObject } from '../../cluster/objects/objects.ts';
 import type { HelmReader } from '../../cluster/types.ts';
 import type { Chart } from '../../release/types.ts';
 import { maskNode } from '../../values/mask.ts';
-import { isTree, type Node, type Tree } from '../../values/tree.ts';
+import { isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { plannable } from '../compare/fields.ts';
 import type { LiveObject } from '../compare/objects.ts';
 import type { Fingerprint } from './schema.ts';
@@ -35,7 +35,7 @@ export function fingerprintOf(live: LiveObject | undefined): Fingerprint | null 
     ...(typeof generation === 'number' ? { generation } : {}),
     ...(object.status === undefined
       ? {}
-      : { content: digestOf(JSON.stringify(sorted(maskNode(plannable(object) as Node)))) }),
+      : { content: digestOf(JSON.stringify(sorted(maskNode(plannable(object) as TreeNode)))) }),
   };
 }
 
@@ -72,7 +72,7 @@ export function lastChange(object: Tree, since: string): string | undefined {
 }
 
 /** Sorts all keys, so that equal trees have equal text. */
-function sorted(node: Node): Node {
+function sorted(node: TreeNode): TreeNode {
   if (Array.isArray(node)) return node.map(sorted);
   if (!isTree(node)) return node;
   const entries = Object.entries(node).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));

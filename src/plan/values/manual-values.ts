@@ -13,9 +13,9 @@ import {
   hasNode,
   isList,
   leaves,
-  type Node,
   setNode,
   type Tree,
+  type TreeNode,
 } from '../../values/tree.ts';
 import { segmentsOf } from '../compare/field-path.ts';
 
@@ -26,7 +26,7 @@ import { segmentsOf } from '../compare/field-path.ts';
 export function valuesToKeep(changes: readonly ManualChange[], effective: Tree): Tree {
   // A password does not belong in values.
   const plain = changes.filter(({ path, live = null }) =>
-    areEqual(maskField(path, live as Node), live as Node),
+    areEqual(maskField(path, live as TreeNode), live as TreeNode),
   );
   return plain.reduce<Tree>(
     (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept)) ?? {}),
@@ -73,7 +73,7 @@ function valuesFor({ object, path, live = null }: ManualChange, effective: Tree)
 }
 
 /** A bundled server has values only for its image and its resources. */
-function valuesForServer(server: ServerName, path: string, live: Node): Tree | undefined {
+function valuesForServer(server: ServerName, path: string, live: TreeNode): Tree | undefined {
   const [, field = ''] = path.split(`.containers[${server}].`);
   return /^(?:image|resources(?:\.[\w-]+)*)$/.test(field)
     ? setNode({}, bundledPath(server, ...field.split('.')), live)
@@ -81,7 +81,7 @@ function valuesForServer(server: ServerName, path: string, live: Node): Tree | u
 }
 
 /** @param live the value, or the whole entry of the list `env`; null if it was removed */
-function valuesForVariable(name: string, live: Node, effective: Tree): Tree | undefined {
+function valuesForVariable(name: string, live: TreeNode, effective: Tree): Tree | undefined {
   const value = typeof live === 'string' ? live : getNode(live, ['value']);
   const managed = managedVariables(typedValues(effective));
   const setting = managed.find((one) => one.name === name)?.setting;

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { type Difference, diffTrees } from '../../values/diff.ts';
 import { type Layers, type Origin, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
-import { areEqual, deleteNode, type Node, setNode, type Tree } from '../../values/tree.ts';
+import { areEqual, deleteNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { renderDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 
@@ -27,7 +27,7 @@ export async function findNoEffect(
 ): Promise<readonly string[]> {
   const before = (draft.live?.values ?? draft.chartDefaults) as Tree;
   const candidates = findCandidates(draft.layers, diffTrees(before, draft.values));
-  const wanted = objects as unknown as Node;
+  const wanted = objects as unknown as TreeNode;
   const hasNone = async ({ change: { path, ...change } }: Candidate) => {
     const values =
       change.kind === 'added'
@@ -35,7 +35,7 @@ export async function findNoEffect(
         : setNode(draft.values, path, change.before);
     try {
       const rendered = await renderDraft({ ...draft, values }, context.signal);
-      return areEqual(rendered.objects as unknown as Node, wanted);
+      return areEqual(rendered.objects as unknown as TreeNode, wanted);
     } catch {
       // The chart refuses the values without this change, so the change has an effect.
       return false;

@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { useContextNamespace } from '../../checks/cluster/namespace.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { namespace as namespaceObject } from '../../cluster/objects/objects.ts';
+import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import type { NamespaceState } from '../../facts/check-input.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';

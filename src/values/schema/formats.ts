@@ -54,7 +54,7 @@ export const accessMode = z.enum([
 ]);
 
 /** The name of a StorageClass; `""` means the cluster's default, `-` none. */
-export const storageClass = z.string().check(z.regex(/^(-|[a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$/));
+export const storageClassName = z.string().check(z.regex(/^(-|[a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$/));
 
 /**
  * A duration in the format of Istio and Linkerd, such as `1m30s`; the empty string means "not set".

@@ -5,20 +5,20 @@ import { cluster, common } from './common.ts';
 import { dispatch } from './dispatch.ts';
 import { extra } from './extra.ts';
 import { ingress } from './ingress.ts';
-import { keda } from './keda.ts';
+import { kedaSettings } from './keda.ts';
 import { metrics } from './metrics.ts';
 import { monitoring } from './monitoring.ts';
 import { networkPolicy } from './network-policy.ts';
 import { probes } from './probes.ts';
 import { disruption, scheduling } from './scheduling.ts';
 import { security } from './security.ts';
-import { executor, pipeline, server } from './server.ts';
-import { service } from './service.ts';
+import { executor, pipeline, serverSettings } from './server.ts';
+import { serviceSettings } from './service.ts';
 import { serviceMesh } from './service-mesh.ts';
 import { persistence, storage } from './storage.ts';
 import { tests } from './tests.ts';
-import { vpa } from './vpa.ts';
-import { resources, workload } from './workload.ts';
+import { vpaSettings } from './vpa.ts';
+import { resources, workloadSettings } from './workload.ts';
 
 export { backends } from './dispatch.ts';
 export { type Documentation, documentation } from './documented.ts';
@@ -28,23 +28,23 @@ export { otherKey } from './other-keys.ts';
 export const groups = [
   { title: 'Common', shape: common },
   { title: 'Dispatch backend', shape: dispatch },
-  { title: 'Server', shape: server },
+  { title: 'Server', shape: serverSettings },
   { title: 'API key', shape: auth },
   { title: 'Pipeline', shape: pipeline },
   { title: 'Concurrency and performance', shape: executor },
   { title: 'Storage (raft backend)', shape: storage },
   { title: 'Persistence (other backends)', shape: persistence },
   { title: 'Resources', shape: resources },
-  { title: 'Service', shape: service },
+  { title: 'Service', shape: serviceSettings },
   { title: 'Ingress and Gateway API', shape: ingress },
   { title: 'Metrics', shape: metrics },
   { title: 'Monitoring', shape: monitoring },
   { title: 'Service mesh', shape: serviceMesh },
   { title: 'Network policy', shape: networkPolicy },
   { title: 'Horizontal autoscaling', shape: autoscaling },
-  { title: 'KEDA', shape: keda },
-  { title: 'Vertical autoscaling', shape: vpa },
-  { title: 'Pods', shape: workload },
+  { title: 'KEDA', shape: kedaSettings },
+  { title: 'Vertical autoscaling', shape: vpaSettings },
+  { title: 'Pods', shape: workloadSettings },
   { title: 'Probes', shape: probes },
   { title: 'Scheduling', shape: scheduling },
   { title: 'Disruption budget', shape: disruption },
@@ -61,23 +61,23 @@ export const groups = [
 export const valuesSchema = z.strictObject({
   ...common,
   ...dispatch,
-  ...server,
+  ...serverSettings,
   ...auth,
   ...pipeline,
   ...executor,
   ...storage,
   ...persistence,
   ...resources,
-  ...service,
+  ...serviceSettings,
   ...ingress,
   ...metrics,
   ...monitoring,
   ...serviceMesh,
   ...networkPolicy,
   ...autoscaling,
-  ...keda,
-  ...vpa,
-  ...workload,
+  ...kedaSettings,
+  ...vpaSettings,
+  ...workloadSettings,
   ...probes,
   ...scheduling,
   ...disruption,

@@ -56,7 +56,7 @@ const trafficPolicy = openSection(
 
 const mtlsMode = z.enum(['UNSET', 'DISABLE', 'PERMISSIVE', 'STRICT']);
 
-export const istio = section('Used with provider istio.', {
+export const istioSettings = section('Used with provider istio.', {
   injection: section('Sidecar injection, requested with pod labels.', {
     enabled: value(
       z.boolean(),

@@ -112,7 +112,7 @@ const backendTriggers = {
   }),
 };
 
-export const keda = {
+export const kedaSettings = {
   keda: section(
     'KEDA ScaledObject. It then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with autoscaling.enabled.',
     {

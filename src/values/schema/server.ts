@@ -3,7 +3,7 @@ import { pipelineKey } from '../pipeline.ts';
 import { section, value } from './documented.ts';
 import { optionalName, port, secretKey, whole } from './formats.ts';
 
-export const server = {
+export const serverSettings = {
   server: section('Where the server listens.', {
     host: value(
       z.string().check(z.regex(/^[0-9a-fA-F.:]+$/)),

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { section, value } from './documented.ts';
-import { istio } from './istio.ts';
-import { linkerd } from './linkerd.ts';
+import { istioSettings } from './istio.ts';
+import { linkerdSettings } from './linkerd.ts';
 
 export const serviceMesh = {
   serviceMesh: section(
@@ -13,8 +13,8 @@ export const serviceMesh = {
         'Join a mesh. Without it nothing in this section is created.',
       ),
       provider: value(z.enum(['', 'istio', 'linkerd']), '', 'Provider: istio or linkerd.'),
-      istio,
-      linkerd,
+      istio: istioSettings,
+      linkerd: linkerdSettings,
     },
   ),
 };

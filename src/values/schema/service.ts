@@ -16,7 +16,7 @@ const extraPort = z.strictObject({
   nodePort: z.optional(whole(0, 65_535)),
 });
 
-export const service = {
+export const serviceSettings = {
   service: section('The Service in front of the API. Without auth.enabled, it asks for no key.', {
     type: value(z.enum(['ClusterIP', 'NodePort', 'LoadBalancer']), 'ClusterIP', 'Service type.'),
     annotations: value(stringMap, {}, 'Annotations for the Service.'),

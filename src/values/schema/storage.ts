@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { section, value } from './documented.ts';
-import { accessMode, optionalName, quantity, storageClass, stringMap } from './formats.ts';
+import { accessMode, optionalName, quantity, storageClassName, stringMap } from './formats.ts';
 
 const retention = z.enum(['Retain', 'Delete']);
 
@@ -10,7 +10,7 @@ export const storage = {
     'One volume for each raft replica (PVCs data-<name>-0, …). Class, size and access mode of a running release cannot be changed by helm: resize the PVCs, delete the StatefulSet with --cascade=orphan, then upgrade.',
     {
       class: value(
-        storageClass,
+        storageClassName,
         '',
         'Storage class. Empty: the default class of the cluster. "-": no class (volumes provisioned by hand).',
       ),
@@ -44,7 +44,7 @@ export const persistence = {
       ),
       existingClaim: value(optionalName, '', 'Use this PVC instead of creating one.'),
       storageClass: value(
-        storageClass,
+        storageClassName,
         '',
         'Storage class. Empty: the default class of the cluster. "-": no class.',
       ),

@@ -13,7 +13,7 @@ const containerPolicy = z.looseObject({
   controlledValues: z.optional(z.enum(['RequestsAndLimits', 'RequestsOnly'])),
 });
 
-export const vpa = {
+export const vpaSettings = {
   vpa: section("VerticalPodAutoscaler, which sets the pods' requests.", {
     enabled: value(z.boolean(), false, 'Create a VerticalPodAutoscaler.'),
     annotations: value(stringMap, {}, 'Annotations for the VerticalPodAutoscaler.'),

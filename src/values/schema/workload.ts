@@ -5,7 +5,7 @@ import { object, objects, optionalName, quantity, stringMap, strings, whole } fr
 const named = z.array(z.looseObject({ name: z.string().check(z.minLength(1)) }));
 
 /** How pods are created, replaced and stopped. */
-export const workload = {
+export const workloadSettings = {
   podAnnotations: value(stringMap, {}, 'Annotations for the pods.'),
   podLabels: value(stringMap, {}, 'Labels for the pods.'),
   podManagementPolicy: value(

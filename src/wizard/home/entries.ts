@@ -5,20 +5,20 @@ import { switchRelease } from '../choose-release.ts';
 import { chooseRevision } from '../choose-revision.ts';
 import type { Failure } from '../follow.ts';
 import { showHistory, showLogs } from '../inspect.ts';
-import { restart } from '../restart.ts';
+import { restartFlow } from '../restart.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { rollBack } from '../roll-back.ts';
 import { changeSetting } from '../settings.ts';
 import type { Ending, WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
-import { uninstall } from '../uninstall.ts';
-import { upgrade } from '../upgrade.ts';
+import { uninstallFlow } from '../uninstall.ts';
+import { upgradeFlow } from '../upgrade.ts';
 import { changePipeline } from './change-pipeline.ts';
 import { showPortForward } from './open-api.ts';
-import type { ConnectedState, Overview } from './overview.ts';
+import type { ConnectedState, ReleaseOverview } from './overview.ts';
 
 /** What the entries depend on. */
-export interface Situation extends Overview {
+export interface Situation extends ReleaseOverview {
   /** Whether flags or an abandoned review have left changes that do not run yet. */
   readonly hasDraft: boolean;
 }
@@ -36,7 +36,7 @@ export interface Entry {
   /** @returns a state or undefined if the user goes back */
   readonly run: (
     state: ConnectedState,
-    overview: Overview,
+    overview: ReleaseOverview,
   ) => Promise<Ending | Failure | WizardState | undefined>;
 }
 
@@ -79,7 +79,7 @@ export const entries: readonly Entry[] = [
         ? 'to another version of XERV'
         : 'to another version, or to finish a change',
     blocked: whyNoChange,
-    run: upgrade,
+    run: upgradeFlow,
   },
   {
     label: 'Change settings',
@@ -126,10 +126,10 @@ export const entries: readonly Entry[] = [
     label: 'Restart',
     hint: 'so that the pods read a changed Secret',
     blocked: (situation) => whyNoChange(situation) ?? withoutPods(situation),
-    run: restart,
+    run: restartFlow,
   },
   { label: 'Another release', hint: 'or a new one', run: switchRelease },
-  { label: 'Uninstall', hint: 'you decide about the data', run: uninstall },
+  { label: 'Uninstall', hint: 'you decide about the data', run: uninstallFlow },
 ];
 
 export function menuOptions(situation: Situation): readonly Option[] {

@@ -17,7 +17,7 @@ import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
 
 /** What the home screen knows of the release. */
-export interface Overview {
+export interface ReleaseOverview {
   readonly status: ReleaseStatus;
   readonly history: ReleaseHistory | undefined;
   /** The one in the cluster comes first. */
@@ -34,7 +34,10 @@ export type ConnectedState = WizardState & { readonly cluster: ConnectedCluster 
 /** Without a change of the pods, everything is read again after this time. */
 const maxAgeMilliseconds = 10_000;
 
-export async function readOverview(state: ConnectedState, signal: AbortSignal): Promise<Overview> {
+export async function readOverview(
+  state: ConnectedState,
+  signal: AbortSignal,
+): Promise<ReleaseOverview> {
   const { session } = state.cluster;
   const { api, target } = session;
   const [status, record] = await Promise.all([
@@ -61,7 +64,7 @@ export async function readOverview(state: ConnectedState, signal: AbortSignal): 
 /** Reports the overview until the signal aborts. It takes many requests, so one cheap list decides when. */
 export async function watchOverview(
   state: ConnectedState,
-  report: (overview: Overview) => void,
+  report: (overview: ReleaseOverview) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { api, target, sleep, now } = state.cluster.session;

@@ -10,7 +10,7 @@ import type { Health } from '../../release/status/health.ts';
 import type { ReleaseStatus } from '../../release/status/status.ts';
 import { errorLineOf } from '../evidence.ts';
 import type { Panel, PodRow } from '../ui.ts';
-import type { Overview } from './overview.ts';
+import type { ReleaseOverview } from './overview.ts';
 
 export const healthSigns: Readonly<Record<Health, Sign>> = {
   healthy: 'done',
@@ -42,7 +42,7 @@ export function describeRelease(status: ReleaseStatus): string {
 }
 
 /** @param news how the user's last change ended */
-export function panelOf(overview: Overview, news: readonly Line[]): Panel {
+export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
   const { status, addresses } = overview;
   const [inside = 'none', ...outside] = addresses;
   const notes = [
@@ -67,7 +67,7 @@ export function panelOf(overview: Overview, news: readonly Line[]): Panel {
 }
 
 /** The notices of the status, and those that only the wizard has. */
-export function noticesOf({ edits, status, keptData }: Overview): readonly string[] {
+export function noticesOf({ edits, status, keptData }: ReleaseOverview): readonly string[] {
   return [edits, ...status.notices, keptData].filter((notice) => notice !== undefined);
 }
 
@@ -108,7 +108,7 @@ function podRows(pods: readonly PodState[]): readonly PodRow[] {
 }
 
 /** The release's own pipeline, and those that only pods hold. */
-function describePipelines({ pipeline, status }: Overview): string {
+function describePipelines({ pipeline, status }: ReleaseOverview): string {
   const ids = new Set(status.xerv.flatMap((one) => (one.answered ? one.pipelines : [])));
   const posted = [...ids].filter((id) => !pipeline || !defines(pipeline.definition ?? '', id));
   const names = [

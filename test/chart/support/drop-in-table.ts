@@ -1,4 +1,4 @@
-import type { Node, Tree } from '../../../src/values/tree.ts';
+import type { Tree, TreeNode } from '../../../src/values/tree.ts';
 
 /** Values under which those that begin with `prefix` do something; the first that fits counts. */
 export const contexts: readonly (readonly [prefix: string, values: Tree])[] = [
@@ -69,7 +69,7 @@ function mesh(provider: 'istio' | 'linkerd', values: Tree): Tree {
  * A value for a path whose own text the rendering must then hold, where one made from the default
  * would not do; with what the rendering holds instead, where it is written in another way.
  */
-export const markers: Readonly<Record<string, Node | readonly [Node, RegExp]>> = {
+export const markers: Readonly<Record<string, TreeNode | readonly [TreeNode, RegExp]>> = {
   'image.pullPolicy': 'Always',
   imagePullSecrets: [[{ name: 'marker-pull' }], /marker-pull/],
   'dispatch.backend': ['raft', /kind: StatefulSet/],

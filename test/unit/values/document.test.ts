@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ValuesDocument } from '../../../src/values/document.ts';
 import { parseDocument } from '../../../src/values/parse-document.ts';
-import { deleteNode, type Node, setNode } from '../../../src/values/tree.ts';
+import { deleteNode, setNode, type TreeNode } from '../../../src/values/tree.ts';
 
 function parse(text: string): ValuesDocument {
   const parsed = parseDocument(text, 'mine.yaml');
@@ -147,7 +147,7 @@ merged:
     expect(parse(shared).toTree()).toEqual(values);
   });
 
-  it.each<[(string | number)[], Node, object]>([
+  it.each<[(string | number)[], TreeNode, object]>([
     [['alias', 'a'], 9, { ...values, alias: { a: 9, deep: { x: 1 } } }],
     [['alias', 'deep', 'x'], 9, { ...values, alias: { a: 1, deep: { x: 9 } } }],
     [['base', 'a'], 9, { ...values, base: { a: 9, deep: { x: 1 } } }],

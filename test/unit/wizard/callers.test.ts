@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import { install } from '../../../src/wizard/install.ts';
+import { installFlow } from '../../../src/wizard/install.ts';
 import { changeSetting } from '../../../src/wizard/settings.ts';
 import { currentValues, withChoices } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
@@ -77,7 +77,7 @@ describe('the first walk', () => {
     const { ui, seen } = followScript(steps);
     const state = withChoices(await stateWith(ui), { presets: ['evaluation'], answers });
     const given = { start: true, answers: Object.keys(answers) };
-    await expect(install({ ...state, given })).rejects.toThrow('Ctrl+C');
+    await expect(installFlow({ ...state, given })).rejects.toThrow('Ctrl+C');
     return seen;
   }
 

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { install } from '../../../src/wizard/install.ts';
+import { installFlow } from '../../../src/wizard/install.ts';
 import { changeSetting } from '../../../src/wizard/settings.ts';
 import { richCluster } from '../../support/questions.ts';
 import { followScript } from '../../support/scripted-ui.ts';
@@ -16,7 +16,7 @@ const titleOf = (name: string) => presets.find((one) => one.name === name)?.titl
 async function answer(...steps: Steps) {
   const { ui, seen } = followScript(steps);
   const state = await stateWith(ui);
-  await expect(install(state)).rejects.toThrow('Ctrl+C');
+  await expect(installFlow(state)).rejects.toThrow('Ctrl+C');
   return seen;
 }
 
@@ -177,7 +177,7 @@ describe('the questions before the review', () => {
     const state = await stateWith(ui);
     for (const [name, text] of Object.entries(files))
       await writeFile(join(state.context.workingDirectory, name), text);
-    await expect(install(state)).rejects.toThrow('Which values file? has no ./compose.yaml');
+    await expect(installFlow(state)).rejects.toThrow('Which values file? has no ./compose.yaml');
     expect(seen.map(({ current }) => current)).toEqual([
       expect.any(String),
       './xerv-values.yaml',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { mayRunOn } from '../../../../src/facts/scheduling/nodes.ts';
-import { nodeResources, podSpec, sumOf } from '../../../../src/facts/scheduling/pods.ts';
+import { nodeResources, schedulingSpec, sumOf } from '../../../../src/facts/scheduling/pods.ts';
 
 describe('requests of a pod', () => {
   const gib = 1024 ** 3;
@@ -10,7 +10,7 @@ describe('requests of a pod', () => {
     ...rest,
   });
   const read = (spec: object) => {
-    const pod = z.parse(podSpec, spec);
+    const pod = z.parse(schedulingSpec, spec);
     const [cpu, memory, disk] = nodeResources.map((one) => sumOf(pod, 'requests', one));
     return { cpu, memory, 'ephemeral-storage': disk };
   };
@@ -115,6 +115,6 @@ describe('pods may use a node', () => {
     ['that is old', node, require({ key: 'generation', operator: 'Lt', values: ['4'] }), false],
     ['without a key', node, require({ key: 'gpu', operator: 'Exists', values: [] }), false],
   ])('%s', (_, candidate, choice, expected) => {
-    expect(mayRunOn(candidate, z.parse(podSpec, choice))).toBe(expected);
+    expect(mayRunOn(candidate, z.parse(schedulingSpec, choice))).toBe(expected);
   });
 });

@@ -25,9 +25,9 @@ import {
   areEqual,
   deleteNode,
   getNode,
-  type Node,
   setNode,
   type Tree,
+  type TreeNode,
 } from '../../../../src/values/tree.ts';
 import { onWindows } from '../../../support/platform.ts';
 
@@ -112,7 +112,9 @@ function openSite(env: Record<string, string> = {}) {
 
 describe('whatever the user wrote, and whichever command follows', () => {
   const paths = [['a'], ['b'], ['m', 'x'], ['m', 'y'], ['n', 'deep', 'k.io/z']];
-  const value = fc.constantFrom<Node | undefined>(undefined, 1, 2, 'text', null, [{ b: 1, a: 2 }]);
+  const value = fc.constantFrom<TreeNode | undefined>(undefined, 1, 2, 'text', null, [
+    { b: 1, a: 2 },
+  ]);
   const change = fc.record({ path: fc.constantFrom(...paths), value });
   const move = fc.record({
     kind: fc.constantFrom(
@@ -124,7 +126,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
     fails: fc.constantFrom(false, false, false, true),
     pick: fc.nat(),
   });
-  const changed = (tree: Tree, { path, value }: { path: string[]; value: Node | undefined }) =>
+  const changed = (tree: Tree, { path, value }: { path: string[]; value: TreeNode | undefined }) =>
     value === undefined ? deleteNode(tree, path) : setNode(tree, path, value);
 
   it('stays in the file unless the command changes that value', async () => {

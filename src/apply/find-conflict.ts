@@ -1,5 +1,5 @@
 import type { Problem } from '../base/errors.ts';
-import { ownCommand } from '../cli/own-command.ts';
+import { advise, ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import type { ApiFailure, Release } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
@@ -49,7 +49,7 @@ export async function findConflict(
     why: 'it changed after you reviewed it',
     problem: {
       message: `Release ${target.release} was changed in the meantime: it was ${describe(before)}, now it is ${describe(now)}.`,
-      next: `See the state, then run this again: ${ownCommand(target, 'status')}`,
+      next: advise('See the state, then run this again', ownCommand(target, 'status')),
     },
   };
 }

@@ -5,7 +5,7 @@ import {
   namespaceFlag,
   type RepeatedFlags,
 } from '../shell/cluster-commands.ts';
-import { type Command, pack, unpack } from '../shell/command.ts';
+import { type Command, mapCalls, pack, unpack } from '../shell/command.ts';
 import type { CommandName, GivenFlags, TypedCommand } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup } from './command-table.ts';
 import { flagArguments } from './flag.ts';
@@ -170,16 +170,20 @@ export function ownCommand(
 /** A command of this program, started as the user did. */
 export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
   const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
-  return pack([{ ...start, args: [...start.args, ...args.map(maskUrl)], isOwn: true }]);
+  return pack([{ ...start, args: [...start.args, ...args.map(maskUrl)] }]);
 }
 
-/**
- * Advice for a screen whose keys do what the commands of this program would.
- * It drops a command of this program that follows a colon, whatever the words before it are.
- */
+const separator = ': ';
+
+/** `Do this: COMMAND`, for a command that the wizard has a key for. It shows only `Do this.` */
+export function advise(step: string, command: Command): string {
+  return step + separator + mapCalls(command, (call) => ({ ...call, hasKey: true }));
+}
+
+/** A text for the wizard: without the commands of {@link advise}. */
 export function adviceForKeys(text: string): string {
   const { before, calls, rest } = unpack(text);
   if (calls.length === 0) return text;
-  const hasKey = calls[0]?.isOwn && before.endsWith(': ');
-  return (hasKey ? `${before.slice(0, -2)}.` : before + pack(calls)) + adviceForKeys(rest);
+  const shown = calls[0]?.hasKey ? `${before.slice(0, -separator.length)}.` : before + pack(calls);
+  return shown + adviceForKeys(rest);
 }

@@ -1,6 +1,6 @@
 import { memberCounts } from '../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../apply/steps/step.ts';
-import { ownCommand } from '../cli/own-command.ts';
+import { advise, ownCommand } from '../cli/own-command.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import { ordinalOfPod } from '../release/pods/running-pods.ts';
 import type { LostMajority } from '../release/preview.ts';
@@ -137,7 +137,7 @@ function describeLoss(target: CommandTarget, loss: Omit<LostMajority, 'message'>
     ...loss,
     message: [
       `Raft would have no majority: ${cause}, and ${stop}. That leaves ${ready} of ${members} ready.`,
-      `Find the cause before you continue: ${ownCommand(target, 'status')}`,
+      advise('Find the cause before you continue', ownCommand(target, 'status')),
     ].join('\n'),
   };
 }

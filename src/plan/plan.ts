@@ -8,7 +8,7 @@ import { isNewer } from '../base/versions.ts';
 import { limitsNote } from '../base/xerv-features.ts';
 import { takeOverCheck } from '../checks/release/ownership.ts';
 import type { Finding } from '../checks/types.ts';
-import { ownCommand } from '../cli/own-command.ts';
+import { advise, ownCommand } from '../cli/own-command.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ChangedRow, SectionSummary } from '../questions/describe.ts';
@@ -316,7 +316,10 @@ function describeBase(
   if (ran === undefined) return [`${start}.`];
   const back = ownCommand(target, 'rollback', String(ran));
   return [
-    `${start}, not those of revision ${ran}, which ran before. To start from that one, roll back: ${back}`,
+    advise(
+      `${start}, not those of revision ${ran}, which ran before. To start from that one, roll back`,
+      back,
+    ),
   ];
 }
 

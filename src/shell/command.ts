@@ -14,8 +14,8 @@ export interface Call {
   readonly output?: string;
   /** Turns its output into an HTTP header of this name, for `curl -H @-`. */
   readonly header?: string;
-  /** Whether it starts this program. */
-  readonly isOwn?: boolean;
+  /** Set by `advise`: the wizard leaves it out, because its keys do the same. */
+  readonly hasKey?: true;
 }
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
@@ -115,7 +115,7 @@ export async function restartPod(
   const [diagnosis] = toDiagnoses(causes);
   if (diagnosis) return failure(message, diagnosis);
   return {
-    problem: { message: `${message}.`, next: `See why: ${ownCommand(plan.target, 'status')}` },
+    problem: { message: `${message}.`, next: advise('See why', ownCommand(plan.target, 'status')) },
   };
 }
 

@@ -1,4 +1,4 @@
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -117,7 +117,10 @@ async function* awaitMembers(
   if (ready.filter(({ name }) => staying.includes(name)).length * 2 > staying.length)
     return undefined;
   const [first] = result.kind === 'unwatchable' ? [] : result.diagnoses;
-  const again = `Then run the same command again: it continues with the existing members. See the state: ${ownCommand(target, 'status')}`;
+  const again = advise(
+    'Then run the same command again: it continues with the existing members. See the state',
+    ownCommand(target, 'status'),
+  );
   return {
     problem: {
       message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (first?.message ?? result.state.waitingFor.join('; '))}`,

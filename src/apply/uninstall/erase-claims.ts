@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
@@ -83,6 +83,6 @@ function keptProblem(name: string, statefulSet: string | undefined, target: Targ
   return {
     message,
     why: 'It is not the one you saw, and may hold someone’s data.',
-    next: `To inspect it: ${kubectlCommand(target, 'describe', 'pvc', name)}\nTo delete it, too: ${ownCommand(target, 'uninstall', '--delete-data')}`,
+    next: `To inspect it: ${kubectlCommand(target, 'describe', 'pvc', name)}\n${advise('To delete it, too', ownCommand(target, 'uninstall', '--delete-data'))}`,
   };
 }

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
@@ -47,7 +47,10 @@ export async function protect(
           doing: `make sure that helm keeps ${unprotected.join(', ')}`,
           access,
         }),
-        next: `The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then: ${ownCommand(target, 'uninstall', '--delete-data')}`,
+        next: advise(
+          'The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then',
+          ownCommand(target, 'uninstall', '--delete-data'),
+        ),
       };
   }
   const held = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);

@@ -1,5 +1,5 @@
 import { findExposures } from '../../checks/network/exposures.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ChangePlan } from '../../release/types.ts';
@@ -52,7 +52,10 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
       wanted.name === apiKeySecretName(target.release) &&
       `Secret ${wanted.name} already holds an API key. Anyone who still has that key gets in.`,
     workloads.some(keepsOpenPods) &&
-      `The update strategy leaves pods running that ask for no API key. Restart them: ${ownCommand(target, 'restart')}`,
+      advise(
+        'The update strategy leaves pods running that ask for no API key. Restart them',
+        ownCommand(target, 'restart'),
+      ),
   ];
   return { opensApi: false, notices: notices.filter((text) => typeof text === 'string') };
 }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { counted } from '../../base/text.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseStorage } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
@@ -143,13 +143,16 @@ export function describeEdits(
   const apply = edits.length === 1 ? 'Apply it' : 'Apply them';
   const install = ownCommand(target, 'install', '-f', file.shown);
   const others = file.newer.filter((one) => !file.edits.includes(one));
-  if (others.length === 0) return [`${start} ${apply}: ${install}`];
+  if (others.length === 0) return [advise(`${start} ${apply}`, install)];
   // The whole file would undo the newer changes.
   const flags = setFlags(edits);
   return flags
-    ? [`${start} ${apply}: ${ownCommand(target, 'upgrade', ...flags)}`]
+    ? [advise(`${start} ${apply}`, ownCommand(target, 'upgrade', ...flags))]
     : [
-        `${start} Copy the newer changes to ${listPaths(others)} into it, then apply it: ${install}`,
+        advise(
+          `${start} Copy the newer changes to ${listPaths(others)} into it, then apply it`,
+          install,
+        ),
       ];
 }
 

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { cut } from '../../base/text.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Pod, secret } from '../../cluster/objects/objects.ts';
@@ -106,7 +106,10 @@ export async function describeEditedFile(
   // Git changes line ends between machines.
   if (text.replaceAll('\r', '') === definition.replaceAll('\r', '')) return [];
   return [
-    `${file} has been edited, and the pods still run the pipeline without the edit.\nDeploy it: ${ownCommand(target, 'upgrade', '--pipeline', path)}`,
+    advise(
+      `${file} has been edited, and the pods still run the pipeline without the edit.\nDeploy it`,
+      ownCommand(target, 'upgrade', '--pipeline', path),
+    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
@@ -51,10 +51,10 @@ export function recoveryCommands(
   if (!history || history.newest.status === 'deployed') return [];
   const { newest } = history;
   if (newest.status === 'uninstalling')
-    return [`Finish the uninstall: ${ownCommand(target, 'uninstall')}`];
+    return [advise('Finish the uninstall', ownCommand(target, 'uninstall'))];
   return [
     // The record has the values of the change, so nothing needs to be typed again.
-    ...(wasStopped(newest) ? [`Finish it: ${ownCommand(target, 'upgrade')}`] : []),
+    ...(wasStopped(newest) ? [advise('Finish it', ownCommand(target, 'upgrade'))] : []),
     ...(ran === undefined || ran === newest.revision ? [] : [rollBackTo(target, ran)]),
   ];
 }
@@ -65,7 +65,10 @@ function wasStopped({ status, description }: ReleaseHistory['newest']): boolean 
 }
 
 export function rollBackTo(target: CommandTarget, revision: number): string {
-  return `Roll back to revision ${revision}, which ran: ${ownCommand(target, 'rollback', String(revision))}`;
+  return advise(
+    `Roll back to revision ${revision}, which ran`,
+    ownCommand(target, 'rollback', String(revision)),
+  );
 }
 
 /** Such as "Revision 3 failed; revision 2 still serves." */

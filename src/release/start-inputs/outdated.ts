@@ -1,4 +1,4 @@
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
@@ -88,7 +88,7 @@ function describeInput({ kind, name, key, state }: ComparedInput): string[] {
 }
 
 const restartAdvice = (target: CommandTarget) =>
-  `Restart the pods: ${ownCommand(target, 'restart')}`;
+  advise('Restart the pods', ownCommand(target, 'restart'));
 
 /** A tag with a full version, a date or a commit is taken to stay. */
 const fixedTag = /\d+\.\d+\.\d+|[\da-f]{7}/;

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { describeHeld } from '../../cluster/objects/finalizers.ts';
@@ -95,7 +95,7 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
           {
             message: `Missing in the cluster: ${missing.join(', ')}.`,
             why: 'They belong to the release, so someone or something deleted them.',
-            next: `Create them again: ${ownCommand(target, 'upgrade')}`,
+            next: advise('Create them again', ownCommand(target, 'upgrade')),
           },
         ]
       : []),
@@ -104,7 +104,10 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
           {
             message: `The cluster no longer serves the kind of ${unserved.join(', ')}.`,
             why: 'Its CustomResourceDefinition was deleted after the install. helm can neither change nor remove the release.',
-            next: `Install it again, or remove the object from helm’s record: ${repairCommand(target, 'upgrade', gone)}`,
+            next: advise(
+              'Install it again, or remove the object from helm’s record',
+              repairCommand(target, 'upgrade', gone),
+            ),
           },
         ]
       : []),

@@ -1,4 +1,4 @@
-import { ownCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -45,6 +45,9 @@ export function sizeNotices(
   if (!first) return [];
   const names = small.map(({ name, size }) => `${name} (${size})`).join(', ');
   return [
-    `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. To grow: ${ownCommand(target, 'upgrade')}`,
+    advise(
+      `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. To grow`,
+      ownCommand(target, 'upgrade'),
+    ),
   ];
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { readFlagValues } from '../../../src/cli/flag-values.ts';
 import {
   adviceForKeys,
+  advise,
   commandTarget,
   ownCommand,
   readRepeatedFlags,
@@ -141,7 +142,10 @@ test('a printed command has no password, and JSON output has nothing of what was
 test('the wizard gives the advice without the command that its keys replace', () => {
   const own = ownCommand(targetOf('install'), 'upgrade', '--set', 'resources.limits.memory=SIZE');
   const look = kubectlCommand(target, 'get', 'pods');
-  expect(adviceForKeys(`Allow it more memory: ${own}\nSee why: ${look}`)).toBe(
+  const advice = advise('Allow it more memory', own);
+  expect(printed(advice)).toBe(printed(`Allow it more memory: ${own}`));
+  expect(adviceForKeys(`${advice}\nSee why: ${look}`)).toBe(
     `Allow it more memory.\nSee why: ${look}`,
   );
+  expect(adviceForKeys(`Run this: ${own}`)).toBe(`Run this: ${own}`);
 });

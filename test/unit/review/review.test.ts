@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { UninstallPlan } from '../../../src/apply/uninstall/plan-uninstall.ts';
 import type { Finding } from '../../../src/checks/types.ts';
-import { startedAs } from '../../../src/cli/own-command.ts';
+import { advise, startedAs } from '../../../src/cli/own-command.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/review.ts';
 
@@ -49,7 +49,7 @@ test('the wizard’s review begins with what stops or worries the user, and cuts
 });
 
 test('the wizard’s review names what to do without a command, which its keys and options replace', () => {
-  const notices = [`To start anew, roll back: ${startedAs(undefined, 'rollback', '2')}`];
+  const notices = [advise('To start anew, roll back', startedAs(undefined, 'rollback', '2'))];
   const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);
   expect(shown(reviewScreen)).toContain('To start anew, roll back.');
   expect(shown(reviewLines)).toContain(notices[0]);

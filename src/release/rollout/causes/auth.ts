@@ -1,4 +1,4 @@
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { apiKeySourceOf, authContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { apiKeySecretName } from '../../../values/api-key.ts';
@@ -20,7 +20,10 @@ export function explainAuthFailure(
   const isGenerated = source?.name === apiKeySecretName(target.release);
   if (isGenerated && state.waiting?.message?.includes(`"${source.name}" not found`))
     return change({
-      next: `That Secret held the API key. Restore it, or generate a key that all callers then need: ${ownCommand(target, 'upgrade')}`,
+      next: advise(
+        'That Secret held the API key. Restore it, or generate a key that all callers then need',
+        ownCommand(target, 'upgrade'),
+      ),
     });
   if (!source || diagnosis.cause !== 'crash-loop') return found;
   // The message is the end of its log, which names what is wrong with a key.

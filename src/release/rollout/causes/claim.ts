@@ -3,7 +3,7 @@ import {
   type ReleasedVolumes,
   releasedRemedies,
 } from '../../../checks/storage/released-volumes.ts';
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import {
@@ -157,7 +157,7 @@ function missingClass(
     evidence,
     next: [
       `Create StorageClass ${className}; the PVCs then bind by themselves. Or use another class, in this order:`,
-      `1. remove XERV and keep its data: ${ownCommand(target, 'uninstall', '--keep-data')}`,
+      advise('1. remove XERV and keep its data', ownCommand(target, 'uninstall', '--keep-data')),
       `2. delete the pending PVCs, which have no volume: ${kubectlCommand(target, 'delete', 'pvc', ...pending)}`,
       '3. install again with --storage-class.',
     ].join('\n'),

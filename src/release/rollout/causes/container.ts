@@ -1,4 +1,4 @@
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer, xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
@@ -121,7 +121,10 @@ function memoryCause(
       object: `Pod ${pod.metadata.name}`,
       message: `${killed} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       evidence: endEvidence(pod, status, context),
-      next: `Allow it more memory: ${ownCommand(context.target, 'upgrade', '--set', `${path.join('.')}.limits.memory=SIZE`)}`,
+      next: advise(
+        'Allow it more memory',
+        ownCommand(context.target, 'upgrade', '--set', `${path.join('.')}.limits.memory=SIZE`),
+      ),
     },
   };
 }
@@ -149,7 +152,15 @@ function crashCause(
       object: `Pod ${name}`,
       message: `${name} keeps restarting (${countRestarts(restarts)}${code === undefined || code === null ? '' : `, exit code ${explainExit(code)}`})`,
       evidence: endEvidence(pod, status, context),
-      next: `See why it exited: ${ownCommand(context.target, 'logs', '--previous', ...(status.name === xervContainer ? [] : ['-c', status.name]))}`,
+      next: advise(
+        'See why it exited',
+        ownCommand(
+          context.target,
+          'logs',
+          '--previous',
+          ...(status.name === xervContainer ? [] : ['-c', status.name]),
+        ),
+      ),
     },
   };
 }

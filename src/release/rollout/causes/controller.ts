@@ -1,4 +1,4 @@
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import {
   asClause,
   explainRefusal,
@@ -77,7 +77,7 @@ function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): P
       object: `${kind} ${name}`,
       message: `${kind} ${name} is gone: it or its namespace was deleted`,
       evidence: [`${kind} ${name}: not found in namespace ${target.namespace}`],
-      next: `Check whether the namespace still exists: ${kubectlCommand(target, 'get', 'namespace', target.namespace)}\nIf so, recreate it from the live values: ${ownCommand(target, 'upgrade')}`,
+      next: `Check whether the namespace still exists: ${kubectlCommand(target, 'get', 'namespace', target.namespace)}\n${advise('If so, recreate it from the live values', ownCommand(target, 'upgrade'))}`,
     },
   };
 }

@@ -67,7 +67,10 @@ export const wrongArchitecture = (pod: Pod, container: string): ImageFailure => 
   final: true,
   message: (image) => `the image ${image} is not built for this node’s architecture`,
   next: ({ target }) =>
-    `Choose other nodes with nodeSelector (kubernetes.io/arch), or an image that is built for this one: ${ownCommand(target, 'upgrade', ...imageFlags(pod, container))}`,
+    advise(
+      'Choose other nodes with nodeSelector (kubernetes.io/arch), or an image that is built for this one',
+      ownCommand(target, 'upgrade', ...imageFlags(pod, container)),
+    ),
 });
 
 function imageFlags(pod: Pod, container: string): readonly string[] {
@@ -128,19 +131,25 @@ function classify(said: string, pod: Pod, container: string, name: string): Imag
   const registry = registryOf(name) ?? 'docker.io';
   const otherImage = imageFlags(pod, container);
   const chooseImage = ({ target }: CauseContext) =>
-    `Choose an image that exists: ${ownCommand(target, 'upgrade', ...otherImage)}`;
+    advise('Choose an image that exists', ownCommand(target, 'upgrade', ...otherImage));
   const isDefault = name === defaultImage;
   const build = ({ target }: CauseContext) => adviseBuild(target);
   const otherRegistry = ({ target }: CauseContext) =>
     isDefault
       ? `\nThe default image may not be published at all.\n${adviseBuild(target)}`
-      : ` Or use a copy in a registry that the nodes reach: ${ownCommand(target, 'upgrade', ...otherImage)}`;
+      : advise(
+          ' Or use a copy in a registry that the nodes reach',
+          ownCommand(target, 'upgrade', ...otherImage),
+        );
   if (rateLimit.test(said))
     return {
       final: false,
       message: (image) => `${registry} limits how often ${image} may be pulled from this address`,
       next: ({ target }) =>
-        `Wait, or log in to the registry with a Secret of type kubernetes.io/dockerconfigjson: ${ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')}`,
+        advise(
+          'Wait, or log in to the registry with a Secret of type kubernetes.io/dockerconfigjson',
+          ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME'),
+        ),
     };
   if (certificateNotYetValid.test(said))
     return {
@@ -190,7 +199,7 @@ function classify(said: string, pod: Pod, container: string, name: string): Imag
         `the registry denies access to ${image}: it needs credentials, or does not exist`,
       next: ({ target }) =>
         'Create a Secret of type kubernetes.io/dockerconfigjson with the registry’s credentials, ' +
-        `and name it: ${ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')}`,
+        advise('and name it', ownCommand(target, 'upgrade', '--image-pull-secret', 'NAME')),
     };
   if (missing.test(said))
     return {

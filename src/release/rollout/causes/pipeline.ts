@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
@@ -23,11 +23,17 @@ export function pipelineCause(
   const answer = readAnswer(ended.slice(start + marker.length));
   const said = oneLine(redact(answer.text));
   const isUnwritable = /^E601.*Permission denied/.test(said);
-  const advise = () => {
+  const nextStep = () => {
     if (answer.isRejection)
-      return `Correct the definition, then: ${ownCommand(target, 'upgrade', '--pipeline', 'FILE')}`;
+      return advise(
+        'Correct the definition, then',
+        ownCommand(target, 'upgrade', '--pipeline', 'FILE'),
+      );
     return isUnwritable
-      ? `Make XERV the owner of its volume: ${ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true')}`
+      ? advise(
+          'Make XERV the owner of its volume',
+          ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true'),
+        )
       : `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
   };
   return {
@@ -39,7 +45,7 @@ export function pipelineCause(
       object: `Pod ${name}`,
       message: `${name} ${answer.isRejection ? 'rejected' : 'could not load'} the pipeline: ${said}`,
       evidence: [`container ${status.name} was stopped because its postStart hook failed`],
-      next: advise(),
+      next: nextStep(),
     },
   };
 }

@@ -35,12 +35,12 @@ const imports = readdirSync(source, { recursive: true, encoding: 'utf8' })
     ),
   );
 
-test('everything in src has its place in the order', () => {
+test('everything in src belongs to a layer', () => {
   expect(readdirSync(source).toSorted()).toEqual(layers.toSorted());
   expect(imports).toContainEqual({ from: 'main.ts', to: 'ui/open.tsx' });
 });
 
-test('no import runs against the order', () => {
+test('no import violates the layer order', () => {
   const rank = (path: string) => layers.indexOf(path.split('/')[0] ?? '');
   expect(imports.filter(({ from, to }) => rank(to) > rank(from))).toEqual([]);
 });

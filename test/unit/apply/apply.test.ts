@@ -47,7 +47,7 @@ async function apply(steps: readonly Step[], signal = new AbortController().sign
 }
 
 describe('the steps of a plan', () => {
-  test('are carried out in their order', async () => {
+  test('run in order', async () => {
     const { reported, result } = await apply([step('one'), helm, step('three')]);
     expect(reported).toEqual([
       ...['one started', 'one done', 'helm started', 'helm done', 'three started', 'three done'],
@@ -55,7 +55,7 @@ describe('the steps of a plan', () => {
     expect(result).toEqual({ outcome: 'done', exitCode: 0 });
   });
 
-  test('end at the first that fails; before helm, nothing was changed', async () => {
+  test('stop at the first failure, and nothing is changed before helm', async () => {
     const { reported, last, result } = await apply([step('one', async () => ({ problem })), helm]);
     expect(reported).toEqual(['one started']);
     expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
@@ -66,13 +66,13 @@ describe('the steps of a plan', () => {
     });
   });
 
-  test('tell that the release is deployed where one after helm fails', async () => {
+  test('report the release as deployed if a step after helm fails', async () => {
     const { last, result } = await apply([helm, step('two', async () => ({ problem }))]);
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(last).toMatchObject({ state: 'Release xerv is deployed.', problems: [problem] });
   });
 
-  test('are not begun after an abort, until helm has started', async () => {
+  test('do not start after an abort, unless helm has already started', async () => {
     const stop = new AbortController();
     const abort = step('one', async () => {
       stop.abort();

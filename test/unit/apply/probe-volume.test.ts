@@ -32,7 +32,7 @@ test.each<[string, PodCommandResult, object]>([
   ],
   ['is not in the image', { ran: true, exitCode: 127, stdout: '' }, { kind: 'unknown' }],
   ['may not run', { ran: false, why: 'forbidden' }, { kind: 'unknown', why: 'forbidden' }],
-])('asks the member with the newest volume: “test -w” %s', async (_, answer, expected) => {
+])('probes the member with the newest volume: “test -w” %s', async (_, answer, expected) => {
   const asked: object[] = [];
   const runInPod = async (command: object) => {
     asked.push(command);
@@ -51,7 +51,7 @@ test.each<[string, PodCommandResult, object]>([
   ]);
 });
 
-test('asks nobody where the data is not on a PVC', async () => {
+test('probes no pod if the data is not on a PVC', async () => {
   const runInPod = () => Promise.reject(new Error('asked'));
 
   expect(await probeVolume({ runInPod }, target, [makeMember('xerv-0', { emptyDir: {} })])).toEqual(

@@ -78,7 +78,7 @@ async function historyOf({ releases }: ReleaseWriter) {
   return read.value;
 }
 
-test('an object whose kind was deleted is told, and taken out of the record', async () => {
+test('an object whose kind was deleted is reported and removed from the record', async () => {
   const cluster = clusterWith('deployed');
   const { api, deps } = cluster;
   const states = await readObjectStates(api, target, parseManifest(manifest));
@@ -102,7 +102,7 @@ test('an object whose kind was deleted is told, and taken out of the record', as
   expect(cluster.recordOf(backup).manifest).toBe(manifest);
 });
 
-test('the command that repairs the record turns off what the cluster cannot have', () => {
+test('the command that repairs the record turns off what the cluster does not support', () => {
   const commandFor = (line: string) => {
     const typed = commandTarget(parseInvocation(line.split(' '), {}));
     const [monitor] = parseManifest(
@@ -119,7 +119,7 @@ test('the command that repairs the record turns off what the cluster cannot have
   );
 });
 
-test('a lock is released once helm has had a minute, and not where it is at work', async () => {
+test('a lock is released after a minute, but not while helm is working', async () => {
   const never = new AbortController().signal;
   const stuck = clusterWith('pending-upgrade');
   const damage = { isLocked: true, unserved: [] };

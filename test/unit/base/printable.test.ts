@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toAscii, toTerminal } from '../../../src/base/printable.ts';
 
-test('control characters are spelled out, while text, tabs and line ends stay', () => {
+test('control characters are escaped, while text, tabs and line endings stay', () => {
   expect(toTerminal('a…\tb\r\nc\u001b[2Jd\u007fe\u009bf\u202eg')).toBe(
     'a…\tb\r\nc\\u001b[2Jd\\u007fe\\u009bf\\u202eg',
   );

@@ -56,7 +56,7 @@ const passwords = fc
 
 const hosts = fc.constantFrom('xerv', 'xerv.flows.svc', 'example.com', '10.0.0.7', '[fd00::1]');
 
-/** What stands before and after the password of a URL. */
+/** The text before and after a URL's password. */
 const logins = fc
   .tuple(
     fc.constantFrom('redis', 'rediss', 'nats', 'postgres', 'http', 'https'),

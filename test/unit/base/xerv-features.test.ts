@@ -7,7 +7,7 @@ import {
   xervFeatures,
 } from '../../../src/base/xerv-features.ts';
 
-/** Texts that cannot import the table, with the features of which they tell. */
+/** Texts that cannot import the table, with the features that they mention. */
 const texts: readonly (readonly [string, readonly (keyof typeof xervFeatures)[]])[] = [
   ['presets/evaluation.yaml', ['keptPipelines']],
   ['presets/production-raft.yaml', ['sharedQueue', 'keptPipelines']],
@@ -31,7 +31,7 @@ const texts: readonly (readonly [string, readonly (keyof typeof xervFeatures)[]]
 /** A list may say its subject once. */
 const withoutSubject = (text: string) => text.replace(/^XERV \d\S* /, '');
 
-/** Without capitals, line breaks and the comment signs behind them. */
+/** Without capitals, line breaks and the comment markers after them. */
 const flat = (text: string) => text.replaceAll(/\n#? */g, ' ').toLowerCase();
 
 describe.each(texts)('%s says what XERV lacks', (path, features) => {
@@ -43,7 +43,7 @@ describe.each(texts)('%s says what XERV lacks', (path, features) => {
   });
 });
 
-test('a version counts by its tag, and an unknown one as without the feature', () => {
+test('the tag decides the version, and an unknown version lacks the feature', () => {
   expect(hasFeature('sharedQueue')).toBe(false);
   expect(hasFeature('sharedQueue', { tag: '9.9.9' })).toBe(false);
 });

@@ -85,7 +85,7 @@ test('no note, preset, companion or manual has a command that overwrites an add-
         expect(await readFile(join(root, folder, file), 'utf8'), file).not.toMatch(overwrites);
 });
 
-describe('an install is shown only where the add-on is known to be absent', () => {
+describe('an install command is shown only if the add-on is known to be absent', () => {
   const canary = { trafficSplit: { enabled: true } };
   const monitored = { enabled: true, serviceMonitor: { enabled: true } };
   const requests: readonly Tree[] = [
@@ -193,13 +193,16 @@ test.each<[CheckId, CheckSituation, string]>([
     },
     'missing CRDs',
   ],
-])('%s names the setting of what exists, and changes nothing (%#)', async (id, situation, text) => {
-  const remedies = (await runCheck(id, situation)).flatMap(({ remedies = [] }) => remedies);
-  expect(remedies.map((one) => one.text).join('\n')).toContain(text);
-  expect((await commandsOf(id, situation)).filter((one) => !onlyReads.test(one))).toEqual([]);
-});
+])(
+  '%s names the setting of the existing add-on, and changes nothing (%#)',
+  async (id, situation, text) => {
+    const remedies = (await runCheck(id, situation)).flatMap(({ remedies = [] }) => remedies);
+    expect(remedies.map((one) => one.text).join('\n')).toContain(text);
+    expect((await commandsOf(id, situation)).filter((one) => !onlyReads.test(one))).toEqual([]);
+  },
+);
 
-test('Linkerd gets the Gateway API that it supports, and only where there is none', async () => {
+test('Linkerd gets the Gateway API that it supports, and only if none is installed', async () => {
   const steps = async (facts: KnownFacts) =>
     (
       await commandsOf('XV-520', {
@@ -212,7 +215,7 @@ test('Linkerd gets the Gateway API that it supports, and only where there is non
   expect(await steps({})).not.toContain('standard-install.yaml');
 });
 
-test('the waypoint takes XERV’s Service, not the whole namespace', async () => {
+test('the waypoint covers XERV’s Service, not the whole namespace', async () => {
   const [verdict] = await runCheck('XV-503', onAmbient(ambientValues(), works));
   expect(verdict?.remedies?.[0]).toMatchObject({
     command: 'istioctl waypoint apply -n xerv --name xerv-waypoint',

@@ -83,7 +83,7 @@ describe('a request without an answer', () => {
   });
 });
 
-test.each(['XV-905', 'XV-906'] as const)('%s is a warning, and forbids nothing', async (id) => {
+test.each(['XV-905', 'XV-906'] as const)('%s is a warning, and blocks nothing', async (id) => {
   const flux = {
     'helm.toolkit.fluxcd.io/name': 'xerv',
     'helm.toolkit.fluxcd.io/namespace': 'flux',

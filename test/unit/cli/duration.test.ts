@@ -13,6 +13,6 @@ it.each([
   expect(parseDuration(text)).toBe(milliseconds);
 });
 
-it.each(['', '0', '0s', '5 m', 'soon', '-5s', '1.5', '5m0'])('"%s" is no duration', (text) => {
+it.each(['', '0', '0s', '5 m', 'soon', '-5s', '1.5', '5m0'])('"%s" is not a duration', (text) => {
   expect(parseDuration(text)).toBeUndefined();
 });

@@ -75,7 +75,7 @@ test.each([
     'plan shop xerv/xerv -f a.yaml -n xerv',
   ],
   ['diff rollback shop 2', 'rollback 2 --dry-run -n xerv --release shop'],
-])('%s runs in silence', (line, ours) => {
+])('%s runs without a warning', (line, ours) => {
   expect(parse(line)).toMatchObject({ problems: [], notices: [] });
   expect(repeat(line)).toBe(ours);
   expect(repeat(ours)).toBe(ours);
@@ -160,7 +160,7 @@ describe('the chart', () => {
   };
 
   test.each([bundledChartVersion, `v${bundledChartVersion}`, '>=0.1,<9', '*', ''])(
-    'of this program fits --version=%s',
+    'of this program matches --version=%s',
     (version) => {
       expect(read(`install a xerv/xerv --version=${version}`)).toMatchObject({
         bundled: true,
@@ -196,7 +196,7 @@ describe('the chart', () => {
 describe("helm's variables", () => {
   const shop = { HELM_NAMESPACE: 'shop' };
 
-  test('aim a line with NAME and CHART', () => {
+  test('set the target of a line with NAME and CHART', () => {
     const all = {
       ...shop,
       HELM_KUBECONTEXT: 'lab',
@@ -210,7 +210,7 @@ describe("helm's variables", () => {
     expect(repeat('template a xerv/xerv', all)).toBe('render a xerv/xerv -n shop');
   });
 
-  test('yield to a named namespace', () => {
+  test('are overridden by an explicit namespace', () => {
     for (const named of [
       parse('install a xerv/xerv -n mine', shop),
       parse('uninstall', { ...shop, XERV_DEPLOY_NAMESPACE: 'mine' }),
@@ -230,7 +230,7 @@ describe("helm's variables", () => {
     ['ls', shop, /HELM_NAMESPACE is not used.* -n shop$/],
     ['status', { HELM_KUBEASUSER: 'ci' }, /HELM_KUBEASUSER is not used.* --as ci$/],
     ['status', { HELM_KUBETOKEN: 'hunter2' }, /^Warning: HELM_KUBETOKEN is not used[^2]*$/],
-  ])('get a warning where they are not followed: %s %j', (line, variables, warning) => {
+  ])('get a warning if they are ignored: %s %j', (line, variables, warning) => {
     expect(parse(line, variables).notices).toEqual([expect.stringMatching(warning)]);
   });
 
@@ -251,7 +251,7 @@ test("help and completion understand helm's names, but show only ours", () => {
     expect(names).not.toContain(name);
 });
 
-test("docs/helm.md names each of helm's commands and flags that the program takes", async () => {
+test('docs/helm.md lists every helm command and flag that the program accepts', async () => {
   const page = await readFile(new URL('../../../docs/helm.md', import.meta.url), 'utf8');
   const flags = helmFlags
     .filter(({ instead, commands = [] }) => !instead && !commands.includes('logs'))

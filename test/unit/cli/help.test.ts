@@ -21,13 +21,13 @@ describe('help', () => {
       expect(helpOf(name)).toContain(flagText(flag));
   });
 
-  it('has no line that a wide terminal would break, but for examples', () => {
+  it('has no line that wraps on a wide terminal, except examples', () => {
     for (const text of [helpOf(), ...commandNames.map((name) => helpOf(name))])
       for (const line of text.split('\n'))
         if (!line.includes('create-xerv-deploy ')) expect(line.length, line).toBeLessThan(120);
   });
 
-  it('a flag that stands in two groups is read in the same way', () => {
+  it('a flag in two groups is parsed the same way in both', () => {
     for (const flag of flagTable) {
       const twins = flagTable.filter(({ name }) => name === flag.name);
       for (const twin of twins) expect(shape(twin)).toEqual(shape(flag));

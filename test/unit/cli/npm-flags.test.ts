@@ -96,7 +96,7 @@ test.each<[why: string, line: string, Record<string, string>]>([
   ],
   ['a setting that is off', 'upgrade', { npm_command: 'exec', npm_config_dry_run: '' }],
   ['no npm at all', 'upgrade', { npm_config_dry_run: 'true' }],
-])('%s is no reason to refuse', (_, line, environment) => {
+])('%s is accepted', (_, line, environment) => {
   expect(problemsOf(line, environment)).toEqual([]);
 });
 

@@ -31,7 +31,7 @@ test.each([
   'uninstall --yes',
   'uninstall --keep-data',
   'uninstall --delete-data --confirm=xerv',
-])('"%s" says what it wants', (args) => {
+])('"%s" does not need the wizard', (args) => {
   expect(opens(args)).toBe(false);
 });
 

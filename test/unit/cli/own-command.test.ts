@@ -16,7 +16,7 @@ import { expectNoSecret } from '../../support/secrets.ts';
 
 const target = { context: 'admin@lab (eu)', namespace: 'xerv', release: 'flow', flags: undefined };
 
-test('commands meet the same cluster, and can be pasted', () => {
+test('commands target the same cluster, and can be pasted', () => {
   expect(printed(kubectlCommand(target, 'describe', 'pod', 'flow-0'))).toBe(
     "kubectl --context 'admin@lab (eu)' -n xerv describe pod flow-0",
   );
@@ -28,7 +28,7 @@ test('commands meet the same cluster, and can be pasted', () => {
   );
 });
 
-test('what is the default is left out', () => {
+test('defaults are left out', () => {
   expect(
     printed(
       ownCommand({ context: '', namespace: 'xerv', release: 'xerv', flags: undefined }, 'status'),
@@ -51,7 +51,7 @@ const site = {
   flags: readRepeatedFlags(readFlagValues(new Map(Object.entries(given)))),
 };
 
-test('commands repeat what the user gave, each program by its own flags', () => {
+test('commands repeat the user’s settings, with each program’s own flags', () => {
   expect(printed(kubectlCommand(site, 'get', 'pods'))).toBe(
     "kubectl --kubeconfig 'sites/north east.yaml' --context default --as ci --as-group ops --as-group dev -n xerv get pods",
   );
@@ -69,7 +69,7 @@ test('commands repeat what the user gave, each program by its own flags', () => 
   expect(printed(ownCommand(site, 'render'))).toBe(`create-xerv-deploy render -n xerv ${what}`);
 });
 
-test('every program of a shell line is led to the cluster', () => {
+test('every program in a shell line targets the cluster', () => {
   const eu = { context: 'eu', namespace: 'xerv', release: 'xerv', flags: { as: ['ci'] } };
   expect(
     printed(
@@ -104,7 +104,7 @@ test('a password in the chart’s address is not repeated', () => {
   expectNoSecret(readRepeatedFlags(flags), 'hunter2');
 });
 
-/** Where commands lead that are printed for what a user typed, on the cluster lab. */
+/** The target of the commands that are printed for a typed line, on the cluster lab. */
 const targetOf = (line: string, environment: Readonly<Record<string, string>> = {}) =>
   commandTarget(parseInvocation(line.split(' '), environment), { context: 'lab' });
 
@@ -139,7 +139,7 @@ test('a printed command has no password, and JSON output has nothing of what was
   expect(pasted.problems).toMatchObject([{ where: '--set' }]);
 });
 
-test('the wizard gives the advice without the command that its keys replace', () => {
+test('the wizard omits commands from its advice if a key replaces them', () => {
   const own = ownCommand(targetOf('install'), 'upgrade', '--set', 'resources.limits.memory=SIZE');
   const look = kubectlCommand(target, 'get', 'pods');
   const advice = advise('Allow it more memory', own);

@@ -10,11 +10,11 @@ const messages = (line: string, environment: Record<string, string> = {}) =>
   parse(line, environment).problems.map(({ message }) => message);
 
 describe('parseInvocation', () => {
-  it('takes no command as install', () => {
+  it('defaults to install', () => {
     expect(parse('')).toMatchObject({ command: 'install', commandGiven: false, problems: [] });
   });
 
-  it('reads flags before and after the command, in both forms and by their letter', () => {
+  it('reads flags before and after the command, in both long forms and the short one', () => {
     const { command, flags, problems } = parse(
       '-n prod upgrade --preset a --preset=b -f one.yaml -f - -y --context=eu',
     );
@@ -27,13 +27,13 @@ describe('parseInvocation', () => {
     expect(flags.text('context')).toBe('eu');
   });
 
-  it('keeps "not given" apart from "no"', () => {
+  it('distinguishes "not given" from "no"', () => {
     expect(parse('install').flags.choice('interactive')).toBeUndefined();
     expect(parse('install --no-interactive').flags.choice('interactive')).toBe(false);
     expect(parse('install --interactive').flags.choice('interactive')).toBe(true);
   });
 
-  it('lists every problem at once, each with what was probably meant', () => {
+  it('lists every problem at once, each with a suggestion', () => {
     expect(messages('instal --contxt eu --output yaml --replicas')).toEqual([
       'There is no command "instal". Did you mean install?',
       'There is no flag --contxt. Did you mean --context?',
@@ -42,7 +42,7 @@ describe('parseInvocation', () => {
     ]);
   });
 
-  it('says what a flag with a long dash was meant to be, once each', () => {
+  it('suggests the right flag for one with a long dash, once each', () => {
     expect(messages('install —preset evaluation –-namespace flows –yes —context=lab –n a')).toEqual(
       [
         '—preset begins with a long dash. Did you mean --preset?',
@@ -54,7 +54,7 @@ describe('parseInvocation', () => {
     );
   });
 
-  it('cuts carriage returns and spaces around variables', () => {
+  it('trims carriage returns and spaces from variables', () => {
     const variables = {
       XERV_DEPLOY_REDIS_URL: ' redis://redis.data:6379\r',
       XERV_DEPLOY_YES: 'true\r\n',
@@ -93,7 +93,7 @@ describe('parseInvocation', () => {
     expect(messages('install --expose ingress --ingress-host a.example')).toEqual([]);
   });
 
-  it('lets a typed flag beat a variable that it excludes, and says so', () => {
+  it('lets a typed flag override a conflicting variable, and says so', () => {
     const { flags, notices, problems } = parse('install --redis-secret mine', {
       XERV_DEPLOY_REDIS_URL: 'redis://:hunter2@r:6379',
     });
@@ -134,12 +134,12 @@ describe('parseInvocation', () => {
     ]);
   });
 
-  it('repeats no password of a misplaced argument', () => {
+  it('does not repeat the password in a misplaced argument', () => {
     const { problems } = parse('install redis://:hunter2@r:6379 --wait');
     expectNoSecret(problems, 'hunter2');
   });
 
-  it('takes flags from the environment, where the argument list has none', () => {
+  it('takes flags from the environment if they are not on the command line', () => {
     const environment = {
       XERV_DEPLOY_CONTEXT: 'from-environment',
       XERV_DEPLOY_NAMESPACE: 'ignored',
@@ -203,7 +203,7 @@ describe('a flag without its value', () => {
     },
   );
 
-  it('leaves the next flag its meaning', () => {
+  it('does not affect the next flag', () => {
     const { flags, problems } = parse('-yn -o json upgrade');
     expect(problems).toMatchObject([{ message: '--namespace needs a value: --namespace NAME' }]);
     expect(flags.text('output')).toBe('json');

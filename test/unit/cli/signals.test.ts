@@ -4,7 +4,7 @@ import { exitCodes } from '../../../src/base/exit-codes.ts';
 import { finalExitCode, listenForSignals } from '../../../src/cli/signals.ts';
 
 test.each([
-  // returned, signal, told, ends with
+  // returned, signal, message printed, exit code
   ['no signal', exitCodes.unfit, undefined, undefined, 3],
   ['cut short before anything was told', exitCodes.done, exitCodes.terminated, undefined, 143],
   ['done in spite of it', exitCodes.done, exitCodes.terminated, exitCodes.done, 0],
@@ -31,7 +31,7 @@ test('the first signal cancels, the second one ends the process with the code of
   expect(exit.mock.calls).toEqual([[143]]);
 });
 
-test('once all is over a signal hastens the end and leaves its code', () => {
+test('a signal after the outcome exits sooner, and keeps the exit code', () => {
   const { proc, exit, cancellation } = listen();
   cancellation.end();
   proc.emit('SIGTERM');

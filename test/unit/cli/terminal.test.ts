@@ -63,11 +63,11 @@ describe('detectTerminal', () => {
     ['--plain', {}, { flags: { plain: true } }],
     ['few rows', {}, { size: { rows: 15, columns: 80 } }],
     ['few columns', {}, { size: { rows: 24, columns: 59 } }],
-  ])('asks in lines, and draws nothing, with %s', (_, env, options) => {
+  ])('uses line prompts and draws nothing with %s', (_, env, options) => {
     expect(detect(env, options)).toMatchObject({ interactive: true, draws: false });
   });
 
-  it('draws on a small terminal, and on one that does not say its size', () => {
+  it('draws on a small terminal, and on one of unknown size', () => {
     expect(detect({}, { size: { rows: 16, columns: 60 } }).draws).toBe(true);
     expect(detect({}, { size: { rows: 0, columns: 0 } }).draws).toBe(true);
   });
@@ -80,7 +80,7 @@ describe('detectTerminal', () => {
     expect(detect({}, { isTTY: false }).colors).toBe(false);
   });
 
-  it('falls back to ASCII where the locale has no UTF-8', () => {
+  it('falls back to ASCII if the locale is not UTF-8', () => {
     expect(detect({ LC_ALL: 'C' }).unicode).toBe(false);
     expect(detect({ LANG: 'POSIX' }).unicode).toBe(false);
   });

@@ -52,7 +52,7 @@ test.each([
 
 // It runs /bin/sh.
 test.skipIf(onWindows)(
-  'a program is logged with its end, but without input, output and environment',
+  'a program is logged with its exit status, but without input, output or environment',
   async () => {
     const { debug, calls } = openLog();
     const exec = createExec(debug);

@@ -25,7 +25,7 @@ test.runIf(process.platform !== 'win32')(
   },
 );
 
-test('on Windows, which has no such file, the URL comes from one of the user’s', () => {
+test('on Windows, which has no such file, the URL comes from the user’s own file', () => {
   const { text, how } = secretCommand(target, secret, 'win32');
   expect(printed(text)).toMatch(/--from-file=url=FILE$/);
   expect(how).toContain('FILE');

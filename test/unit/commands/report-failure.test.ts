@@ -47,7 +47,7 @@ describe('after a signal', () => {
     });
   });
 
-  test('a bug is told as one: it may have come in the middle of a change', () => {
+  test('a bug is reported as a bug, since it may have interrupted a change', () => {
     const { code, said, outcome } = tell(new TypeError('x is undefined'), 143);
     expect(code).toBe(exitCodes.bug);
     expect(said).toContain('may or may not have been changed');
@@ -55,7 +55,7 @@ describe('after a signal', () => {
   });
 });
 
-test('without a signal a bug is told as one, too', () => {
+test('a bug is reported as a bug without a signal, too', () => {
   expect(tell(new TypeError('x is undefined')).code).toBe(exitCodes.bug);
 });
 
@@ -64,7 +64,7 @@ test('the message for a bug names --debug', () => {
 });
 
 test.each(['check', 'plan', 'status', 'explain', 'presets'])(
-  'whoever asked %s for JSON reads JSON where it fails, too',
+  '%s reports failures as JSON if JSON was requested',
   (command) => {
     const problem = { message: 'There is no such file.', next: 'Name another.' };
     const { outcome } = tell(new DeployError(exitCodes.usage, problem), undefined, command);

@@ -58,7 +58,7 @@ describe('compiling', { timeout: 300_000 }, () => {
     return { texts, file };
   };
 
-  test('says how far it is', async () => {
+  test('reports progress', async () => {
     // Go has compiled nothing of this name before.
     const name = `example${process.pid}${Date.now()}`;
     const { texts, file } = await compileModule(name, 'const Answer = 42');
@@ -67,7 +67,7 @@ describe('compiling', { timeout: 300_000 }, () => {
     expect((await run(file, [], { capture: true })).stderr).toBe('42\n');
   });
 
-  test("fails with Go's own words", async () => {
+  test('fails with Go’s own error', async () => {
     await expect(compileModule('broken', 'const Answer = ')).rejects.toThrow(
       /^go build failed \(1\):\n# broken\/inner\ninner[\\/]inner.go:3:1: syntax error/,
     );
@@ -75,7 +75,7 @@ describe('compiling', { timeout: 300_000 }, () => {
 });
 
 describe('a lock', () => {
-  test('lets one in at a time', async () => {
+  test('has one holder at a time', async () => {
     const file = join(directory, 'one.lock');
     let inside = 0;
     let max = 0;
@@ -113,7 +113,7 @@ describe('a folder of the cache', () => {
     expect(await readFile(join(parent, 'abc', 'content'), 'utf8')).toBe('whole');
   });
 
-  test('is not there when filling it failed', async () => {
+  test('does not exist if filling it failed', async () => {
     const parent = join(directory, 'failed');
     const filling = ensureFolder(parent, 'abc', async () => {
       throw new Error('no room');
@@ -122,7 +122,7 @@ describe('a folder of the cache', () => {
     expect(await readdir(parent)).toEqual([]);
   });
 
-  test('goes when nobody used it for long and another one is made', async () => {
+  test('is removed after long disuse, when another one is created', async () => {
     const parent = join(directory, 'old');
     const fill = async () => {};
     await ensureFolder(parent, 'old', fill);

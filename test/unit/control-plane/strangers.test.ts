@@ -73,7 +73,7 @@ describe('a request for a pod', () => {
   });
 
   // Neither end is a socket, so even a broken gateway sends nothing.
-  test('ends there', async () => {
+  test('is never forwarded to an unknown address', async () => {
     const dial = vi.fn(() => new PassThrough());
     const client = new PassThrough();
     createGateway(new Map(), dial)({ url: '10.244.0.7:8080' }, client);

@@ -53,7 +53,7 @@ test('never writes unknown fields', async () => {
   await expect(factsOf(cluster, [secrets as Read<unknown>])).rejects.toThrow(/data/);
 });
 
-test('an entry of another form is unknown, and says where it differs', async () => {
+test('a malformed entry is unknown, and the error says where', async () => {
   const cluster = savedCluster({ apis: known('v1') });
   expect(await cluster.fact(apis)).toMatchObject({
     state: 'unknown',

@@ -7,7 +7,7 @@ import { parseLinkerdValues, proxyRequestsOf } from '../../../src/facts/reads/li
 import { releaseFact } from '../../../src/facts/reads/release.ts';
 import { type LabelSelector, selectorText, selects } from '../../../src/facts/reads/selectors.ts';
 
-describe('what the proxies of Linkerd request', () => {
+describe('requests of Linkerd’s proxies', () => {
   test.each<[string, Record<string, string>]>([
     ['', {}],
     ['proxy: {opaquePorts: "25"}', {}],

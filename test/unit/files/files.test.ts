@@ -75,7 +75,7 @@ describe('writing a file', () => {
   });
 
   it.skipIf(process.platform !== 'linux')(
-    'writes to a device as it is: it has no end, and is not replaced',
+    'writes to a device directly, without reading or replacing it',
     async () => {
       const write = (path: string) => writeFileAtomically(path, 'a: 1\n', options);
       const { why } = await failure(write('/dev/full'));
@@ -110,7 +110,7 @@ describe('writing a file', () => {
   });
 
   it.skipIf(onWindows || asRoot)(
-    'leaves the file alone where the directory is closed',
+    'leaves the file alone if the directory is not writable',
     async () => {
       writeFileSync(at('v.yaml'), 'old');
       chmodSync(directory, 0o500);

@@ -9,6 +9,6 @@ it.each([
   ['/home/me/values.yaml', '/home/me/values.yaml'],
   ['/home/me/siteshop/values.yaml', '/home/me/siteshop/values.yaml'],
   ['-', '-'],
-])('tells %s as %s', (path, shown) => {
+])('shows %s as %s', (path, shown) => {
   expect(shownPath(native(path), native('/home/me/site'))).toBe(native(shown));
 });

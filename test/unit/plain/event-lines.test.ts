@@ -48,13 +48,13 @@ describe('createEventFormatter', () => {
     [2815, '46m'],
     [30_000, '8h'],
     [900_000, '10d'],
-  ])('tells the age of a pod as kubectl does: %i s', (seconds, age) => {
+  ])('shows a pod’s age as kubectl does: %i s', (seconds, age) => {
     const format = createEventFormatter(palette);
     expect(format(rollout(pod('ready', seconds)))[1]).toMatch(new RegExp(` {2}${age}$`));
     expect(format(rollout(pod('ready', seconds * 2)))).toEqual([]);
   });
 
-  it('appends only what changed since the last look', () => {
+  it('appends only what changed since the last update', () => {
     const format = createEventFormatter(palette);
     expect(format(rollout(pod('starting')))).toEqual([
       '   · data-xerv-0  Bound        1Gi  standard',
@@ -106,7 +106,7 @@ describe('createEventFormatter', () => {
   });
 });
 
-it('people read the brief text of an event, and JSON stays whole', () => {
+it('text output uses an event’s brief text, and JSON keeps all of it', () => {
   const step = { type: 'step', step: 'watch the pods', state: 'done' } as const;
   const event = { ...step, brief: 'the rollout is complete' };
   expect(createEventFormatter(palette)(event)).toEqual([' ✓ the rollout is complete']);

@@ -57,7 +57,7 @@ describe('as text', () => {
     ]);
   });
 
-  test('steps and commands of a remedy stand below each other', () => {
+  test('lists the steps and commands of a fix one below the other', () => {
     const steps = finding({
       status: 'fail',
       message: 'It cannot be changed.',
@@ -81,11 +81,11 @@ describe('as text', () => {
       '    two',
       ...below,
     ]);
-    // As a failure that stops an install says it.
+    // The wording of a failure that stops an install.
     expect(printed(formatProblems(findingProblems([steps]), palette).slice(3))).toEqual(below);
   });
 
-  test('says once what several checks say alike', () => {
+  test('prints a message that several checks share only once', () => {
     const unknown = { status: 'unknown', message: 'Could not look.' } as const;
     const alike = [finding(unknown), finding({ ...unknown, check: 'XV-302' })];
     expect(formatFindings(alike, palette, false)).toEqual([
@@ -96,14 +96,14 @@ describe('as text', () => {
     ]);
   });
 
-  test('below the release and the cluster that they are of', () => {
+  test('starts with the release and the cluster', () => {
     expect(formatHeading('check', { target }, palette)).toEqual([
       'XERV check: release xerv in namespace xerv on staging (https://api)',
       '',
     ]);
   });
 
-  test('tells whether the values of what runs count', () => {
+  test('says whether the current values are included', () => {
     const said = (startsFromLive: boolean) =>
       formatHeading('plan', { target, live: { revision: 3 }, startsFromLive }, palette)[1];
     expect(said(true)).toBe(
@@ -112,7 +112,7 @@ describe('as text', () => {
     expect(said(false)).toContain('To keep them: --reuse-values');
   });
 
-  test('tells when a saved look was taken', () => {
+  test('says when saved facts were collected', () => {
     const about = { target, takenAt: '2026-01-02T03:04:05Z' };
     expect(formatHeading('check', about, palette)[0]).toContain('seen at 2026-01-02T03:04:05Z');
   });
@@ -143,7 +143,7 @@ describe('as JUnit', () => {
     expect(report).toContain('<skipped message="a test">');
   });
 
-  test('tells warnings in the output of a case that passes', () => {
+  test('puts warnings in the output of a passing case', () => {
     expect(report).toMatch(/XV-302[^>]*">\s*<system-out>Warning: Unwise\./);
   });
 });

@@ -25,13 +25,13 @@ test.each([
   expect(toTerminal(formatLog(line(text), palette))).toBe(`[xerv-0] ${shown}`);
 });
 
-test('a pipe gets valid JSON, and nobody gets the password of a URL', () => {
+test('a pipe gets valid JSON, and a URL’s password is always masked', () => {
   const logged = line(event({ message: 'No answer', url: 'redis://:hunter2@redis:6379' }));
   expectNoSecret(formatLog(logged, palette) + formatRawLog(logged), 'hunter2');
   expect(JSON.parse(formatRawLog(logged).replace('[xerv-0] ', ''))).toHaveProperty('url');
 });
 
-test('a URL and a later @ are no password', () => {
+test('a URL followed by an @ is not a password', () => {
   const text = event({ url: 'http://shop:8080', pipeline_id: 'orders@v1' });
   expect(formatRawLog(line(text))).toBe(`[xerv-0] ${text}`);
   expect(formatLog(line(text), palette)).toContain('url=http://shop:8080 pipeline_id=orders@v1');

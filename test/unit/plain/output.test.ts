@@ -18,7 +18,7 @@ test.each([true, false])('text and data hold no control characters (terminal: %s
   expect(written).toEqual([spelledOut, spelledOut]);
 });
 
-test('line ends, tabs and our own colours stay, also around what was spelled out', () => {
+test('line endings, tabs and our own colours stay, even around escaped characters', () => {
   const { stream, written } = open(true);
   const { strong } = createPalette({ colors: true, unicode: true });
   sayOn(stream, { unicode: true })(`${strong(evil)}\tone\r\ntwo\n`);
@@ -32,7 +32,7 @@ test('JSON keeps its meaning', () => {
   expect(JSON.parse(written[0] ?? '')).toEqual({ [evil]: evil });
 });
 
-test('YAML goes to a pipe byte for byte, and spelled out to a terminal', () => {
+test('YAML goes to a pipe byte for byte, and to a terminal escaped', () => {
   const pipe = open(false);
   const terminal = open(true);
   for (const { stream } of [pipe, terminal]) printYamlOn(stream)(evil);

@@ -5,7 +5,7 @@ import type { FieldChange, Preview } from '../../../src/release/preview.ts';
 
 const palette = createPalette({ colors: false } as never);
 
-/** The lines that tell of one change, joined. */
+/** The lines that describe one change, joined. */
 function describe(change: FieldChange): string {
   const plan: Preview = {
     action: 'upgrade',
@@ -40,7 +40,7 @@ test('cuts long texts', () => {
   expect(output).toBe(`+ data.rules: groups: ${'x'.repeat(49)}...`);
 });
 
-test('shows long texts that begin alike from where they differ', () => {
+test('shows long texts with a common prefix from where they differ', () => {
   const start = `{"title":"XERV","panels":[${'0,'.repeat(40)}`;
   const output = describe({
     kind: 'changed',
@@ -53,7 +53,7 @@ test('shows long texts that begin alike from where they differ', () => {
   expect(output.length).toBeLessThan(160);
 });
 
-test('shows one that is the beginning of the other', () => {
+test('shows a text that is a prefix of the other', () => {
   const start = 'a'.repeat(90);
   const output = describe({ kind: 'changed', path: 'data.a', before: start, after: `${start}b` });
   expect(output).toBe(`data.a: ...${'a'.repeat(10)} -> ...${'a'.repeat(10)}b`);

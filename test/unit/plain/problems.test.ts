@@ -19,7 +19,7 @@ describe('formatProblems', () => {
     ]);
   });
 
-  it('does not say twice where it is', () => {
+  it('does not repeat the location', () => {
     const problem = { message: 'Cannot read mine.yaml.', where: 'mine.yaml' };
     expect(formatProblems([problem], palette)).toEqual(['✗ Error: Cannot read mine.yaml.']);
   });

@@ -6,7 +6,7 @@ import { printed } from '../../support/printed.ts';
 describe('fold', () => {
   const prose = ' • Objects: PodDisruptionBudget, ServiceAccount';
 
-  it('breaks between words, and goes on below the first one', () => {
+  it('breaks between words, and aligns with the first one', () => {
     expect(wrap(prose, 40)).toBe(' • Objects: PodDisruptionBudget,\n   ServiceAccount');
     expect(wrap('XERV install: release xerv in namespace xerv', 30)).toBe(
       'XERV install: release xerv in\n  namespace xerv',
@@ -16,19 +16,19 @@ describe('fold', () => {
     );
   });
 
-  it('goes on below the words of a numbered step', () => {
+  it('aligns with the text of a numbered step', () => {
     expect(wrap('    1. where the class allows it, enlarge them', 30)).toBe(
       '    1. where the class allows\n       it, enlarge them',
     );
   });
 
-  it('goes on below the text of a row with a label', () => {
+  it('aligns with the text of a labelled row', () => {
     expect(wrap('  Creates      ServiceAccount, Service, Deployment', 40)).toBe(
       '  Creates      ServiceAccount, Service,\n               Deployment',
     );
   });
 
-  it('leaves alone what fits, and what goes to no terminal', () => {
+  it('does not wrap text that fits, or output that is not for a terminal', () => {
     expect(wrap(prose, 80)).toBe(prose);
     expect(wrap(prose, undefined)).toBe(prose);
     expect(wrap(`one\n${prose}\n`, 80)).toBe(`one\n${prose}\n`);

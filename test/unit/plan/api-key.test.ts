@@ -141,7 +141,7 @@ test.each<[string, boolean, ReturnType<typeof change>]>([
   ['inside the cluster', false, change(generated, undefined)],
   ['that was off before', false, change(undefined, undefined, { type: 'NodePort' })],
   ['for another one', false, change(generated, 'mine', { type: 'NodePort' })],
-])('giving up a key %s needs the typed name: %s', (_, needsName, compared) => {
+])('removing a key %s needs the typed name: %s', (_, needsName, compared) => {
   const opensApi = compareApiKey(...compared).opensApi || undefined;
   const typed = typedNameFor([], target, { data: [], objects: [], opensApi });
   expect(typed?.yesIsEnough).toBe(needsName ? false : undefined);

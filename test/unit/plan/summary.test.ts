@@ -77,7 +77,7 @@ test('a change names only what changes, and what a rollback does not undo', asyn
   ]);
 });
 
-test('the image is that of the objects, also if only the chart decides about it', async () => {
+test('the image comes from the objects, even if only the chart sets it', async () => {
   const digest = `xerv@sha256:${'a'.repeat(64)}`;
   expect(await describe({}, { image: digest })).toEqual([`Image: xerv:0.1.0 → ${digest}`]);
   expect(await describe({}, { image: 'own/xerv:0.2.0' })).toEqual([

@@ -31,13 +31,13 @@ function object(name: string, path: string): PlannedObject {
 const change = finding('XV-206', 'warn');
 const open = finding('XV-701', 'warn');
 
-test('y is enough where nothing asks for more', () => {
+test('y is enough by default', () => {
   expect(typedNameFor([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(
     undefined,
   );
 });
 
-test('a cluster like production wants the name of the context', () => {
+test('a production-like cluster requires the context’s name', () => {
   expect(typedNameFor([], production)).toEqual({
     word: 'eu-prod',
     what: "the context's name",
@@ -52,7 +52,7 @@ test.each([
   ['an open way in', [open], 'XV-701 says so.'],
   ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
   ['both', [change, open], 'XV-206 says so. XV-701 says so.'],
-])('%s wants the name of the release', (_, findings, why) => {
+])('%s requires the release’s name', (_, findings, why) => {
   expect(typedNameFor(findings, target, opening)).toEqual({
     word: 'flows',
     what: "the release's name",
@@ -68,12 +68,12 @@ test.each<[string, PlannedObject, boolean]>([
   ['gets other labels', object('Ingress/xerv', 'metadata.labels.helm.sh/chart'), false],
   ['stays', { object: 'Ingress/xerv', action: 'unchanged', changes: [] }, false],
   ['is not among what changes', object('Deployment/xerv', 'spec.replicas'), false],
-])('an open way in that %s: %o wants a name: %s', (_, planned, wants) => {
+])('an exposed API that %s: %o requires a name: %s', (_, planned, wants) => {
   const consent = typedNameFor([open], target, { data: [], objects: [planned] });
   expect(consent !== undefined).toBe(wants);
 });
 
-test('data that goes wants the name of the release', () => {
+test('deleting data requires the release’s name', () => {
   const claim = { claim: 'data-xerv-0', size: '1Gi', message: 'goes' };
   const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }], objects: [] });
   expect(typedNameFor([], target, going('kept'))).toBe(undefined);
@@ -84,7 +84,7 @@ test('data that goes wants the name of the release', () => {
   });
 });
 
-test('one name is typed, for every reason', () => {
+test('one typed name covers all reasons', () => {
   expect(typedNameFor([open], production, opening)).toEqual({
     word: 'eu-prod',
     what: "the context's name",
@@ -93,7 +93,7 @@ test('one name is typed, for every reason', () => {
   });
 });
 
-test('the checks that want a name typed', () => {
+test('the checks that require a typed name', () => {
   const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
   expect(typed.sort()).toEqual(['XV-206', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
 });

@@ -234,7 +234,7 @@ function mesh(): Tree {
 }
 
 describe('checks that rule out answers', () => {
-  it('are there', () => {
+  it('exist', () => {
     const ids: readonly string[] = catalogue.map(({ id }) => id);
     for (const { checkedBy = [] } of questions)
       expect(ids).toEqual(expect.arrayContaining([...checkedBy]));

@@ -59,7 +59,7 @@ function answersOf(question: Question, base = {}): readonly string[] {
   return [...new Set([...proposed.map(({ value }) => value), ...(typed[question.id] ?? [])])];
 }
 
-/** Answers that other answers are read from, too: these pairs speak of the same values. */
+/** These pairs of questions share values, so one answer affects the other. */
 const related: Readonly<Record<string, readonly string[]>> = {
   backend: ['keda-triggers'],
   'redis-bundled': ['redis-url'],
@@ -116,7 +116,7 @@ it.each(questions.map((question) => [question.id, question] as const))(
 );
 
 it.each(questions.map((question) => [question.id, question] as const))(
-  'of two answers to %s the later one counts',
+  'the later of two answers to %s wins',
   (id, one) => {
     const answers = answersOf(one);
     for (const first of answers)
@@ -143,7 +143,7 @@ describe('any answers in any order', () => {
     answers: fc.array(answer, { maxLength: 20 }),
   });
 
-  it('make values that the schema takes, and the last one is kept', () => {
+  it('produce valid values, and the last answer is kept', () => {
     fc.assert(
       fc.property(run, ({ base, answers }) => {
         const users = given(base, answers);
@@ -157,7 +157,7 @@ describe('any answers in any order', () => {
     );
   });
 
-  it('of which one is given twice in a row make the same as given once', () => {
+  it('produce the same values if one answer is given twice in a row', () => {
     fc.assert(
       fc.property(run, answer, ({ base, answers }, again) => {
         const once: Answers = [...answers, again];

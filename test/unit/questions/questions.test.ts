@@ -12,13 +12,13 @@ const values = (flag: string, text: string) => {
 };
 
 describe('questions', () => {
-  it('have ids and flags of their own', () => {
+  it('have unique ids and flags', () => {
     expect(new Set(questions.map(({ id }) => id)).size).toBe(questions.length);
     expect(new Set(questions.map(({ flag }) => flag)).size).toBe(questions.length);
   });
 
   it.each(questions.filter(({ kind }) => kind !== 'choice').map((one) => [one.id, one] as const))(
-    '%s takes its example',
+    '%s accepts its example',
     (_, { example = '', write }) => {
       expect(example).not.toBe('');
       expect(write(example)).toMatchObject({ ok: true });
@@ -70,12 +70,12 @@ describe('questions', () => {
     },
   );
 
-  it('names an answer that is none', () => {
+  it('reports an invalid answer', () => {
     const question = questions.find(({ id }) => id === 'image-pull-secret');
     expect(question && answerOf(question, contextOf({}).values)).toBe('none');
   });
 
-  it('a Secret takes the place of a URL, and the other way round', () => {
+  it('a Secret replaces a URL, and vice versa', () => {
     expect(values('redis-secret', 'credentials/address')).toEqual({
       dispatch: { redis: { existingSecret: 'credentials', url: '', existingSecretKey: 'address' } },
     });

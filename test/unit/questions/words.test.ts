@@ -16,7 +16,7 @@ const combinations = backends.flatMap((backend) =>
 );
 type Choices = (typeof combinations)[number];
 
-/** Words that mean something with certain choices only, and the question that offers those. */
+/** Words that apply only to certain choices, and the question that offers those. */
 const words: readonly (readonly [RegExp, string, (choices: Choices) => boolean])[] = [
   [/\braft/i, 'backend', ({ backend }) => backend === 'raft'],
   [/\bredis/i, 'backend', ({ backend }) => backend === 'redis'],
@@ -37,7 +37,7 @@ function textsOf(question: Question, values: Values): readonly string[] {
 }
 
 it.each(combinations)(
-  '$backend, $mesh, $scaler, $volume: no question speaks of another choice',
+  '$backend, $mesh, $scaler, $volume: no question mentions another choice',
   (choices) => {
     const answers: Answers = [
       ['backend', choices.backend],

@@ -57,7 +57,7 @@ describe('a request to a pod with an API key', () => {
     expect(requests).toEqual([]);
   });
 
-  test('takes the proxy and the key without exec, also to post', async () => {
+  test('uses the proxy and the key without exec, even to post', async () => {
     const { api, requests } = cluster(`${key}\n`);
     const access = { api, runInPod: noExec };
     const pod = podWith(guarded);
@@ -100,7 +100,7 @@ describe('the first request', () => {
     return firstRequest(parse(setWith(containers), service), target, { addresses }).join();
   };
 
-  test('goes to the address from outside, in each shell’s words', () => {
+  test('goes to the external address, in each shell’s syntax', () => {
     const row = request(guarded, 'LoadBalancer', 'http://192.0.2.1:80');
     expect(printed(row)).toContain(`${keyAsHeader} | curl -sS -H @- http://192.0.2.1:80/api/v1/`);
     expect(printCommands(row, 'windows-powershell')).toContain(
@@ -142,7 +142,7 @@ test('a port leads to the newest pod’s protected port, and says how to send th
   ]);
 });
 
-describe('a failure of the container that asks for the key', () => {
+describe('a failure of the API key container', () => {
   const explain = (container: object, containers = guarded) => {
     const pod = makePod('xerv-0', {
       spec: { containers },

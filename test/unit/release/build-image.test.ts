@@ -7,7 +7,7 @@ function commandsFor(context: string): string[] {
   return printed(advice).match(/(?<=^ {2}).*/gm) ?? [];
 }
 
-test('the way to an image leads through a registry, and names the local ways', () => {
+test('the steps to build an image use a registry, and mention the local alternatives', () => {
   expect(commandsFor('lab')).toEqual([
     'create-xerv-deploy dockerfile | docker build -t REPOSITORY:0.1.0 -',
     'docker push REPOSITORY:0.1.0',

@@ -13,7 +13,7 @@ import { makeClaim, makePod, makeSet, makeSnapshot } from '../../support/snapsho
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
 const now = Date.parse('2026-01-31T10:01:00Z');
 
-describe('pods that have ended', () => {
+describe('terminated pods', () => {
   const evicted = (name: string): Pod => {
     const { container, ...status } = endings.evicted;
     const pod = makePod(name, { container });
@@ -21,13 +21,13 @@ describe('pods that have ended', () => {
     return { ...pod, status: { ...pod.status, ...status } };
   };
 
-  test('an evicted member is not said to crash', () => {
+  test('an evicted member is not reported as crashing', () => {
     expect(diagnose(makeSnapshot({ pods: [evicted('xerv-0')] }), { target, now })).toMatchObject([
       { cause: 'evicted', evidence: [endings.evicted.message, 'on node node-1'] },
     ]);
   });
 
-  test('leftovers are a cause only while their replacements end, too', () => {
+  test('leftovers are a cause only while their replacements terminate, too', () => {
     const causes = (count: number, pods: Pod[], time = now) => {
       const leftovers = Array.from({ length: count }, (_, index) => evicted(`xerv-${index}`));
       const snapshot = makeSnapshot({
@@ -73,7 +73,7 @@ describe('Released volumes', () => {
       'xerv',
     );
 
-  test('count only where no volume is free', () => {
+  test('count only if no volume is free', () => {
     const own = [{ claim: 'a', volumes: ['old'], isOwn: true }];
 
     expect(find(['a'], volume('old', 'a'), volume('free'))).toEqual([]);

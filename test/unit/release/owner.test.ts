@@ -78,7 +78,7 @@ const flux = releaseWith(
 const helm: Step = { step: 'helm', writes: true, why: '', run: async () => undefined };
 const guided: Step = { ...helm, isGuided: true };
 
-test('no change of several steps starts where Flux keeps the release', async () => {
+test('no multi-step change starts if Flux manages the release', async () => {
   expect(printed(await ownedProblems(api, target, flux, [guided, helm]))).toMatchObject([
     {
       message: expect.stringContaining('Flux (HelmRelease flows/xerv) manages release xerv'),

@@ -50,13 +50,13 @@ describe('a newer server', () => {
     expect(between(release(chart), newer)).toEqual(['server two']);
   });
 
-  test('is named where the chart knows nothing of it', () => {
+  test('is named if the chart does not know it', () => {
     const [note] = notesBetween(release(chart), release(chart, {}, 'xerv:0.1.1'), notes);
     expect(note).toMatchObject({ of: 'server', version: '0.1.1' });
     expect(note?.note).toContain('no notes on XERV 0.1.1');
   });
 
-  test('is not guessed from a tag that is no version', () => {
+  test('is not guessed from a tag that is not a version', () => {
     expect(between(release(chart), release(chart, {}, 'xerv:latest'))).toEqual([]);
     expect(between(release(chart), release(chart, {}, 'localhost:5000/xerv'))).toEqual([]);
   });

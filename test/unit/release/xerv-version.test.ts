@@ -22,7 +22,7 @@ test.each([
   expect(versionIn(parseManifest(text))).toBe(version);
 });
 
-test('the version that runs is that of the ready pods, not of a rollout that fails', () => {
+test('the running version comes from the ready pods, not from a failing rollout', () => {
   const pod = (tag: string, status: string) => ({
     metadata: {},
     spec: specOf(`xerv:${tag}`),

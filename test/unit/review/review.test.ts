@@ -29,7 +29,7 @@ const plan = {
   },
 } as unknown as Plan;
 
-test('the wizard’s review begins with what stops or worries the user, and cuts long lists', () => {
+test('the wizard’s review begins with failures and warnings, and truncates long lists', () => {
   const texts = reviewScreen(plan).map(({ text }) => text);
   expect(texts).toEqual([
     'about XV-7 (XV-7)',
@@ -48,14 +48,14 @@ test('the wizard’s review begins with what stops or worries the user, and cuts
   expect(reviewScreen(plan, { hasKey: true }).map(({ text }) => text)).not.toContain('Do it.');
 });
 
-test('the wizard’s review names what to do without a command, which its keys and options replace', () => {
-  const notices = [advise('To start anew, roll back', startedAs(undefined, 'rollback', '2'))];
+test('the wizard’s review gives advice without the commands that its keys and options replace', () => {
+  const notices = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
   const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);
-  expect(shown(reviewScreen)).toContain('To start anew, roll back.');
+  expect(shown(reviewScreen)).toContain('To start over, roll back.');
   expect(shown(reviewLines)).toContain(notices[0]);
 });
 
-test('the review of a command is complete, and ends with what to know before the answer', () => {
+test('a command’s review is complete, and ends with what to know before answering', () => {
   const texts = reviewLines(plan).map(({ text }) => text);
   expect(texts[0]).toBe('Raft');
   expect(texts).toContain(lines.join(', '));
@@ -77,7 +77,7 @@ test('the second uninstall, for the data, lists no objects to remove', () => {
   expect(shown.map(({ label }) => label)).toEqual(['Deletes']);
 });
 
-test('without a planned restart, XERV may forget its pipelines but need not', () => {
+test('without a planned restart, the loss of pipelines is possible, not certain', () => {
   const forgotten = { pipelines: [], unsaved: [], unasked: [], isComplete: false };
   const warningFor = (restarts: number) => {
     const disruption = [{ workload: 'StatefulSet/xerv', restarts, atOnce: 1, message: '' }];

@@ -14,7 +14,7 @@ import { chain, cmd, pack, withVariables } from '../../../src/shell/command.ts';
 import type { Shell } from '../../../src/shell/dialects.ts';
 import { isMissing, offlineShell } from '../../support/shells.ts';
 
-/** Stands in for kubectl, and notes what reaches it. */
+/** A fake kubectl that records its input. */
 const recorder = `#!/bin/sh
 case "$*" in
   say*) echo "$2"; exit ;;

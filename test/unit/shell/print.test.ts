@@ -38,7 +38,7 @@ test('a sealed command is readable, and survives what happens to messages', () =
   expect(unpack(message).calls).toEqual([{ program: 'curl', args }]);
 });
 
-test('text from outside is never taken for a command', () => {
+test('external text is never mistaken for a command', () => {
   const forged = cmd`kubectl get`.replace(/[\da-f-]{36}/, crypto.randomUUID());
   expect(printCommands(forged)).toBe(forged);
 });

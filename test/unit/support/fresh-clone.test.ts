@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 const root = join(import.meta.dirname, '../../..');
 const staticImport = /^(?:import|export)\b(?:[^'"();]*?\bfrom)?\s*['"]([^'"]+)['"]/gm;
 
-/** What a script loads before it runs, with all that this loads: `what` from `by`. */
+/** A script's static imports, including transitive ones: `what` from `by`. */
 async function loadedAtOnce(script: string, seen = new Set<string>()): Promise<string[]> {
   if (seen.has(script)) return [];
   seen.add(script);

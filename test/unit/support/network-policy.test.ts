@@ -21,7 +21,7 @@ const selector = (name: string) => ({
 });
 const prometheus = { podSelector: { matchLabels: { app: 'prometheus' } } };
 
-test('a pod that no policy selects is free', () => {
+test('a pod that no policy selects is unrestricted', () => {
   const other = policy({ podSelector: { matchLabels: { app: 'b' } } });
   const elsewhere = { ...policy({}), metadata: { namespace: 'other' } };
   const outgoing = policy({ policyTypes: ['Egress'] });
@@ -30,14 +30,14 @@ test('a pod that no policy selects is free', () => {
 });
 
 describe('peers', () => {
-  test('two selectors in one peer: both must fit', () => {
+  test('two selectors in one peer: both must match', () => {
     const rule = { from: [{ ...selector('monitoring'), ...prometheus }] };
     expect(isAllowed([policy({ ingress: [rule] })], into(monitoring))).toBe(true);
     expect(isAllowed([policy({ ingress: [rule] })], into(neighbour))).toBe(false);
     expect(isAllowed([policy({ ingress: [rule] })], into({ namespace: 'monitoring' }))).toBe(false);
   });
 
-  test('two peers with one selector each: one must fit, and pods are those of the own namespace', () => {
+  test('two peers with one selector each: either may match, and a pod selector means the same namespace', () => {
     const rule = { from: [selector('monitoring'), prometheus] };
     expect(isAllowed([policy({ ingress: [rule] })], into({ namespace: 'monitoring' }))).toBe(true);
     expect(isAllowed([policy({ ingress: [rule] })], into(neighbour))).toBe(true);
@@ -46,7 +46,7 @@ describe('peers', () => {
     );
   });
 
-  test('a label of a namespace that it does not have', () => {
+  test('a label that the namespace does not have', () => {
     const rule = { from: [{ namespaceSelector: { matchLabels: { name: 'monitoring' } } }] };
     expect(isAllowed([policy({ ingress: [rule] })], into(monitoring))).toBe(false);
     const labelled = { ...monitoring, namespaceLabels: { name: 'monitoring' } };
@@ -106,7 +106,7 @@ test.each([
   expect(isAllowed([policy({ ingress: [{ ports: [port] }] })], into(neighbour))).toBe(expected);
 });
 
-test('out of the pod it is the egress rules that count', () => {
+test('egress rules apply to outgoing traffic', () => {
   const rules = policy({ ingress: [{}], egress: [{ ports: [{ port: 53, protocol: 'UDP' }] }] });
   const out = { direction: 'out', pod, peer: neighbour, port: 53 } as const;
   expect(isAllowed([rules], { ...out, protocol: 'UDP' })).toBe(true);

@@ -27,7 +27,7 @@ test('the package holds the program, the presets and the chart, and needs no oth
   expect(dependencies).toEqual({});
 });
 
-test('every library whose code is in the program is named with its licence', async () => {
+test('every bundled library is listed with its licence', async () => {
   const notices = await readFile(join(dist, 'LICENCES.txt'), 'utf8');
   for (const library of ['ink', 'react', 'yoga-layout', 'yaml', 'zod'])
     expect(notices).toMatch(new RegExp(`^${library} [\\d.]+ \\((MIT|ISC)\\)$`, 'm'));

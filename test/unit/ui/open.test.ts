@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openInkUi } from '../../../src/ui/open.tsx';
 
-test('a login program that speaks late leaves the open question alone', async () => {
+test('late output from a login program does not disturb the open question', async () => {
   const nothing = () => {};
   const terminal = { isTTY: true, columns: 80, rows: 24 };
   const keyboard = { ...terminal, setRawMode: nothing, ref: nothing, unref: nothing };

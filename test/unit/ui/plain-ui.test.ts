@@ -34,7 +34,7 @@ test.each([
   expect(said).toContain(prompt);
 });
 
-test('? explains the words of the question, which stays open', async () => {
+test('? explains the terms in the question, which stays open', async () => {
   const { reply, said } = await chooseWith('?\n1\n', { title: 'How many replicas?' });
   expect(reply).toEqual({ kind: 'chosen', value: 'a' });
   expect(said).toMatch(/replica +one copy of XERV/);
@@ -67,7 +67,7 @@ test.each([
   ['', { kind: 'chosen', value: 'xerv.dev' }],
   ["''", { kind: 'chosen', value: '' }],
   ['xerv.io', { kind: 'chosen', value: 'xerv.io' }],
-])('a text that stands can be kept, emptied or left: %j', async (typed, expected) => {
+])('an existing text can be kept, cleared or cancelled: %j', async (typed, expected) => {
   const { reply, said } = await answer(`${typed}\n`, (ui) =>
     ui.type({ title: 'Which host?', value: 'xerv.dev', check: () => undefined }),
   );
@@ -75,7 +75,7 @@ test.each([
   expect(said).toContain("Text, '' for none, or b to go back [xerv.dev]: ");
 });
 
-test('an example does not look like the answer that stands', async () => {
+test('an example does not look like the current answer', async () => {
   const { said } = await answer('b\n', (ui) =>
     ui.type({ title: 'Which URL?', placeholder: 'redis://redis:6379', check: () => undefined }),
   );

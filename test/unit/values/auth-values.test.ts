@@ -16,7 +16,7 @@ test.each(['password', 'apiKey', 'key'])('auth.%s is refused, and not quoted', (
   expectNoSecret(problems, 'hunter2');
 });
 
-test("Bitnami's auth is left out with a notice where it is off", () => {
+test('Bitnami’s auth is dropped with a notice if it is off', () => {
   const { paths, notices } = unusedIn({ enabled: false, sentinel: true, existingSecret: '' });
   expect(paths).toEqual([['auth', 'sentinel']]);
   expect(notices[0]?.message).toContain('left out: auth.sentinel.');

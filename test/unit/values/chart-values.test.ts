@@ -30,7 +30,10 @@ describe('values removed with null', () => {
     expect(afterNull(path)).toBe(empty);
   });
 
-  test.each(['replicaCount', 'dispatch.backend'])('%s, never empty, is its default', (path) => {
-    expect(afterNull(path)).toBe(getNode(chartDefaults, path.split('.')));
-  });
+  test.each(['replicaCount', 'dispatch.backend'])(
+    '%s cannot be empty, so it gets its default',
+    (path) => {
+      expect(afterNull(path)).toBe(getNode(chartDefaults, path.split('.')));
+    },
+  );
 });

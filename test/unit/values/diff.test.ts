@@ -10,7 +10,7 @@ import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 describe('diffTrees', () => {
-  it('names each leaf that came, went or changed', () => {
+  it('lists each added, removed or changed leaf', () => {
     const before: Tree = { a: 1, b: { c: [1, 2], d: true }, gone: { e: 'x' } };
     const after: Tree = { a: 2, b: { c: [1, 2], d: true }, come: { f: {}, g: null } };
     expect(formatChanges(diffTrees(before, after))).toEqual([

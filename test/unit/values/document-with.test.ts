@@ -12,7 +12,7 @@ const parse = (text: string) => {
 const edit = (text: string, wanted: Tree) => parse(text).with(wanted).toString();
 
 describe('the difference to the requested values', () => {
-  it('leaves what does not differ as it was written', () => {
+  it('keeps unchanged values as they were written', () => {
     const original = parse('# mine\nreplicaCount: 3 # odd\n\nserver: {apiPort: 0x1f90}\nold: 1\n');
     const wanted = { replicaCount: 5, server: { apiPort: 8080 }, image: { tag: 'yes' } };
     expect(original.with(wanted).toString()).toBe(
@@ -21,7 +21,7 @@ describe('the difference to the requested values', () => {
     expect(original.toString()).toContain('old: 1');
   });
 
-  it('takes out whole maps that are wanted no more', () => {
+  it('removes whole maps that are no longer needed', () => {
     expect(edit('a: 1\nkeda:\n  enabled: true # on\n', { a: 1 })).toBe('a: 1\n');
   });
 
@@ -65,11 +65,11 @@ describe('the difference to the requested values', () => {
     ['a:\n  # one\n  - 1\n  # two\n  - 2\n', { a: [2] }, 'a:\n  # two\n  - 2\n'],
     ['a: |\n  # text\nb: 2\n', { a: '# text\n' }, 'a: |\n  # text\n'],
     ['# Our values\na: 1\nb: 2\n', { b: 2 }, '# Our values\n\nb: 2\n'],
-  ])('leaves no comment above a value that it is not about: %j', (text, wanted, expected) => {
+  ])('leaves no comment above an unrelated value: %j', (text, wanted, expected) => {
     expect(edit(text, wanted)).toBe(expected);
   });
 
-  it('makes any document say any values, and the text says the same', () => {
+  it('can edit any document to any values, and its text agrees', () => {
     const key = fc.constantFrom('a', 'b', 'yes', '1', 'x.y', '');
     const { node } = fc.letrec((tie) => ({
       node: fc.oneof(

@@ -45,7 +45,7 @@ describe('a values document', () => {
     expect(parse(commented).toString()).toBe(commented);
   });
 
-  it('takes a change in its place and nothing else', () => {
+  it('applies a change in place, and touches nothing else', () => {
     const document = parse(commented);
     const changed = document.with({
       ...document.toTree(),
@@ -121,7 +121,7 @@ added:
     expect(parse(document.with(changed).toString()).toTree()).toEqual(changed);
   });
 
-  it('keeps the comments of a file that says nothing else', () => {
+  it('keeps the comments of an otherwise empty file', () => {
     const document = parse('# first\n\n# second\n').with({ a: 1 });
     expect(document.toString()).toBe('# first\n\n# second\n\na: 1\n');
   });
@@ -178,7 +178,7 @@ merged:
 });
 
 describe('a document that cannot be read', () => {
-  it('has all its problems told at once, with line and column', () => {
+  it('reports all its problems at once, with line and column', () => {
     expect(problemsOf('a: 1\na: 2\nc: !secret x\nd: e: f\n')).toEqual([
       'mine.yaml, line 2, column 1: This key is repeated: the map already has it.',
       'mine.yaml, line 4, column 4: There is a second key: value on the same line; quote text that contains ": ".',
@@ -228,11 +228,11 @@ describe('a document that cannot be read', () => {
     expect(parse(text).toTree()).toEqual({ a: '10\u00a0€', b: 'x\u00a0\n' });
   });
 
-  it('is refused where it is nested too deeply', () => {
+  it('is refused if it is nested too deeply', () => {
     expect(problemsOf('a: {'.repeat(5000)).join()).toMatch(/nested too deeply|not valid YAML/);
   });
 
-  it('is refused where aliases multiply', () => {
+  it('is refused if aliases multiply', () => {
     const lines = ['a0: &a0 [x,x,x,x,x,x,x,x,x,x]'];
     for (let i = 1; i < 9; i += 1) lines.push(`a${i}: &a${i} [${`*a${i - 1},`.repeat(10)}]`);
     expect(problemsOf(lines.join('\n'))).toEqual([expect.stringMatching(/aliases expand/)]);
@@ -244,13 +244,13 @@ describe('values that helm reads differently than they look', () => {
     ['n: 1\n', 'helm reads the key n as "false".'],
     ['010: 1\n', 'helm reads the key 010 as "8".'],
     ['a: 9007199254740993\n', 'helm reads 9007199254740993 as the number 9007199254740992.'],
-  ])('is warned of: %s', (text, message) => {
+  ])('get a warning: %s', (text, message) => {
     const parsed = parseDocument(text, 'mine.yaml');
     expect(parsed.ok && parsed.warnings.map((warning) => warning.message)).toEqual([message]);
   });
 
   it.each(['0417263', '7319e04', '1.10', '12e9999', '20261218'])(
-    'is taken as it is written where it is a tag: %s',
+    'are read as written in an image tag: %s',
     (tag) => {
       const document = parse(`image:\n  tag: ${tag}\n`);
       expect(document.toTree()).toEqual({ image: { tag } });
@@ -258,7 +258,7 @@ describe('values that helm reads differently than they look', () => {
     },
   );
 
-  it('is not warned of where nothing is lost', () => {
+  it('get no warning if nothing is lost', () => {
     const parsed = parseDocument(
       'a: 9007199254740992\n8080: yes\n"n": 1.50\nmode: 0644\n',
       'mine.yaml',

@@ -62,7 +62,7 @@ test.each([
   'tolerationz: []\n',
   'pdb: {create: false}\n',
   'redis: {enabled: true}\n',
-])('does not leave out %j, which may be meant', (text) => {
+])('does not drop %j, which may be intended', (text) => {
   expect(validateValues(read(text).document.toTree())).toHaveLength(1);
 });
 

@@ -50,7 +50,7 @@ const isPlain = (text: string) => !/^[-?:]$|^[-?:] |[:,#] ?$|^[,"@`%&*!|>{}[\]#]
 
 /**
  * Known differences: helm reads these as numbers or refuses them, and we keep the text. They are
- * prefixes of Go, underscores in unusual places, what no number can hold, and keys that are
+ * Go's number prefixes, underscores in unusual places, out-of-range numbers, and keys that are
  * fractions or have an exponent.
  */
 function isOdd(text: string): boolean {
@@ -298,7 +298,7 @@ describe('a document', () => {
         .join(''),
     );
 
-  it('is never read otherwise than helm 3 and helm 4 read it', async () => {
+  it('is never read differently from helm 3 and helm 4', async () => {
     const broken = fc.sample(text, fuzzRuns(500));
     const texts = [...broken, ...fc.sample(whole, fuzzRuns(500))];
     const ours = texts.map((source) => {
@@ -309,8 +309,8 @@ describe('a document', () => {
       const theirs = await helm.readAll(texts);
       const differences = texts.flatMap((source, index) => {
         const answer = theirs[index];
-        // What we refuse and helm reads is a matter of taste: duplicates, tags, odd syntax. The
-        // other way round helm tells the user itself; there broken lines are left to it.
+        // We deliberately refuse some input that helm reads: duplicates, tags, odd syntax. If helm
+        // refuses input that we read, it tells the user itself.
         const leftToHelm = answer?.ok === false && index < broken.length;
         const same =
           ours[index] === undefined ||
@@ -346,7 +346,7 @@ describe('a document', () => {
   });
 });
 
-describe('what is written', () => {
+describe('written YAML', () => {
   const anyText = fc.oneof(
     fc.constantFrom(...oddTexts),
     nearNumbers,
@@ -399,7 +399,7 @@ describe('what is written', () => {
   });
 });
 
-/** JSON with the keys in order and without what JSON cannot say: -0, half surrogates. */
+/** JSON with sorted keys, and without what JSON cannot express: -0, lone surrogates. */
 function normalise(value: unknown): string {
   return Buffer.from(
     JSON.stringify(value, (_, node: unknown) =>

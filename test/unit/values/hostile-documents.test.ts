@@ -6,7 +6,7 @@ const problemOf = (text: string) => {
   return parsed.ok ? undefined : parsed.problems[0];
 };
 
-/** Each key means the one before it nine times. */
+/** Each key refers to the previous one nine times. */
 const bomb = [
   'a: &a [l, l, l, l, l, l, l, l, l]',
   ...[...'bcdefghi'].map((key, index) => {

@@ -15,7 +15,7 @@ test.each([
   `r.io/xerv:1@${hash('sha512', 128)}`,
   `r.io/xerv:${'x'.repeat(128)}`,
   `r.io:5000/${'x'.repeat(245)}:1`,
-])('%s can be', (name) => {
+])('%s is valid', (name) => {
   expect(isImageName(name)).toBe(true);
 });
 
@@ -39,6 +39,6 @@ test.each([
   `r.io/xerv@${hash('sha256', 65)}`,
   `r.io/xerv@${hash('md5', 32)}`,
   `r.io/xerv@${'0'.repeat(64)}`,
-])('%j cannot be', (name) => {
+])('%j is invalid', (name) => {
   expect(isImageName(name)).toBe(false);
 });

@@ -11,7 +11,7 @@ const layers: readonly Layer[] = [
 ];
 
 describe('a stack of layers', () => {
-  it('gives helm what users said, nulls included', () => {
+  it('gives helm the user’s values, including nulls', () => {
     expect(userValues(layers)).toEqual({
       replicaCount: 3,
       resources: { limits: { cpu: null } },
@@ -20,7 +20,7 @@ describe('a stack of layers', () => {
     });
   });
 
-  it('knows who decided about a path, the strongest first', () => {
+  it('knows which layers set a path, strongest first', () => {
     const origin = (path: string[]) => {
       const found = originOf(layers, path);
       return found === undefined ? undefined : describeOrigin(found);
@@ -33,7 +33,7 @@ describe('a stack of layers', () => {
     expect(origin(['nobody'])).toBeUndefined();
   });
 
-  it('replaces a map where a layer says so', () => {
+  it('replaces a map if a layer says so', () => {
     const stack: Layer[] = [
       { origin: { kind: 'file', path: 'f' }, values: { a: { old: 1, both: 1 } } },
       {
@@ -46,7 +46,7 @@ describe('a stack of layers', () => {
     expect(originOf(stack, ['a', 'old'])?.kind).toBe('set');
   });
 
-  it('never prints a password that stands in an expression', () => {
+  it('never prints a password from an expression', () => {
     const origin = {
       kind: 'set',
       flag: '--set',

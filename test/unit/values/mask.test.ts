@@ -109,17 +109,17 @@ describe('redaction', () => {
     expect(redactLine(line('abc'), [])).toBe(line('[secret]'));
   });
 
-  it('takes a secret out in every form in which it travels', () => {
+  it('removes a secret in every encoding', () => {
     const url = 'redis://:pa%20ss-w%C3%B6rd@cache';
     const text = `${url} pa%20ss-w%C3%B6rd pa ss-wörd ${Buffer.from(url).toString('base64')}`;
     expect(redact(text, [url])).toBe('[secret] [secret] [secret] [secret]');
   });
 
-  it('leaves a text alone in which no secret stands', () => {
+  it('leaves a text without secrets unchanged', () => {
     expect(redact('all is well', ['', 'is', 'hunter2'])).toBe('all is well');
   });
 
-  it('leaves nothing of a secret that begins like another one', () => {
+  it('fully removes a secret that shares a prefix with another', () => {
     expect(redact('the key is hunter2-and-more', ['hunter2', 'hunter2-and-more'])).toBe(
       'the key is [secret]',
     );
@@ -179,7 +179,7 @@ const outputs: readonly ((url: string) => string)[] = [
 
 it.each(urlsWith)('no piece of a random password is shown: %s', (urlWith) => {
   const showAll = (password: string) => outputs.map((show) => show(urlWith(password))).join('\n');
-  // A piece may also stand in the text around the password.
+  // A piece may also appear in the text around the password.
   const around = showAll('x');
   fc.assert(
     fc.property(passwords, (password) => {

@@ -23,7 +23,7 @@ test.each<Tree>([
   expect(findMaskedValues([file(masked), file(values)])).toEqual([]);
 });
 
-test('a section of an INI file is no mask', () => {
+test('an INI section is not mistaken for a mask', () => {
   expect(findMaskedValues([file({ podAnnotations: { ini: '[secret]\nfile=a\n' } })])).toEqual([]);
 });
 

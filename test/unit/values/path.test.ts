@@ -13,7 +13,7 @@ describe('a path in text', () => {
   });
 
   it.each(['', '.', 'a.', '.a', 'a..b', '[0]', 'a[', 'a[x]', 'a[0]b', 'a\\'])(
-    '%j is none',
+    '%j is not a path',
     (text) => {
       expect(parsePath(text)).toBeUndefined();
     },

@@ -19,16 +19,16 @@ describe.each(names)('preset %s', (name) => {
     expect(preset.warnings.length).toBeGreaterThan(0);
   });
 
-  it('names checks that there are', () => {
+  it('names only checks that exist', () => {
     const ids: readonly string[] = catalogue.map(({ id }) => id);
     for (const [named] of preset.warnings.join().matchAll(/XV-\d+/g)) expect(ids).toContain(named);
   });
 
-  it('has values that the chart takes', () => {
+  it('has values that the chart accepts', () => {
     expect(validateValues(preset.values)).toEqual([]);
   });
 
-  it('lets a drain take one of several replicas at a time', () => {
+  it('lets a drain evict one of several replicas at a time', () => {
     const { replicaCount = 1, podDisruptionBudget } = preset.values;
     if (Number(replicaCount) > 1) expect(podDisruptionBudget).toEqual({ enabled: true });
   });
@@ -40,7 +40,7 @@ describe.each(names)('preset %s', (name) => {
   });
 });
 
-it('lists first what this version of XERV can fulfil, and last what adds to another preset', () => {
+it('lists presets that this XERV version supports first, and add-on presets last', () => {
   const presets = names.map((name) =>
     parsePreset(name, readFileSync(new URL(`${name}.yaml`, folder), 'utf8')),
   );

@@ -24,7 +24,7 @@ it('reads every document, blocks and merged maps', () => {
   expect(readYaml(text)).toEqual([{ a: 'x\n y\n' }, { b: { c: 1 }, d: { c: 1, e: [true] } }, null]);
 });
 
-it('reads what helm takes although it should not', () => {
+it('reads invalid YAML that helm accepts', () => {
   expect(readYaml('a: 1\na: 2\n')).toEqual([{ a: 2 }]);
   expect(readYaml('kind: A\nspec: !odd {b: 1}\n')).toEqual([{ kind: 'A', spec: { b: 1 } }]);
   expect(readYaml('')).toEqual([]);

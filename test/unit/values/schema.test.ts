@@ -7,7 +7,7 @@ const leaves = leavesOf(groups.flatMap(({ values }) => values));
 const takes = (values: object) => valuesSchema.safeParse(values).success;
 
 describe('valuesSchema', () => {
-  it('fills in the defaults, in sections that are given in part too', () => {
+  it('fills in the defaults, even in partial sections', () => {
     expect(valuesSchema.parse({})).toMatchObject({
       replicaCount: 1,
       image: { repository: 'ghcr.io/ml-rust/xerv', tag: '', pullPolicy: 'IfNotPresent' },
@@ -45,7 +45,7 @@ describe('valuesSchema', () => {
     ['podLabels', { a: 1, b: true }],
     ['image', { tag: 2 }],
     ['podSecurityContext', { supplementalGroups: [1] }],
-  ])('takes %s: %j', (key, value) => expect(takes({ [key]: value })).toBe(true));
+  ])('accepts %s: %j', (key, value) => expect(takes({ [key]: value })).toBe(true));
 
   it.each([
     ['replicasCount', 3],

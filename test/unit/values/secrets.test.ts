@@ -41,7 +41,7 @@ describe('a URL with a password in the values', () => {
     expectNoSecret({ layers, taken }, 'hunter2');
   });
 
-  it('is dropped without a word where a stronger layer overrules it: no Secret gets it', () => {
+  it('is dropped silently if a stronger layer overrides it, and reaches no Secret', () => {
     const plain = { dispatch: { redis: { url: 'redis://plain:6379' } } };
     const { layers, pending, taken } = extractSecrets(
       [file({ dispatch: { redis: { url: canary } } }), file(plain, 'stronger.yaml')],
@@ -53,14 +53,14 @@ describe('a URL with a password in the values', () => {
     expectNoSecret(layers, 'hunter2');
   });
 
-  it('is told of the live release even then: older revisions hold it', () => {
+  it('is still reported for the live release, because older revisions hold it', () => {
     const origin = { kind: 'live', revision: 3 } as const;
     const plain = { dispatch: { redis: { url: 'redis://plain:6379' } } };
     const live = { origin, values: { dispatch: { redis: { url: canary } } } };
     expect(extractSecrets([live, file(plain)], name).taken).toEqual([{ backend: 'redis', origin }]);
   });
 
-  it('gives way to a Secret that the user names as strongly', () => {
+  it('is overridden by a Secret that the user names at the same level', () => {
     const { layers, pending } = extractSecrets(
       [file({ dispatch: { redis: { url: canary, existingSecret: 'mine' } } })],
       name,
@@ -93,14 +93,14 @@ describe('a URL with a password in the values', () => {
     expect(pending[0]?.material.reveal()).toBe(url);
   });
 
-  it('leaves layers alone that hold none', () => {
+  it('leaves layers without a password unchanged', () => {
     const layers = [file({ dispatch: { redis: { url: 'redis://plain:6379' } } })];
     expect(extractSecrets(layers, name)).toEqual({ layers, pending: [], taken: [] });
   });
 });
 
 describe('secret material', () => {
-  it('does not slip out', () => {
+  it('does not leak', () => {
     const material = new SecretMaterial('hunter2');
     const shown = [
       `${material}`,

@@ -71,7 +71,7 @@ describe('--set and its variants', () => {
     expect(applySets({}, sets, noFile).values).toEqual({ a: '1', b: 2, c: 3 });
   });
 
-  it('tells every problem at once, names the flag and keeps passwords to itself', () => {
+  it('reports every problem at once, names the flag and hides passwords', () => {
     const { problems, layers } = applySets(
       base,
       [
@@ -104,7 +104,7 @@ describe('--set and its variants', () => {
 });
 
 describe('the layer of an expression', () => {
-  it('holds what was set, so that it is known who set it', () => {
+  it('records what was set, so that its source is known', () => {
     const { layers } = applySets(
       base,
       [{ kind: 'set', expression: 'map.a=1,list[0].value=new' }],
@@ -119,7 +119,7 @@ describe('the layer of an expression', () => {
     expect(originOf([file, ...layers], ['map', 'b'])?.kind).toBe('file');
   });
 
-  it('laid over the base gives what helm makes of it', () => {
+  it('gives the same result over the base as helm does', () => {
     fc.assert(
       fc.property(fc.array(anySet, { maxLength: 4 }), (sets) => {
         const { values, layers } = applySets(base, sets, (path) => `<${path}>`);
@@ -171,7 +171,7 @@ describe('an expression', () => {
     return { json: problems.length > 0 ? 'refused' : sorted(seen), problems: sorted(problems) };
   };
 
-  /** Puts cases that are fine together into one run of helm: starting it takes the time. */
+  /** Batches the valid cases into one helm run, because starting helm is the slow part. */
   const group = (cases: readonly (readonly SetExpression[])[], file: string) => {
     const groups: SetExpression[][] = [];
     let current: SetExpression[] | undefined;

@@ -11,7 +11,7 @@ import {
 const tree = { a: { b: [{ c: 1 }, null] }, empty: {}, none: null };
 
 describe('a tree of values', () => {
-  it('finds what stands at a path, and nothing elsewhere', () => {
+  it('finds the value at a path, and nothing elsewhere', () => {
     expect(getNode(tree, ['a', 'b', 0, 'c'])).toBe(1);
     expect(getNode(tree, ['none'])).toBe(null);
     expect(getNode(tree, ['a', 'b', 'c'])).toBeUndefined();
@@ -32,7 +32,7 @@ describe('a tree of values', () => {
     expect(tree).toEqual({ a: { b: [{ c: 1 }, null] }, empty: {}, none: null });
   });
 
-  it('makes maps and lists where nothing or null stands', () => {
+  it('creates maps and lists in place of missing or null values', () => {
     expect(setNode({ none: null }, ['none', 'list', 0], 'x')).toEqual({ none: { list: ['x'] } });
   });
 

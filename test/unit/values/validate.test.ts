@@ -20,7 +20,7 @@ test('a backend without its server asks for the address', () => {
 });
 
 describe('validateValues', () => {
-  it('takes nothing, and null, which takes a default away', () => {
+  it('accepts no values, and null, which removes a default', () => {
     expect(messages({})).toEqual([]);
     expect(messages({ replicaCount: null, dispatch: { backend: null }, resources: null })).toEqual(
       [],
@@ -64,7 +64,7 @@ describe('validateValues', () => {
     expect(messages(values)).toEqual([message]);
   });
 
-  it('takes the keys of a parent chart and of anchors', () => {
+  it('accepts the keys of a parent chart and of anchors', () => {
     expect(messages({ enabled: true, tags: { flows: true }, 'x-a': 1, _b: 1, '.c': 1 })).toEqual(
       [],
     );
@@ -96,7 +96,7 @@ describe('validateValues', () => {
     expectNoSecret(validateValues(values), 'hunter2');
   });
 
-  it('takes what Kubernetes, not the chart, reads', () => {
+  it('accepts values that only Kubernetes reads, not the chart', () => {
     expect(
       messages({ tolerations: [{ key: 'a', operator: 'Exists' }], affinity: { nodeAffinity: {} } }),
     ).toEqual([]);
@@ -113,7 +113,7 @@ const layers: Layers = [
   },
 ];
 
-it('says which of the layers each problem comes from, and no secret', () => {
+it('names the layer of each problem, and shows no secret', () => {
   const problems = validateLayers(layers);
   expect(problems.map(({ where, why }) => [where, why]).sort()).toEqual([
     ['dispatch.frobnicate', 'It comes from file prod.yaml.'],

@@ -35,7 +35,7 @@ describe('a values file', () => {
     expect(notices).toEqual(['The heading of helm get values in mine.yaml is left out.']);
   });
 
-  it('is read without the fence of a chat, and told of where it is empty', () => {
+  it('is read without a Markdown code fence, and reported if it is empty', () => {
     expect(read('```yaml\nreplicaCount: 3\n```\n').values).toEqual({ replicaCount: 3 });
     expect(read('\n').notices).toEqual(['mine.yaml is empty.']);
   });
@@ -53,7 +53,7 @@ xerv:
     expect(values).toMatchObject({ replicaCount: 3, global: { imageRegistry: 'm.example' } });
   });
 
-  it('of a parent chart gives what stands under xerv:, with its comments', () => {
+  it('of a parent chart yields the values under xerv:, with their comments', () => {
     const { values, text, notices } = read(parent);
     expect(values).toEqual({ replicaCount: 3, podLabels: { db: 'main' } });
     expect(text).toBe('# odd for raft\nreplicaCount: 3\npodLabels: {db: main}\n');
@@ -68,7 +68,7 @@ xerv:
     expect(text).not.toContain('*base');
   });
 
-  it('is taken as it is for another chart', () => {
+  it('is used unchanged for another chart', () => {
     expect(read(parent, false).values).toHaveProperty('xerv');
     expect(read('image: {tag: "${TAG}"}\n', false).values).toHaveProperty('image');
   });
@@ -87,7 +87,7 @@ xerv:
   });
 });
 
-describe('a file that is no values file yet', () => {
+describe('a file that is not a values file yet', () => {
   const helmGet = 'helm get values shop -n flows';
   const object = (kind: string, rest = '') => `apiVersion: v1\nkind: ${kind}\n${rest}`;
   const managed = `metadata:
@@ -165,7 +165,7 @@ describe('a file that is no values file yet', () => {
     expect(stdout).toBe('image:\n  tag: VALUE # [x]\n');
   });
 
-  it('is named beside its other mistakes', () => {
+  it('is reported along with its other errors', () => {
     const { problems } = read('{{- if .x }}\nreplicaCount: {{ n }}\n{{- end }}\na: b: c\n');
     expect(problems?.map(({ message }) => message)).toEqual([
       expect.stringContaining('template'),

@@ -30,7 +30,7 @@ describe('Change settings', () => {
     expect(await change({}, ...balancer, [who, ''])).toEqual([true]);
   });
 
-  it('takes known addresses, but not all of them', async () => {
+  it('accepts known addresses, but not a range of all addresses', async () => {
     const typing = (text: string) =>
       change({}, ...balancer, [who, 'Known addresses'], [/Which addresses/, text]);
     expect(await typing('192.0.2.7, 2001:db8::/32')).toEqual([
@@ -71,7 +71,7 @@ describe('Change settings', () => {
   });
 });
 
-describe('the first walk', () => {
+describe('the first pass through the questions', () => {
   /** As with --preset evaluation, which leads straight to the review. */
   async function walk(answers: Choices['answers'], ...steps: Steps) {
     const { ui, seen } = followScript(steps);
@@ -81,7 +81,7 @@ describe('the first walk', () => {
     return seen;
   }
 
-  it('asks even on the way straight to the review, and remembers the answer', async () => {
+  it('asks even when skipping to the review, and remembers the answer', async () => {
     const seen = await walk(
       { expose: 'node-port' },
       [who, 'My own login in front'],

@@ -39,7 +39,7 @@ test('long lines take no more rows than short ones', () => {
   expect(lines.reduce((rows, line) => rows + Math.ceil(line.length / 76), 0)).toBe(7);
 });
 
-test('what the cluster says is no line of the log', () => {
+test('a message from the cluster is not treated as a log line', () => {
   expect(errorLineOf([ended])).toBeUndefined();
   expect(shown()).toEqual([ended]);
 });

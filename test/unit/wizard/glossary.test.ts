@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { explainWords } from '../../../src/wizard/glossary.ts';
 
-test('a screen explains the words that it uses, and no others', () => {
+test('a screen explains the terms that it uses, and no others', () => {
   const labels = (text: string) => explainWords(text).map(({ label }) => label);
   expect(labels('How many replicas?\nRaft needs three.')).toEqual(['replica', 'raft']);
   expect(labels('Which cluster?')).toEqual([]);

@@ -109,7 +109,7 @@ describe('the questions before the review', () => {
     expect(seen.at(-1)?.answers).toMatchObject({ Backend: 'Redis, run for you', Autoscaling });
   });
 
-  it('take ticks, ask where traces go, and take ticks back', async () => {
+  it('accept ticks, ask where traces go, and allow unticking', async () => {
     const seen = await answer(
       ...toReplicas,
       [/How many replicas/, ''],
@@ -124,7 +124,7 @@ describe('the questions before the review', () => {
     expect(seen.at(-1)?.answers.Observability).toBe('Dashboard');
   });
 
-  it('make a URL of host and password, in place of the bundled server', async () => {
+  it('build a URL from host and password, replacing the bundled server', async () => {
     const seen = await answer(
       ...toReplicas,
       [/How many replicas/, 'back'],

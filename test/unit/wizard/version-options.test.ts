@@ -26,7 +26,7 @@ function offered(
   return versionOptions(chosen, { ...status, release } as ReleaseStatus, revisions);
 }
 
-test('offers the version that runs, that of the program, and each earlier one once', () => {
+test('offers the running version, the program’s version, and each earlier one once', () => {
   const options = offered(
     `${repository}:0.3.0`,
     { version: '0.2.0', health: 'failing' },

@@ -56,7 +56,7 @@ test('only a missing Secret counts as empty', async () => {
   expect(await stashOf(() => ({ status: 403 }))).toHaveProperty('unreadable');
 });
 
-test('the counters that release 0.4.0 saved are no pipeline', async () => {
+test('the counters that release 0.4.0 saved are not treated as a pipeline', async () => {
   const saved = [{ pod: 'xerv-0', process: '', pipeline: 'counted@v1', definition: counters }];
   const data = { pipelines: btoa(JSON.stringify(saved)) };
   const json = { metadata: { name: 'xerv-saved-pipelines' }, type: stashType, data };

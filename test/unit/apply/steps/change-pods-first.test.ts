@@ -51,7 +51,7 @@ test('running pods change before raft members join, which then start only once',
   expect(find({})).toBe(3);
 });
 
-test('they change first wherever they refuse company', () => {
+test('running pods change first if their anti-affinity blocks new members', () => {
   const redis = { kind: 'Deployment', backend: 'redis' };
   expect(find({ ...redis, rules: keptApart })).toBe(3);
   expect(find(redis)).toBeUndefined();
@@ -64,6 +64,6 @@ test.each<[string, Upgrade]>([
   ['none runs', { before: 0 }],
   ['somebody has scaled pods away', { before: 1, recorded: 3 }],
   ['helm restores a revision', { action: 'rollback' }],
-])('helm does it at once where %s', (_, upgrade) => {
+])('helm does it in one step if %s', (_, upgrade) => {
   expect(find(upgrade)).toBeUndefined();
 });

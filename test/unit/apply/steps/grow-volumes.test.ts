@@ -87,7 +87,7 @@ test('a restart that does not help is not repeated', async () => {
   expect(end).toMatchObject({ problem: { why: expect.stringContaining('Waiting for user') } });
 });
 
-test('a PVC without progress ends the waiting after three minutes, with its condition', async () => {
+test('the wait for a stalled PVC ends after three minutes, with its condition', async () => {
   const offline = { type: 'Resizing', status: 'True', message: 'volume is in use' };
   const { end, evicted, seconds } = await wait([offline]);
   expect(evicted).toEqual([]);

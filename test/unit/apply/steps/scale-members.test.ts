@@ -38,14 +38,14 @@ spec:
 `);
   const live = () => makeSet({ spec: { replicas: 3 } });
 
-  test('need a step of their own where helm would change several at once', () => {
+  test('need their own step if helm would change several at once', () => {
     expect(findMemberChange(manifest(5), live)).toEqual({ name: 'xerv', before: 3, after: 5 });
     expect(findMemberChange(manifest(4), live)).toBeUndefined();
     expect(findMemberChange(manifest(5, 'redis'), live)).toBeUndefined();
     expect(findMemberChange(manifest(5), () => undefined)).toBeUndefined();
   });
 
-  test('leave at once, ready or not, when those that stay are ready', () => {
+  test('leave at once, ready or not, when the remaining members are ready', () => {
     const pods = (...states: readonly string[]) => ({
       pods: states.map((state, index) => ({ name: `xerv-${index}`, state }) as PodState),
     });
@@ -66,7 +66,7 @@ describe('the number of pods', () => {
   const fixed = deployment('replicas: 5');
   const scaled = deployment('');
 
-  test('passes to an autoscaler and back', () => {
+  test('is handed over to an autoscaler and back', () => {
     expect(findHandOvers(fixed, scaled)).toMatchObject([{ name: 'xerv', to: 'autoscaler' }]);
     expect(findHandOvers(scaled, fixed)).toMatchObject([{ name: 'xerv', to: 'helm' }]);
     for (const [former, wanted] of [
@@ -77,7 +77,7 @@ describe('the number of pods', () => {
       expect(findHandOvers(former, wanted)).toEqual([]);
   });
 
-  test('comes back with the revision that had it', () => {
+  test('is restored with the revision that had it', () => {
     const text = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: xerv}\nspec: {}\n';
     const scaler =
       '---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: xerv}\n';

@@ -3,7 +3,7 @@ import { deleteClaims } from '../../../../src/apply/uninstall/delete-claims.ts';
 import type { Api, ApiFailure } from '../../../../src/cluster/types.ts';
 import type { ReleaseClaim } from '../../../../src/release/volumes/claims.ts';
 
-test('a claim that nobody can look at any more is not said to be mounted', async () => {
+test('a claim that can no longer be read is not reported as mounted', async () => {
   const unreachable = { kind: 'unreachable', message: 'connection refused' } as const;
   const api = {
     delete: async () => ({ ok: true, value: undefined }),
@@ -41,7 +41,7 @@ test.each<[string, ApiFailure, string]>([
   ['not allowed', { kind: 'forbidden', message: 'may not delete' }, 'there'],
   ['another one of that name', { kind: 'conflict', message: 'uid' }, 'gone'],
   ['gone already', { kind: 'not-found', message: 'not found' }, 'gone'],
-])('after %s the claim is said to be what is known', async (_, failure, fate) => {
+])('after %s, only what is known about the claim is reported', async (_, failure, fate) => {
   const lost = { kind: 'unreachable', message: 'connection refused' } as const;
   const api = {
     delete: async () => ({ ok: false, failure }),

@@ -16,7 +16,7 @@ const planOf = (...claims: object[]) =>
     secrets: [],
   }) as unknown as UninstallPlan;
 
-test('a claim that never got a volume is not told as data', () => {
+test('a claim that never got a volume is not reported as data', () => {
   const options = { deleteData: false } as Parameters<typeof finalState>[1];
   const empty = planOf(entry('data-xerv-0', 'none'));
   expect(finalState(empty, options)).toBe(

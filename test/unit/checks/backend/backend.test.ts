@@ -88,7 +88,7 @@ describe('fixes', () => {
   });
 });
 
-describe('what several pods give today', () => {
+describe('what several pods offer today', () => {
   test.each([
     [backend('raft', { replicaCount: 5 }), /^Each pod has its own queue and pipelines\. .* raft /],
     [backend('redis', { replicaCount: 1 }), /^The queue is in the pod\. .* Redis /],
@@ -204,7 +204,7 @@ describe('XV-209: members of a live raft cluster', () => {
     expect((await change(3, 2))[0]?.remedies?.map(({ changes }) => changes)).toEqual([undefined]);
   });
 
-  test('could not look', async () => {
+  test('is unknown if the workload cannot be read', async () => {
     const values = backend('raft', { replicaCount: 5 });
     expect(await statusesOf('XV-209', { live: values, values, unknown: ['workload'] })).toEqual([
       'unknown',

@@ -41,23 +41,23 @@ function find(
 }
 
 describe('a Secret that containers need', () => {
-  test('is missing where the server has none', async () => {
+  test('is missing if the server does not have it', async () => {
     expect(await find('present', 404)).toMatchObject([
       { message: 'Secret login does not exist in namespace new, but the values name it.' },
     ]);
     expect(await find('present', 200)).toEqual([]);
   });
 
-  test('that this program made for a URL is made again from its variable', async () => {
+  test('that this program created for a URL is recreated from its variable', async () => {
     for (const state of ['present', 'absent'] as const)
       expect(await find(state, 404, [], 'xerv-redis-18d08c2b')).toMatchObject([
         { remedies: [{ text: expect.stringContaining('Set XERV_DEPLOY_REDIS_URL') }, skipping] },
       ]);
   });
 
-  // A user who may not read a namespace's Secrets is told so, whether or not it exists.
+  // A user who may not read a namespace's Secrets gets Forbidden, whether or not it exists.
   test.each([404, 403])(
-    'is missing with its namespace, whatever may be read (%i)',
+    'is missing if its namespace is, whatever the permissions (%i)',
     async (status) => {
       const [problem, ...more] = await find('absent', status);
       expect(more).toEqual([]);
@@ -73,12 +73,12 @@ describe('a Secret that containers need', () => {
     },
   );
 
-  test('is nobody’s problem where we are about to create it', async () => {
+  test('passes if we are about to create it', async () => {
     expect(await find('absent', 404, ['login'])).toEqual([]);
   });
 
   test.each(['present', 'unknown'] as const)(
-    'is unknown where it may not be read and the namespace is %s',
+    'is unknown if it may not be read and the namespace is %s',
     async (state) => {
       expect(await find(state, 403)).toMatchObject([
         {

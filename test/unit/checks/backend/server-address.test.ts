@@ -7,7 +7,7 @@ import type { Tree } from '../../../../src/values/tree.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 
-/** What is said in a namespace with Service `here`, and with this value in Secret `login`. */
+/** The results in a namespace with Service `here`, and with this value in Secret `login`. */
 function judge(backend: string, server: Tree, stored = '', planned = '') {
   const transport = fakeTransport(({ path }) => {
     const data = { url: Buffer.from(stored).toString('base64') };
@@ -28,7 +28,7 @@ function judge(backend: string, server: Tree, stored = '', planned = '') {
 test.each([
   ['redis', 'redis'],
   ['nats', 'nats'],
-])('%s: a Service that the namespace lacks is told', async (backend, scheme) => {
+])('%s: a missing Service is reported', async (backend, scheme) => {
   expect(await judge(backend, { url: `${scheme}://here` })).toEqual([]);
   expect(await judge(backend, { url: `${scheme}://mine.example.com` })).toEqual([]);
   expect(await judge(backend, { url: `${scheme}://may-be.outside` })).toEqual([]);
@@ -46,7 +46,7 @@ test.each([
   ['nats://hunter2@here', 'is not a Redis URL'],
   ['redis://:hunter2/x@here', 'has a /, ? or # in its password'],
   ['redis://:hunter2@gone', 'names a Service that does not exist'],
-])('the URL in a Secret is judged and never shown (%j)', async (stored, problem) => {
+])('the URL in a Secret is checked but never shown (%j)', async (stored, problem) => {
   const found = await judge('redis', { existingSecret: 'login' }, stored);
   expect(found.map(({ message }) => message)).toEqual(
     problem === undefined ? [] : [expect.stringContaining(problem)],
@@ -63,7 +63,7 @@ test.each([
   ['nats', 'nats://hunter2@here', 'a login that XERV cannot use'],
   ['nats', 'nats://here', undefined],
 ])(
-  '%s: the URL that is about to go into a Secret is judged, too (%s)',
+  '%s: the URL that is about to go into a Secret is checked, too (%s)',
   async (backend, url, problem) => {
     const found = await judge(backend, { existingSecret: 'new' }, '', url);
     expect(found.map(({ message }) => message)).toEqual(
@@ -73,7 +73,7 @@ test.each([
   },
 );
 
-test('a Service that is missing stops only a plain URL, which may be a preset’s example', async () => {
+test('a missing Service fails only a plain URL, which may be a preset’s example', async () => {
   const url = 'redis://:hunter2@gone';
   expect(await judge('redis', { url: 'redis://gone' })).toMatchObject([{ status: 'fail' }]);
   expect(await judge('redis', { existingSecret: 'new' }, '', url)).toMatchObject([
@@ -89,7 +89,7 @@ test.each([
   ['redis', 'redis', undefined],
   ['nats', 'tls', undefined],
 ])(
-  '%s: a scheme that XERV’s client does not speak is a warning (%s)',
+  '%s: a scheme that XERV’s client does not support is a warning (%s)',
   async (backend, scheme, why) => {
     const url = `${scheme}://${backend === 'redis' ? ':hunter2@' : ''}here`;
     const expected = why ? [{ status: 'warn', evidence: [expect.stringContaining(why)] }] : [];

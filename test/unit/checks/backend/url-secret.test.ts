@@ -27,14 +27,14 @@ async function advise(server: ServerName, stored: Readonly<Record<string, string
   return advice;
 }
 
-test('a URL under another key is pointed at', async () => {
+test('points to a URL under another key', async () => {
   const advice = await advise('redis', { uri: 'redis://:hunter2@cache', password: 'hunter2' });
   expect(advice).toEqual({
     next: 'Name the key that holds it: create-xerv-deploy install --redis-secret login/uri --context eu -n jobs',
   });
 });
 
-test('a password alone becomes a URL; its host is asked for where no Service is known', async () => {
+test('a bare password becomes a URL, and the host is requested if no Service is known', async () => {
   const { message, next } = await advise('redis', { 'redis-password': 'hunter2' });
   expect(message).toBe('Secret login holds only the password of Redis, not its URL.');
   expect(next).toContain('with the address of your Redis for HOST:\n');

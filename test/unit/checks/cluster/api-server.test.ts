@@ -74,7 +74,7 @@ test('XV-102 suggests keeping the live number of replicas', async () => {
       })
     )[0]?.remedies;
   expect((await judge(conflict))?.[0]?.changes).toEqual([{ path: ['replicaCount'], value: 4 }]);
-  // Several with memory are refused: that would be said next, and fixed back.
+  // Several replicas with memory are refused, so the next fix would undo this one.
   expect((await judge(conflict, 'memory'))?.some(({ changes }) => changes)).toBe(false);
   expect((await judge(conflict, 'memory'))?.[0]?.command).toBe(
     'kubectl -n xerv scale deployment/xerv --replicas=1',
@@ -102,7 +102,7 @@ describe('XV-104: object count quotas', () => {
     hard: Record<string, string>,
     used: Record<string, string> = {},
     objects = [service('xerv'), service('xerv-headless')],
-    /** Names of those that are there. */
+    /** Names of the existing objects. */
     live: readonly string[] = [],
   ) =>
     (
@@ -213,7 +213,7 @@ describe('XV-104: the dry run’s pod in addition to the running ones', () => {
 test.each([
   ['pods "xerv-" is forbidden: no PriorityClass with name nope was found', 'PriorityClass nope'],
   ['pods "x" is forbidden: pod rejected: RuntimeClass "nope" not found', 'RuntimeClass nope'],
-])('XV-102: a class that is missing is called so: %s', async (message, what) => {
+])('XV-102 reports a missing class as missing: %s', async (message, what) => {
   const dryRun = [{ ...refused('Pod/xerv-*', 'admission'), message }];
   expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([
     {

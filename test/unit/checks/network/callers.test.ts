@@ -99,7 +99,7 @@ test.each([
   expect(found?.status).toBe(status);
 });
 
-test('XV-705 does not count on the sidecar behind the proxy of the key', async () => {
+test('XV-705 does not rely on the sidecar behind the API key proxy', async () => {
   const podAnnotations = { 'sidecar.istio.io/interceptionMode': 'TPROXY' };
   const values = mesh('istio', { podAnnotations, auth: { enabled: true } });
   expect(await runCheck('XV-705', { values })).toMatchObject([{ status: 'warn' }]);

@@ -275,7 +275,7 @@ const table: readonly Row[] = [
   ],
 ];
 
-/** Gone with the remedy, unless something else is found then. */
+/** The fix clears it, unless it uncovers another problem. */
 const staysOpen = ['Ingress'];
 
 test.each(table)('%s %s', async (id, _, situation, expected) => {
@@ -305,7 +305,7 @@ describe('fixes', async () => {
       .flatMap(({ remedies = [] }) => remedies)
       .find((remedy) => remedy.changes)?.changes;
     const values = applyChanges(situation.values ?? {}, changes ?? []);
-    // The objects are those of before; only the values tell.
+    // The objects are not rendered again, so only the values count.
     const isOff = [values.ingress, values.httpRoute].some(
       (section) => (section as Tree | undefined)?.enabled === false,
     );

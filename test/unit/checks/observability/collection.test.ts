@@ -35,7 +35,7 @@ const monitor = (parts: Partial<Monitor> = {}): Monitor => ({
   owner: '',
   ...parts,
 });
-/** KEDA asks a Prometheus of the operator, of which all is known. */
+/** KEDA queries a fully known Prometheus of the operator. */
 const asked = ({
   address = 'http://prometheus-operated.monitoring.svc:9090',
   behind,
@@ -44,7 +44,7 @@ const asked = ({
   ...monitors
 }: Partial<FactValue<'monitors'>> & {
   readonly address?: string;
-  /** The Prometheus that the asked Service names. */
+  /** The Prometheus behind the queried Service. */
   readonly behind?: string;
   readonly prometheus?: Partial<Prometheus>;
   readonly second?: readonly Partial<Prometheus>[];
@@ -208,7 +208,7 @@ const table: readonly Row[] = [
 
 judgeTable(table);
 
-test('without the operator, the fix says what the names of the series become', async () => {
+test('without the operator, the fix says how the series are renamed', async () => {
   const [verdict] = await runCheck('XV-605', { values: alerts, facts: { apis: ['v1'] } });
   expect(verdict?.remedies?.[0]).toMatchObject({
     text: expect.stringMatching(/xerv_xerv_.*regex xerv_\(xerv_\.\*\)/),

@@ -121,7 +121,7 @@ describe('fixes', () => {
   ] as readonly (readonly [CheckId, Tree, KnownFacts])[])('%s', async (id, values, facts) => {
     const fixed = fix((await runCheck(id, { values, facts }))[0], values);
     const after = await statusesOf(id, { values: fixed, facts: id === 'XV-601' ? {} : facts });
-    // What needs nothing of the kind any more is not judged.
+    // The check no longer applies once nothing needs it.
     expect(after.filter((status) => status !== 'pass')).toEqual([]);
     expect(fixed).not.toEqual(values);
   });

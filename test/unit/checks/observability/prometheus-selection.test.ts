@@ -139,7 +139,7 @@ test.each([
   [released, { release: 'kps' }],
   [expression('release', 'In', 'kps', 'other'), { release: 'kps' }],
   [expression('scrape', 'Exists'), { scrape: 'true' }],
-])('the labels that are missing are computed and fix it', async (selector, labels) => {
+])('computes the missing labels, which fix it', async (selector, labels) => {
   const prometheuses = [prometheus({ serviceMonitorSelector: selector })];
   const fixed = fix((await judge({ prometheuses }))[0], values);
   expect(fixed).toEqual({ metrics: { serviceMonitor: { enabled: true, labels } } });

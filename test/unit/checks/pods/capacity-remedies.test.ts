@@ -29,7 +29,7 @@ describe('room for the extra pod of a rolling update', () => {
     );
   });
   const ours = { ownPods: ['xerv-1'], ownRoom: { cpu: 1, memory: gibibyte, pods: 1 } };
-  test('an upgrade fails without it, and its remedy fixes it', async () => {
+  test('an upgrade fails without it, and the suggested fix works', async () => {
     const nodes = allNodes(makeNode('n1', { ...free(0), ...ours }));
     const verdict = await judge({ nodes, workload, live: {} });
     expect(verdict?.status).toBe('fail');
@@ -40,7 +40,7 @@ describe('room for the extra pod of a rolling update', () => {
   test.each([
     [true, 'fail'],
     [false, 'pass'],
-  ])('of an upgrade only where pods are made anew: %s', async (restarts, status) => {
+  ])('matters in an upgrade only if pods are replaced: %s', async (restarts, status) => {
     const nodes = allNodes(makeNode('n1', { ...free(0), ...ours }));
     const rollouts = { 'Deployment/xerv': { replicas: 1, restarts } };
     expect((await judge({ nodes, workload, live: {}, rollouts }))?.status).toBe(status);
@@ -48,7 +48,7 @@ describe('room for the extra pod of a rolling update', () => {
   test.each([
     [{}, 'fail'],
     [{ matchLabelKeys: ['pod-template-hash'] }, 'unknown'],
-  ])('apart from the pods that run now: %j', async (keys, status) => {
+  ])('in addition to the running pods: %j', async (keys, status) => {
     const nodes = allNodes(makeNode('n1', { ...free(3), ...ours }));
     const [rule] =
       keptApart.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;
@@ -57,7 +57,7 @@ describe('room for the extra pod of a rolling update', () => {
   });
 });
 
-describe('pods that run and refuse company', () => {
+describe('running pods with required anti-affinity', () => {
   const apart = 'kubernetes.io/hostname';
   const nodes = allNodes(
     ...['0', '1', '2'].map((one) =>
@@ -70,7 +70,7 @@ describe('pods that run and refuse company', () => {
   );
   const strategy = { type: 'RollingUpdate' };
 
-  test('let no extra pod start, whatever its own rules say', async () => {
+  test('block an extra pod, whatever its own rules say', async () => {
     const verdict = await judge({ nodes, workload: { replicas: 3, spec: { strategy } }, live: {} });
     expect(verdict).toMatchObject({
       status: 'fail',

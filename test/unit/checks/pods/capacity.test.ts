@@ -317,7 +317,7 @@ describe('unreadable nodes and pods count neither as room nor as a lack of it', 
 test.each([
   [['n0', 'n1'], 'pass'],
   [['n1'], 'fail'],
-])('volumes to come that a class makes on nodes %j only', async (classHosts, status) => {
+])('new volumes that a class provisions only on nodes %j', async (classHosts, status) => {
   const nodes = allNodes(makeNode('n0'), makeNode('n1'), makeNode('n2'));
   const workload = { ...disks, replicas: 2, pod: keptApart };
   const verdict = await judge({ nodes, workload, classHosts });
@@ -343,14 +343,11 @@ test.each<[string, object]>([
   ['runtimeClassName gvisor', { runtimeClassName: 'gvisor' }],
   ['schedulerName mine', { schedulerName: 'mine' }],
   ['a request of nvidia.com/gpu', container({ 'nvidia.com/gpu': '1' })],
-])(
-  'a required rule that the check does not follow is unknown, with the rule: %s',
-  async (rule, pod) => {
-    const verdict = await judge({ nodes: zones('a'), workload: { pod } });
-    expect(verdict?.status).toBe('unknown');
-    expect(verdict?.evidence?.join()).toContain(rule);
-  },
-);
+])('an unsupported required rule is unknown, and is quoted: %s', async (rule, pod) => {
+  const verdict = await judge({ nodes: zones('a'), workload: { pod } });
+  expect(verdict?.status).toBe('unknown');
+  expect(verdict?.evidence?.join()).toContain(rule);
+});
 
 test.each<[string, object]>([
   ['spread where possible', spreadOver({ whenUnsatisfiable: 'ScheduleAnyway' })],
@@ -366,7 +363,7 @@ test.each<[string, object]>([
       },
     },
   ],
-])('a preference keeps no pod from running: %s', async (_, pod) => {
+])('a preference never blocks a pod: %s', async (_, pod) => {
   expect((await judge({ nodes: zones('a'), workload: { pod } }))?.status).toBe('pass');
 });
 
@@ -380,7 +377,7 @@ describe('a volume whose zone or node is gone', () => {
   };
   const remedyOf = (verdict: Awaited<ReturnType<typeof judge>>) => verdict?.remedies?.at(-1);
 
-  test('stops an install, and no upgrade', async () => {
+  test('stops an install, but not an upgrade', async () => {
     const install = await judge(situation);
     expect(install).toMatchObject({
       status: 'fail',

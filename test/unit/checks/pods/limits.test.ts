@@ -16,7 +16,7 @@ describe('XV-803: limit ranges', () => {
       range('Container', { maxLimitRequestRatio: { cpu: '1' } }),
     ],
   ];
-  test.each(outside)('%s, and its remedy fixes it', async (_, one) => {
+  test.each(outside)('%s, and the suggested fix works', async (_, one) => {
     const verdict = await judge('XV-803', { ranges: [one] });
     expect(verdict?.status).toBe('fail');
     expect(verdict?.evidence?.[0]).toMatch(/^LimitRange bounds: /);
@@ -32,7 +32,7 @@ describe('XV-803: limit ranges', () => {
     expect((await judge('XV-803', { ranges }))?.status).toBe('pass');
   });
 
-  test('of claims', async () => {
+  test('for claims', async () => {
     const claim = {
       metadata: { name: 'data' },
       spec: { resources: { requests: { storage: '10Gi' } } },
@@ -47,7 +47,7 @@ describe('XV-803: limit ranges', () => {
   });
 });
 
-describe('the container that asks for the API key', () => {
+describe('the API key container', () => {
   const values = { auth: { enabled: true } };
   const beside = (resources: Tree) => ({
     pod: {
@@ -73,7 +73,7 @@ describe('the container that asks for the API key', () => {
     expect(fix(await judge('XV-802', situation), {})).toEqual({});
   });
 
-  test('moves into a LimitRange', async () => {
+  test('is adjusted to fit a LimitRange', async () => {
     const ranges = [range('Container', { min: { memory: '64Mi' } })];
     expect(fix(await judge('XV-803', { ranges, values, workload: small }), {})).toEqual({
       auth: { resources: { requests: { memory: '64Mi' } } },
@@ -98,14 +98,14 @@ describe('XV-804: the maximum of the VerticalPodAutoscaler', () => {
       })
     )[0];
 
-  test('is within', async () => {
+  test('is within the limits', async () => {
     expect((await look(vpa({ cpu: 4, memory: '8Gi' })))?.status).toBe('pass');
   });
   test.each<[string, Tree, FactValue<'quotas'>]>([
     ['above the largest node', { cpu: 8 }, []],
     ['above the quota', { cpu: 2 }, [quota({ 'requests.cpu': '1' })]],
     ['above the LimitRange', { memory: '9Gi' }, []],
-  ])('%s, and its remedy fixes it', async (_, maxAllowed, quotas) => {
+  ])('%s, and the suggested fix works', async (_, maxAllowed, quotas) => {
     const values = vpa(maxAllowed);
     const verdict = await look(values, { quotas });
     expect(verdict?.status).toBe('warn');

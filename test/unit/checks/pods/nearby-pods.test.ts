@@ -16,7 +16,7 @@ test.each([
   ['every node, but pods of a canary only', onAll(host, ['xerv-canary']), 'pass'],
   ['their zone', allNodes(makeNode('n1', repelling(zone)), makeNode('n2')), 'fail'],
   ['places that no node is in', onAll('rack'), 'pass'],
-])('pods of others keep ours away from %s', async (_, nodes, status) => {
+])('other pods keep ours away from %s', async (_, nodes, status) => {
   expect((await judge({ nodes, workload: {} }))?.status).toBe(status);
 });
 

@@ -103,7 +103,7 @@ describe('XV-802: the quota', () => {
   test.each([
     [1, 'pass'],
     [0, 'fail'],
-  ])('counts the pods of a canary that run now once, too: %i', async (replicas, status) => {
+  ])('counts running canary pods only once, too: %i', async (replicas, status) => {
     const stable = makeWorkload({ kind: 'StatefulSet', replicas: 3 });
     const canary = makeWorkload({ ...half });
     const objects = [stable, { ...canary, metadata: { ...canary.metadata, name: 'xerv-canary' } }];
@@ -111,7 +111,7 @@ describe('XV-802: the quota', () => {
       live: {},
       objects,
       facts: {
-        // What the canary has not, somebody else has.
+        // Somebody else uses the part of the quota that the canary does not.
         quotas: [quota({ pods: '4' }, { pods: '4' })],
         limitRanges: [],
         namespace: makeNamespaceFact(),
@@ -128,7 +128,7 @@ describe('XV-802: the quota', () => {
     ['whose template stays', { 'Deployment/xerv': { replicas: 1, restarts: false } }, 'pass'],
     ['of which nobody can tell', {}, 'fail'],
     ['where nobody looked', undefined, 'fail'],
-  ])('an upgrade makes one more pod of a Deployment %s', async (_, rollouts, status) => {
+  ])('an upgrade adds one pod to a Deployment %s', async (_, rollouts, status) => {
     const situation = {
       quotas: [quota({ pods: '1' }, { pods: '1' })],
       workload: { ...half, spec: { strategy: {} } },
@@ -159,7 +159,7 @@ describe('XV-802: the quota', () => {
     ['smaller requests', { 'requests.cpu': '300m', 'limits.cpu': '600m' }, half, {}],
     ['a limit below the request', { 'limits.cpu': '200m' }, half, {}],
     ['what nobody said', { 'limits.cpu': '9', 'requests.memory': '9Gi' }, { requests: {} }, {}],
-  ])('its remedy fixes it: %s', async (_, hard, workload, values) => {
+  ])('the suggested fix works: %s', async (_, hard, workload, values) => {
     const quotas = [quota(hard)];
     const verdict = await judge('XV-802', { quotas, workload, values });
     expect(verdict?.status).toBe('fail');

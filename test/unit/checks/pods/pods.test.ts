@@ -161,7 +161,7 @@ test.each([
     'r/x',
     'Whether the nodes can pull r/x, and for which architectures it is built, was not checked.',
   ],
-])('says what of %s was not looked up', async (repository, message) => {
+])('says which part of %s was not looked up', async (repository, message) => {
   const verdicts = await runCheck('XV-810', { objects, values: { image: { repository } } });
   expect(verdicts.at(-1)).toMatchObject({ status: 'skip', message });
 });

@@ -32,7 +32,7 @@ describe('taints that do not reserve nodes for workloads are explained, never to
     else expect(mark?.command).toBeUndefined();
   });
 
-  test('also if the node has a workload taint, too', async () => {
+  test('even if the node also has a workload taint', async () => {
     const { taints } = taint('karpenter.sh/disrupted');
     const both = { taints: [...taints, ...taint('team', 'a').taints], free: null };
     const verdict = await judge({ nodes: allNodes(makeNode('n1', both)), workload: {} });
@@ -97,12 +97,12 @@ test('Fargate nodes are full by design: more come if a profile selects the names
 
 describe('the taint of the control plane', () => {
   const key = 'node-role.kubernetes.io/control-plane';
-  test('is removed where there is no other node', async () => {
+  test('is removed if there is no other node', async () => {
     expect((await onNodesWith(key))?.remedies?.[0]?.command).toBe(
       `kubectl taint nodes --all ${key}-`,
     );
   });
-  test('stays beside a worker node', async () => {
+  test('stays if there is a worker node', async () => {
     const nodes = allNodes(makeNode('n1', taint(key)), makeNode('n2', free(0)));
     const advice = JSON.stringify((await judge({ nodes, workload: {} }))?.remedies);
     expect(advice).toContain('Add worker nodes');
@@ -110,7 +110,7 @@ describe('the taint of the control plane', () => {
   });
 });
 
-test('full nodes only warn beside a cluster autoscaler', async () => {
+test('full nodes are only a warning with a cluster autoscaler', async () => {
   const nodes = allNodes(makeNode('n1', free(0)));
   expect(await judge({ nodes, workload: {} })).toMatchObject({ status: 'fail' });
   expect(

@@ -40,7 +40,7 @@ describe('a StatefulSet', () => {
     ).toEqual([]);
   });
 
-  test('has what the server fills in', () => {
+  test('may contain the server’s defaults', () => {
     expect(
       fields(set({ podManagementPolicy: 'OrderedReady' }, { volumeMode: 'Filesystem' }), set()),
     ).toEqual([]);
@@ -77,7 +77,7 @@ describe('a StatefulSet', () => {
   });
 });
 
-test('of a Deployment only the selector is fixed', () => {
+test('only the selector of a Deployment is immutable', () => {
   const wanted = set({ serviceName: 'other', selector: { matchLabels: { app: 'x' } } });
 
   expect(workloadDifferences('Deployment', set(), wanted).map(({ field }) => field)).toEqual([

@@ -43,7 +43,7 @@ describe('XV-422', () => {
     expect(await statuses(values, ...autoscalers)).toEqual(expected);
   });
 
-  test('of raft', async () => {
+  test('with raft', async () => {
     const target = 'StatefulSet/xerv';
     const objects = [{ ...deployment, kind: 'StatefulSet' }];
     const values = { dispatch: { backend: 'raft' } };
@@ -106,7 +106,7 @@ describe('XV-423', () => {
     expect(await statusesOf('XV-423', { values: hpa, live, facts, answers })).toEqual(expected);
   });
 
-  test('passes where this program applies the release, as it keeps the number', async () => {
+  test('passes if this program applies the release, because it keeps the replica count', async () => {
     const given = (answer: object | number) =>
       statusesOf('XV-423', {
         values: hpa,

@@ -247,7 +247,7 @@ describe('fixes', () => {
   test.each([
     ['XV-407', toZero],
     ['XV-411', keda({ fallback: { enabled: true } })],
-  ] as const)('%s, on CPU alone, has nothing left to say', async (id, values) => {
+  ] as const)('%s, on CPU alone, has no further findings', async (id, values) => {
     const objects = [scaled(1, 'cpu')];
     const fixed = fix((await runCheck(id, { values, objects }))[0], values);
     expect(await statusesOf(id, { values: fixed, objects })).toEqual([]);

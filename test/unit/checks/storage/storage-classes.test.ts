@@ -26,7 +26,7 @@ const pending = (storageClassName: string, volumeName = '') => ({
   status: { phase: 'Pending' },
 });
 
-/** What is found with these classes, drivers and perhaps a claim from before. */
+/** The results for these classes and drivers, and optionally an earlier claim. */
 function find(classes: object[], drivers: readonly string[], claim?: object) {
   const transport = fakeTransport(({ path }) => {
     const name = path.split('/').at(-1) ?? '';
@@ -60,7 +60,7 @@ test.each([
   expect(await find([storageClass('usual', provisioner, true)], [])).toEqual([]);
 });
 
-test('a claim from before without a volume keeps its class, and may be deleted', async () => {
+test('an earlier unbound claim keeps its class, and may be deleted', async () => {
   const classes = [
     storageClass('gp2', 'kubernetes.io/aws-ebs'),
     storageClass('standard', 'rancher.io/local-path', true),

@@ -242,7 +242,7 @@ test.each([
   ['fixed', 'StorageClass fixed: allowVolumeExpansion: false'],
   ['gone', 'StorageClass gone: not there'],
   ['', 'StorageClass (none): not there'],
-])('names the class "%s" that does not let it grow', async (storageClass, words) => {
+])('names the class "%s" that does not allow expansion', async (storageClass, words) => {
   const [verdict] = await runCheck('XV-307', grows(storageClass, '20Gi'));
   expect(verdict?.evidence).toEqual([`PVC data-xerv-0: 10Gi, ${words}`]);
 });

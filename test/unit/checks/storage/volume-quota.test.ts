@@ -109,7 +109,7 @@ describe('XV-309: the quota and the volumes', () => {
   test.each<[string, Amounts]>([
     ['smaller volumes', { 'requests.storage': '20Gi' }],
     ['fewer replicas', { persistentvolumeclaims: '2' }],
-  ])('its remedy fixes it: %s', async (_, hard) => {
+  ])('the suggested fix works: %s', async (_, hard) => {
     const verdict = await judgeVolumes([quota(hard)]);
     const values = fix(verdict, { replicaCount: 3 }) as {
       replicaCount: number;

@@ -59,7 +59,7 @@ describe("kubectl's proxy cannot reach the server", () => {
     expect(failure).toEqual({ kind, status: 500, message: body });
   });
 
-  test.each([401, 403, 503])('HTTP %i with a web page is not an answer of the cluster', (code) => {
+  test.each([401, 403, 503])('HTTP %i with a web page is not the cluster’s answer', (code) => {
     const body = `<html><title>Access  denied</title>${'x'.repeat(100_000)}`;
     expect(toApiFailure({ status: code, contentType: 'text/html', body })).toEqual({
       kind: 'unreachable',
@@ -73,7 +73,7 @@ test.each([
   ['fork/exec /no/plugin: no such file or directory', 'Install it'],
   ['executable aws not found', 'Install it'],
   ['executable aws failed with exit code 1', 'Log in again'],
-])('a credential plugin that gives nothing is not the cluster’s refusal: %s', (words, next) => {
+])('an empty answer from a credential plugin is not the cluster’s refusal: %s', (words, next) => {
   const message = `getting credentials: exec: ${words}`;
   const problem = describeApiFailure({ kind: 'unauthorized', message }, { doing: 'read' });
   expect(problem.message).toContain('gives no credentials');
@@ -81,7 +81,7 @@ test.each([
 });
 
 test.each(['unreachable', 'timeout', 'unauthorized', 'forbidden'] as const)(
-  '%s: the user is told where, why and what next',
+  '%s: the error says where, why and what to do next',
   (kind) => {
     const failure: ApiFailure = { kind, message: 'the reason' };
     const access = { context: 'work', server: 'https://office:6443' };
@@ -93,7 +93,7 @@ test.each(['unreachable', 'timeout', 'unauthorized', 'forbidden'] as const)(
   },
 );
 
-test('a webhook that the API server cannot reach is not this connection', () => {
+test('an unreachable webhook is not blamed on this connection', () => {
   const message =
     'Internal error occurred: failed calling webhook "a.b": failed to call webhook: Post "https://a.b.svc:443/x": tls: failed to verify certificate: x509: certificate signed by unknown authority';
   const failure = status(500, 'InternalError', { message });

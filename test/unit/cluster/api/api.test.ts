@@ -89,7 +89,7 @@ describe('a list', () => {
 });
 
 describe('a busy server', () => {
-  test.each([429, 500, 502, 503])('gets a read again (%i)', async (status) => {
+  test.each([429, 500, 502, 503])('gets a retry of a read (%i)', async (status) => {
     const transport = fakeTransport((_, index) =>
       index < 2 ? { ...busy, status } : { json: { name: 'x' } },
     );
@@ -98,7 +98,7 @@ describe('a busy server', () => {
     expect(transport.requests).toHaveLength(3);
   });
 
-  test('gets an access review again, because that POST writes nothing', async () => {
+  test('gets a retry of an access review, because that POST writes nothing', async () => {
     const transport = fakeTransport((_, index) => (index === 0 ? busy : { json: { name: 'x' } }));
     const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
     const answer = await createApi(transport, 5_000).post(path, {}, named);

@@ -106,7 +106,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
   test.each([
     ['puts', '$server$3'],
     ['leaves out', '$3'],
-  ])('so it does where each request has a kubectl that %s it', async (_, url) => {
+  ])('adds the path in per-request mode, too, with a kubectl that %s it', async (_, url) => {
     const kubectl = await writeFakeKubectl(
       directory,
       `server=/k8s/clusters/c-1
@@ -236,7 +236,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
   test.each([
     ['the path is too long for a socket', process.platform, 'x'.repeat(100)],
     ['the platform has none that kubectl takes', 'win32' as const, ''],
-  ])('where %s, there is a kubectl for each request', async (_, platform, folder) => {
+  ])('if %s, each request starts its own kubectl', async (_, platform, folder) => {
     const original = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
     onTestFinished(() => original.mockRestore());
     const log = join(directory, 'log');

@@ -75,7 +75,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
       };
     }
 
-    test('a slow reader holds the sender back, and only a silent sender runs out of time', async () => {
+    test('a slow reader applies backpressure, and only a silent sender times out', async () => {
       const { directory, lines } = await connect();
       const line = `${'ü'.repeat(499)}.`;
       await writeFile(join(directory, 'log'), `${`${line}\n`.repeat(megabytes * 1000)}last`);
@@ -92,7 +92,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
       ]);
     });
 
-    test('a refusal and a broken connection are failures, an empty answer is none', async () => {
+    test('a refusal and a broken connection are failures, but an empty answer is not', async () => {
       const { lines } = await connect();
       expect(await readAll(lines('/empty'))).toEqual({ read: [], failure: undefined });
       expect(await readAll(lines('/refused'))).toMatchObject({ failure: { kind: 'forbidden' } });
@@ -102,7 +102,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
       });
     });
 
-    test('open answers do not hold up further ones', async () => {
+    test('open responses do not block new ones', async () => {
       const { lines } = await connect();
       for (let count = 0; count < 20; count += 1)
         expect((await lines('/open').next()).value).toBe('first');

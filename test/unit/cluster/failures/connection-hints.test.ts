@@ -3,7 +3,7 @@ import { describeApiFailure } from '../../../../src/cluster/failures/failure-pro
 import type { ApiFailure } from '../../../../src/cluster/types.ts';
 import { printed } from '../../../support/printed.ts';
 
-/** In the words that kubectl and Go's client have for it. */
+/** In the wording of kubectl and Go's client. */
 test.each<[ApiFailure['kind'], string, RegExp, RegExp]>([
   [
     'unreachable',

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/cluster/failures/expired-credentials.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
-/** Of CN=me, valid in January 2024. */
+/** For CN=me, valid in January 2024. */
 const certificate = `-----BEGIN CERTIFICATE-----
 MIIBHzCBxgIBATAKBggqhkjOPQQDAjAcMQswCQYDVQQDDAJtZTENMAsGA1UECgwE
 eGVydjAeFw0yNDAxMDEwMDAwMDBaFw0yNDAyMDEwMDAwMDBaMBwxCzAJBgNVBAMM
@@ -93,7 +93,7 @@ test.each<[string, object, string?]>([
   ['nothing', {}],
   ['somebody else', { token }, 'other'],
   ['nobody', { token }, 'none'],
-])('nothing is told of %s', async (_, user, context) => {
+])('reports nothing for %s', async (_, user, context) => {
   expect(await findIn(user, after, context)).toBeUndefined();
 });
 

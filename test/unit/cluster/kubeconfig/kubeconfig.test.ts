@@ -175,7 +175,7 @@ describe('refuses', () => {
       'names the user "me"',
     ],
   ])(
-    'a context whose %s is missing: kubectl would turn to localhost',
+    'a context whose %s is missing: kubectl would fall back to localhost',
     async (_, content, words) => {
       await put('home/.kube/config', content);
       const error = await refusal(resolve());
@@ -191,7 +191,7 @@ describe('refuses', () => {
     expect(error.problems[0]?.next).toContain('cluster admin');
   });
 
-  test('another context for helm than for kubectl, unless one is named', async () => {
+  test('different contexts for helm and kubectl, unless one is named', async () => {
     await put('home/.kube/config', work);
     const env = { HELM_KUBECONTEXT: 'staging' };
     const error = await refusal(resolve({}, env));
@@ -308,7 +308,7 @@ describe('in a pod', () => {
   });
 });
 
-test('tells that a cluster of the same name in an earlier file takes the place of the own one', async () => {
+test('reports that a cluster in an earlier file shadows one of the same name', async () => {
   const fileOf = (name: string, server: string) =>
     put(
       name,

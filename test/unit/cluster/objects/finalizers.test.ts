@@ -19,7 +19,7 @@ const configMaps = '/api/v1/namespaces/team/configmaps';
 const deletionTimestamp = '2026-01-01T00:00:00Z';
 const held = { name: 'held', deletionTimestamp, finalizers: ['finalizer.keda.sh'] };
 
-test('an uninstall names as removed what is gone, and whom the rest waits for', async () => {
+test('an uninstall reports only deleted objects as removed, and what the rest waits for', async () => {
   const { api } = memoryApi({ [`${configMaps}/held`]: { metadata: held } });
   const names = ['held', 'gone'];
   const manifest = parseManifest(
@@ -44,7 +44,7 @@ test('an uninstall names as removed what is gone, and whom the rest waits for', 
   expect(missing?.message).toBe('Missing in the cluster: ConfigMap held.');
 });
 
-test('what a namespace waits for is found by what its controller says', async () => {
+test('finds what a namespace waits for from its controller’s message', async () => {
   const message =
     'Some resources are remaining: configmaps. has 1 resource instances, scaledobjects.keda.sh has 1 resource instances';
   const { api } = memoryApi(
@@ -75,7 +75,7 @@ test('what a namespace waits for is found by what its controller says', async ()
 });
 
 test.each(['persistentvolumeclaims', 'persistentvolume', 'persistentvolumeclaim'])(
-  'nobody is told to take the finalizer of a %s off',
+  'never suggests removing the finalizer of a %s',
   (resource) => {
     const object = { resource, name: 'data', namespace: 'team', finalizers: ['example.com/a'] };
     expect(describeHeld(object, target).next).toBe('Wait until it is gone.');

@@ -13,6 +13,6 @@ it.each([
   ['of another template', 'log-xerv-0'],
   ['without an ordinal', 'data-xerv-'],
   ['with more than an ordinal', 'data-xerv-0-old'],
-])('knows no pod of a claim %s', (_, claim) => {
+])('finds no pod for a claim %s', (_, claim) => {
   expect(ordinalOf(claim, 'data', 'xerv')).toBeUndefined();
 });

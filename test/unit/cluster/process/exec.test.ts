@@ -69,7 +69,7 @@ describe.skipIf(process.platform === 'win32')('exec', () => {
     expect(result).toMatchObject({ exitCode: 0, stdout: 'done\n' });
   });
 
-  test('returns a start failure for a too long argument', async () => {
+  test('returns a start failure for an argument that is too long', async () => {
     const result = await exec('/bin/echo', ['x'.repeat(10_000_000)], base);
     expect(result.startFailure?.code).toBe('E2BIG');
   });
@@ -77,7 +77,7 @@ describe.skipIf(process.platform === 'win32')('exec', () => {
   test.each([
     ['ENOENT', join(tmpdir(), 'no-such-program')],
     ['EACCES', '/etc/passwd'],
-  ])('%s at the start is a result', async (code, file) => {
+  ])('%s at the start is returned, not thrown', async (code, file) => {
     const result = await exec(file, [], base);
     expect(result.exitCode).toBeUndefined();
     expect(result.startFailure?.code).toBe(code);

@@ -125,7 +125,7 @@ async function lookAt(answers: Readonly<Record<string, unknown>>, subject = make
   return nodes.value;
 }
 
-describe('what adds nodes to a cluster without any', () => {
+describe('node provisioners in a cluster without nodes', () => {
   const version = (gitVersion: string) => ({
     '/version': { major: '1', minor: '33', gitVersion, platform: 'linux/amd64' },
   });

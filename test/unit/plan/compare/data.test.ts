@@ -46,16 +46,16 @@ test.each([
   ['the same change makes it Delete', {}, { whenScaled: 'Delete' }, lost],
   ['the same change makes it Retain', { whenScaled: 'Delete' }, {}, []],
   ['the policy for a set that goes is not asked', { whenDeleted: 'Delete' }, {}, []],
-] as const)('claims of replicas that go: %s', (_, before, after, expected) => {
+] as const)('claims of removed replicas: %s', (_, before, after, expected) => {
   expect(deleted(before, { ...after, replicas: 3 })).toEqual(expected);
 });
 
-test('claims of a set that goes', () => {
+test('claims of a removed StatefulSet', () => {
   expect(deleted({ whenScaled: 'Delete' })).toEqual([]);
   expect(deleted({ whenDeleted: 'Delete' })).toEqual(ledger.map(({ name }) => name));
 });
 
-test('where claims cannot be read, those that the release must have are told of', () => {
+test('if claims cannot be read, the expected ones are reported', () => {
   const fates = plan({ replicas: 4 }, { whenScaled: 'Delete', replicas: 3 }).map(
     ({ claim, fate }) => `${claim} ${fate}`,
   );
@@ -90,7 +90,7 @@ test.each<[string, SetOptions, SetOptions, string, string]>([
   expect(found).toMatchObject({ fate: 'used', message });
 });
 
-test('a claim of the chart grows where the values do', () => {
+test('the chart’s claim grows with the size in the values', () => {
   const claim = (size: string) =>
     parseManifest(`
 apiVersion: v1

@@ -50,7 +50,7 @@ test('names a field of a claim template by the claim', () => {
   ]);
 });
 
-test('a change of the order alone is one', () => {
+test('a change of order alone counts as a change', () => {
   const one = { name: 'a' };
   const other = { name: 'b' };
   expect(compareObjects({ list: [one, other] } as never, { list: [other, one] } as never)).toEqual([
@@ -77,13 +77,13 @@ test.each([
     { kind: 'ConfigMap', data: { url: 'redis://:b25l@host' } },
     { kind: 'ConfigMap', data: { url: 'redis://:dHdv@host' } },
   ],
-])('shows that a secret changes, and nothing of it', (before, after) => {
+])('shows that a secret changes, but not its content', (before, after) => {
   const changes = compareObjects(before as never, after as never);
   expect(changes).not.toEqual([]);
   expect(JSON.stringify(changes)).not.toMatch(/b25l|dHdv/);
 });
 
-test('what only the former manifest had goes, what the server filled in stays', () => {
+test('removes fields that only the previous manifest had, and keeps the server’s defaults', () => {
   const former = { spec: { a: 1, list: [{ name: 'x' }, { name: 'y' }] } };
   const wanted = { spec: { list: [{ name: 'y' }] } };
   const stored = { spec: { a: 1, filled: 2, list: [{ name: 'x' }, { name: 'y' }, { name: 'z' }] } };

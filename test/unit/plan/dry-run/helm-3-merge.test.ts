@@ -5,7 +5,7 @@ import { mergePatchOf } from '../../../../src/plan/dry-run/helm-3-merge.ts';
 const claim = { name: 'data', persistentVolumeClaim: { claimName: 'xerv-data' } };
 const scratch = { name: 'data', emptyDir: {} };
 
-it('takes away what only the former manifest had, and leaves what others set', () => {
+it('removes fields that only the previous manifest had, and keeps those that others set', () => {
   const former = { metadata: { labels: { old: 'yes' } }, spec: { volumes: [claim], replicas: 3 } };
   const wanted = { metadata: { labels: { app: 'xerv' } }, spec: { volumes: [scratch] } };
   const patch = mergePatchOf(former, wanted);

@@ -16,7 +16,7 @@ async function read(line: string, environment: Record<string, string> = {}) {
 }
 
 describe('question flags as layers', () => {
-  it('lie over presets, one a flag, named as it was given', async () => {
+  it('override presets, with one layer for each flag, named as typed', async () => {
     const { layers, problems } = await read('--preset observability --no-alerts --mesh istio');
     expect(problems).toEqual([]);
     expect(layers.map(({ origin }) => origin)).toEqual([
@@ -30,7 +30,7 @@ describe('question flags as layers', () => {
     });
   });
 
-  it('are told where they would have no effect', async () => {
+  it('are reported if they would have no effect', async () => {
     const { problems } = await read('--autoscaling hpa --min-replicas 0');
     expect(problems).toMatchObject([{ where: '--min-replicas' }]);
     expect((await read('--preset keda --min-replicas 0')).problems).toEqual([]);

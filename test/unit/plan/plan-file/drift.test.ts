@@ -37,7 +37,7 @@ const drift = (change: Partial<PlanBinding>, live: Record<string, LiveObject> = 
     program: '1.0.0',
   }).map(({ message }) => message);
 
-test('nothing has drifted where all is as it was', () => {
+test('an unchanged release has no drift', () => {
   expect(drift({})).toEqual([]);
 });
 
@@ -72,11 +72,11 @@ test.each<[string, Partial<PlanBinding>, RegExp]>([
     { objects: { ...binding.objects, 'Service/new': { uid: 'u', resourceVersion: '1' } } },
     /did not exist; now it does/,
   ],
-])('%s is told, and nothing else', (_, change, message) => {
+])('reports %s, and nothing else', (_, change, message) => {
   expect(drift(change)).toEqual([expect.stringMatching(message)]);
 });
 
-test('a release that is no longer there is told', () => {
+test('reports a release that no longer exists', () => {
   const { release: _, ...absent } = binding;
   const reported = findPlanDrift(saved, {
     target,
@@ -89,7 +89,7 @@ test('a release that is no longer there is told', () => {
   );
 });
 
-test('says who changed an object, as the server notes it', () => {
+test('says who changed an object, as the server records it', () => {
   const object: Tree = {
     metadata: {
       uid: 'u',
@@ -107,7 +107,7 @@ test('says who changed an object, as the server notes it', () => {
   ]);
 });
 
-test('says who changed the number of replicas, of which the server notes no time', () => {
+test('says who changed the replica count, for which the server records no time', () => {
   const changed = (helm: string): Tree => ({
     metadata: {
       uid: 'u',
@@ -146,7 +146,7 @@ test.each<[string, Partial<PlanBinding['target']>, RegExp, RegExp]>([
   ['cluster at the same address', { identity: 'other' }, /another one is there now/, /^Make/],
   ['namespace', { namespace: 'm' }, /is for namespace n, this is m/, /^Give --namespace n, or/],
   ['release', { release: 'r' }, /is for release xerv, this is r/, /^Give --release xerv, or/],
-])('another %s is told', (_, change, message, next) => {
+])('reports a different %s', (_, change, message, next) => {
   const reported = otherTarget(saved, { ...binding.target, ...change });
   expect(reported).toEqual([
     { message: expect.stringMatching(message), next: expect.stringMatching(next) },
@@ -169,7 +169,7 @@ const workload = (change: Tree = {}, resourceVersion = '1', generation = 1): Liv
     status: { readyReplicas: Number(resourceVersion) },
   });
 
-test('a status that changes by itself is no change; labels and fields are', () => {
+test('ignores status changes, but not changed labels and fields', () => {
   const same = (one: LiveObject, other: LiveObject) => {
     const before = fingerprintOf(one);
     const now = fingerprintOf(other);
@@ -184,7 +184,7 @@ test('a status that changes by itself is no change; labels and fields are', () =
   expect(fingerprintOf(secret('a', '1', 1))).toEqual(fingerprintOf(secret('b', '1', 1)));
 });
 
-test('a file is read as it was written, and what is none is refused in words', () => {
+test('a plan file round-trips, and any other file is refused with a message', () => {
   expect(parsePlanFile(formatPlanFile(saved), 'f')).toEqual(saved);
   expect(() => parsePlanFile('{', 'f')).toThrow('f is not a saved plan');
   expect(() => parsePlanFile(JSON.stringify({ ...saved, version: 2 }), 'f')).toThrow();

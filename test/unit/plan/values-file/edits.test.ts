@@ -114,7 +114,7 @@ const withoutStamp = (text: string) =>
   text.replace(/(?<=values of this release).*/, '').replace(/# {3}applied: .*\r?\n/, '');
 
 describe('a values file as people save it', () => {
-  it('changes only where its values do, and gets no copy', async () => {
+  it('changes only where its values change, and gets no backup', async () => {
     await fc.assert(
       fc.asyncProperty(savedFiles, fc.boolean(), async ({ before, after, encoding }, isGiven) => {
         writeFileSync(path, before, encoding);
@@ -146,7 +146,7 @@ describe('a values file as people save it', () => {
     );
   });
 
-  it('takes any values without being written anew', () => {
+  it('accepts any values without being rewritten', () => {
     const key = fc.constantFrom('k0', 'k1', 'k0b', 'a', 'b', 'name');
     const { node } = fc.letrec((tie) => ({
       node: fc.oneof(
@@ -172,7 +172,7 @@ describe('a values file as people save it', () => {
     );
   });
 
-  it('loses repeated headers, and gets a copy if a comment goes with its value', async () => {
+  it('loses repeated headers, and gets a backup if a comment is removed with its value', async () => {
     const header = `${headers[2]?.join('\n')}\n`;
     writeFileSync(path, `${header}${header}a: 1\nb: 2 # why\n`);
     const { file } = await planValuesFile(

@@ -206,7 +206,7 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
     expect([await site.status(), site.files()]).toEqual(['', ['xerv-values.yaml']]);
   });
 
-  it('tells edits from newer changes after helm has pruned its revision', async () => {
+  it('distinguishes edits from newer changes after helm has pruned its revision', async () => {
     const site = openSite();
     await site.run({ replicaCount: 3 });
     for (const replicaCount of [4, 5, 6, 7]) site.revisions.push({ replicaCount });

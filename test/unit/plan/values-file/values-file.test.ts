@@ -96,7 +96,7 @@ describe('the values file', () => {
     expect(named.file?.keepsOld).not.toBe(false);
   });
 
-  it.each(['/dev/null', 'NUL', 'nul'])('goes nowhere on Windows with %s', async (name) => {
+  it.each(['/dev/null', 'NUL', 'nul'])('is discarded on Windows with %s', async (name) => {
     pretendWindows();
     const { file, editFiles } = await plan({ replicaCount: 5 }, { args: `--values-out ${name}` });
     expect([file?.path, editFiles]).toEqual(['/dev/null', []]);
@@ -157,7 +157,7 @@ describe('the values file', () => {
     expect((await plan(password, { args: '--values-out out.yaml' })).file).toBeDefined();
   });
 
-  it('of another release stops a change, and only a note tells of it in a dry run', async () => {
+  it('of another release stops a change, but only gets a note in a dry run', async () => {
     const { file } = await plan({}, { target: { ...lab, release: 'other' } });
     write('out.yaml', file?.text);
     const args = '--values-out out.yaml';

@@ -62,34 +62,34 @@ test('KEDA uses the Secret that is created for the URL', async () => {
   expect(secrets).toHaveLength(1);
 });
 
-test('KEDA uses the user’s Secret where address and password stand there by themselves', async () => {
+test('KEDA uses the user’s Secret if it has separate keys for address and password', async () => {
   const stored = { url, address: 'redis.flows.svc:6379', password: 'hunter2' };
   const { authentication, secrets } = await draft(keda, stored);
   expect(authentication).toEqual({ existingSecret: 'login', secretKeys: keys });
   expect(secrets).toEqual([]);
 });
 
-test('of a Secret with the URL alone, KEDA gets the parts in another Secret', async () => {
+test('if a Secret has only the URL, KEDA gets its parts in another Secret', async () => {
   const { authentication, secrets } = await draft(keda, { url });
   expect(secrets).toMatchObject([{ exists: false, pending: { backend: 'redis', key: 'url' } }]);
   expect(secrets[0]?.name).toMatch(/^xerv-redis-[0-9a-f]{8}$/);
   expect(authentication).toEqual({ existingSecret: secrets[0]?.name, secretKeys: keys });
 });
 
-test('KEDA gets no password where it does not ask the server', async () => {
+test('KEDA gets no password if it does not query the server', async () => {
   const redisStreams = { enabled: false };
   const after = { keda: { enabled: true, triggers: { redisStreams, cpu: { enabled: true } } } };
   expect(await draft(after, { url })).toMatchObject({ authentication: undefined, secrets: [] });
 });
 
-test('what the user has set for KEDA stays, and without KEDA there is nothing to do', async () => {
+test('the user’s KEDA settings stay, and nothing changes without KEDA', async () => {
   const redisStreams = { address: 'redis.data:6379' };
   const own = await draft({ keda: { enabled: true, triggers: { redisStreams } } }, { url });
   expect(own).toMatchObject({ authentication: undefined, secrets: [] });
   expect(await draft({}, { url })).toMatchObject({ authentication: undefined, secrets: [] });
 });
 
-test('KEDA watches the database that the URL names, also after another one', async () => {
+test('KEDA watches the database in the URL, even after the URL changes', async () => {
   const redisStreams = { metadata: { databaseIndex: '3' } };
   const after = { keda: { enabled: true, triggers: { redisStreams } } };
   expect((await draft(keda, { url })).database).toBeUndefined();

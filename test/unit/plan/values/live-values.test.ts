@@ -25,29 +25,29 @@ const live = (members = '', podManagementPolicy = 'Parallel') => {
 const follow = (set: Parameters<typeof liveValueOverrides>[1], given = {}, startsFromLive = true) =>
   liveValueOverrides(release, set, { given, startsFromLive }).values;
 
-test('what is as the release says needs no other values', () => {
+test('a workload that matches the release needs no other values', () => {
   expect(follow({ ...main, live: live(), size: '1Gi' })).toEqual({});
 });
 
-test('a change that was interrupted goes on', () => {
+test('an interrupted change continues', () => {
   const set = { ...main, live: live('7 after revision 4'), size: '2Gi' };
   expect(follow(set)).toEqual({ storage: { size: '2Gi' }, replicaCount: 7 });
-  // Also where the StatefulSet was removed and helm did not come to create it again.
+  // Also if the StatefulSet was removed and helm never got to recreate it.
   expect(follow({ ...set, live: undefined })).toEqual({ storage: { size: '2Gi' } });
 });
 
-test('but not one that another revision has ended, or the user has changed', () => {
+test('a change does not continue if another revision ended it or the user overrode it', () => {
   expect(follow({ ...main, live: live('7 after revision 3'), size: '1Gi' })).toEqual({});
   const set = { ...main, live: live('7 after revision 4'), size: '2Gi' };
   expect(follow(set, { storage: { size: '3Gi' }, replicaCount: 5 })).toEqual({});
   expect(follow(set, {}, false)).toEqual({});
 });
 
-test('volumes that a rollback left larger ask for no change', () => {
+test('volumes that a rollback left larger need no change', () => {
   expect(follow({ ...main, live: live(), size: '2Gi' })).toEqual({});
 });
 
-test('a StatefulSet keeps how it starts its pods, unless told otherwise', () => {
+test('a StatefulSet keeps its podManagementPolicy, unless the user sets one', () => {
   const set = { ...main, live: live('', 'OrderedReady'), size: undefined };
   expect(follow(set)).toEqual({ podManagementPolicy: 'OrderedReady' });
   expect(follow(set, { podManagementPolicy: 'Parallel' })).toEqual({});

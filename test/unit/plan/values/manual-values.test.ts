@@ -37,12 +37,12 @@ test('a Service has a section of its own in the values', () => {
   expect(keep('spec.type', 'NodePort', {}, 'Service')).toEqual({ service: { type: 'NodePort' } });
 });
 
-test('a variable that was removed leaves the values', () => {
+test('a removed variable is removed from the values', () => {
   const extraEnv = [{ name: 'HTTP_PROXY', value: 'http://proxy:3128' }];
   expect(keep(`${container}.env[HTTP_PROXY]`, undefined, { extraEnv })).toEqual({ extraEnv: [] });
 });
 
-test('what has no value is not kept, and no password becomes one', () => {
+test('a change without a matching value is not kept, and no password becomes a value', () => {
   expect(keep('metadata.labels.team', 'night')).toEqual({});
   const variable = { name: 'PROXY_PASSWORD', value: 'hunter2' };
   expect(keep(`${container}.env[PROXY_PASSWORD]`, variable)).toEqual({});

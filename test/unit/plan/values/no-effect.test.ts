@@ -8,7 +8,7 @@ import { extractSecrets } from '../../../../src/values/secrets.ts';
 const pathsOf = (found: ReturnType<typeof findCandidates>) =>
   found.map(({ change }) => printPath(change.path));
 
-test('only what the user wrote is called without effect', () => {
+test('only values that the user set are reported as having no effect', () => {
   const given: Layers = [
     { origin: { kind: 'preset', name: 'production-raft' }, values: { replicaCount: 3 } },
     { origin: { kind: 'file', path: 'values.yaml' }, values: { keda: { pollingInterval: 7 } } },
@@ -29,7 +29,7 @@ test('only what the user wrote is called without effect', () => {
   expect(pathsOf(candidates)).toEqual(['dispatch.backend', 'keda.pollingInterval', 'podLabels.a']);
 });
 
-test('a flag that sets several values has an effect where one of them has', () => {
+test('a flag that sets several values has an effect if any of them does', () => {
   const layers: Layers = [
     { origin: { kind: 'flag', flag: '--ingress' }, values: { ingress: { a: 1, b: 2 } } },
     { origin: { kind: 'flag', flag: '--keda' }, values: { keda: { a: 1, b: 2 } } },

@@ -29,7 +29,7 @@ edges: []
 settings: {max_concurrent_executions: 100, execution_timeout_ms: 60000, debug: false, env: {}}
 `;
 
-test('defaults, comments and unknown keys make no other pipeline', () => {
+test('defaults, comments and unknown keys do not count as a change', () => {
   expect(isSamePipeline({ definition: returned }, file)).toBe(true);
 });
 
@@ -39,7 +39,7 @@ test.for([
   ['executions: 100', 'executions: 10'],
   ["'2.0'", "'2.1'"],
   ['greet:', 'wave:'],
-] as const)('an edit from %s to %s makes another one', ([before, after]) => {
+] as const)('an edit from %s to %s counts as a change', ([before, after]) => {
   expect(isSamePipeline({ definition: returned.replace(before, after) }, file)).toBe(false);
 });
 

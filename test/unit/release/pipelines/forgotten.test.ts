@@ -36,7 +36,7 @@ const find = async (restarts: number, wanted = former) => {
   return findAtRisk(await readPosted({ api, runInPod }, input), input);
 };
 
-test('only the pods that stop forget their pipelines', async () => {
+test('only the pods that stop lose their pipelines', async () => {
   expect(await find(0)).toBeUndefined();
   expect(await find(2)).toMatchObject({
     pipelines: [
@@ -70,7 +70,7 @@ test('the Secret with the pipeline is read once for all pods', async () => {
   expect(transport.requests.filter(({ path }) => path.includes('/secrets/'))).toHaveLength(1);
 });
 
-test('a pod that is gone afterwards leaves its pipelines to the Service', async () => {
+test('a removed pod’s pipelines are deployed again through the Service', async () => {
   const found = await find(
     2,
     parseManifest(JSON.stringify({ apiVersion: 'apps/v1', ...makeOwn(1) })),

@@ -17,12 +17,12 @@ function podOfDeployment(phase: string, reason: string, deleted?: string) {
 
 const deleted = '2026-01-31T10:01:00Z';
 
-test('a pod that was asked to stop is no leftover, although it ends before it goes', () => {
+test('a pod that was asked to stop is not a leftover, although it terminates before it is deleted', () => {
   expect(isLeftover(podOfDeployment('Succeeded', '', deleted))).toBe(false);
   expect(isLeftover(podOfDeployment('Failed', '', deleted))).toBe(false);
 });
 
-test('an evicted pod is a leftover, also while it is deleted', () => {
+test('an evicted pod is a leftover, even while it is being deleted', () => {
   expect(isLeftover(podOfDeployment('Failed', 'Evicted'))).toBe(true);
   expect(isLeftover(podOfDeployment('Failed', 'Evicted', deleted))).toBe(true);
 });

@@ -42,7 +42,7 @@ const decode = (stored: string | undefined) =>
 
 const protect = (stored: string) => changeRecord(stored, { manifest: keepClaimsOf(['xerv-data']) });
 
-describe('a record that is changed', () => {
+describe('an edited record', () => {
   test('has the keep policy on the named claim alone', () => {
     expect(
       parseManifest(keepClaimsOf(['xerv-data'])(manifest)).map(
@@ -77,14 +77,14 @@ describe('a record that is changed', () => {
   });
 
   test.each(['', 'not base64 of gzip', encode('{}'), encode('no json')])(
-    'is left alone where it is not as we know it',
+    'is left alone if its format is unknown',
     async (stored) => {
       expect(await protect(stored)).toBeUndefined();
     },
   );
 });
 
-test('objects are taken out of a manifest, the others keep their text', () => {
+test('removing objects from a manifest keeps the text of the others', () => {
   const left = withoutObjects(({ kind }) => kind === 'PersistentVolumeClaim')(manifest);
   expect(manifest.startsWith(left)).toBe(true);
   expect(parseManifest(left).map(({ metadata }) => metadata.name)).toEqual(['xerv-config']);

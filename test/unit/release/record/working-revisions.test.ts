@@ -27,7 +27,7 @@ test.each([
   ['an earlier revision if helm failed', ['superseded', 'failed'], [1], 1],
   ['the live revision after an interrupted uninstall', ['superseded', 'failed'], [2, 1], 2],
   ['nowhere if the first install failed', ['failed'], [], undefined],
-])('the way back leads to %s', (_, statuses, ran, revision) => {
+])('the rollback target is %s', (_, statuses, ran, revision) => {
   expect(lastWorkingRevision(history(statuses, ran))).toBe(revision);
 });
 

@@ -71,7 +71,7 @@ describe('images', () => {
     'toomanyrequests: You have reached your pull rate limit. Authentication required for more',
     'dial tcp: lookup ghcr.io: i/o timeout',
     '',
-  ])('“%s” may pass', (message) => {
+  ])('“%s” may be transient', (message) => {
     const pods = [makePod('xerv-0', waiting('ImagePullBackOff', message))];
 
     expect(only(makeSnapshot({ pods })).settles).toBe('image');
@@ -95,14 +95,14 @@ describe('images', () => {
       /Set the clock of node node-1/,
     ],
     ['toomanyrequests: You have reached your pull rate limit', 'limits how often', /^Wait/],
-  ])('who prevents the pull: %s', (message, expected, next) => {
+  ])('names what prevents the pull: %s', (message, expected, next) => {
     const pods = [makePod('xerv-0', waiting('ErrImagePull', message))];
     const { diagnosis } = only(makeSnapshot({ pods }));
     expect(diagnosis.message).toContain(expected);
     expect(diagnosis.next).toMatch(next);
   });
 
-  test('a registry that refuses the credentials is not told to get some', () => {
+  test('does not suggest adding credentials if the registry rejected them', () => {
     const spec = {
       imagePullSecrets: [{ name: 'login' }],
       containers: [{ name: 'xerv', image: 'registry.example/xerv:1' }],
@@ -142,7 +142,7 @@ describe('images', () => {
     expect([usual, own].map(lacksDefaultImage)).toEqual([true, false]);
   });
 
-  test('does not take the registry’s refusal for a token', () => {
+  test('does not mistake the registry’s refusal for a token', () => {
     const said = 'failed to fetch anonymous token: unexpected status: 403 Forbidden';
     const pods = [makePod('xerv-0', waiting('ErrImagePull', said))];
     expect(only(makeSnapshot({ pods })).diagnosis.evidence).toContain(`ErrImagePull: ${said}`);
@@ -156,7 +156,7 @@ describe('images', () => {
     expect(diagnosis.next).toContain('--image REPOSITORY:TAG');
   });
 
-  test('takes the cause from the events where the back-off hides it', () => {
+  test('takes the cause from the events if the back-off hides it', () => {
     const snapshot = makeSnapshot({
       pods: [makePod('xerv-0', waiting('ImagePullBackOff', `Back-off pulling image "${image}"`))],
       events: [makeEvent('xerv-0', 'Failed', `Failed to pull image "${image}": not found`)],
@@ -187,7 +187,7 @@ describe('images', () => {
     ]);
   });
 
-  test('several pods with one image are told once', () => {
+  test('reports several pods with the same image once', () => {
     const pods = ['xerv-0', 'xerv-1', 'xerv-2'].map((name) =>
       makePod(name, waiting('ErrImagePull', 'not found')),
     );
@@ -244,7 +244,7 @@ describe('containers', () => {
     expect(diagnosis.cause).toBe('config');
   });
 
-  test('a container that ended once may find its backend the next time', () => {
+  test('a container that exited once may reach its backend next time', () => {
     const container = {
       restartCount: 1,
       state: { waiting: { reason: 'CrashLoopBackOff' } },
@@ -258,7 +258,7 @@ describe('containers', () => {
     );
   });
 
-  test('one that runs for a moment between two ends is not well', () => {
+  test('a container that runs briefly between two crashes is unhealthy', () => {
     const container = {
       restartCount: 4,
       lastState: { terminated: { exitCode: 137, reason: 'Error' } },
@@ -269,7 +269,7 @@ describe('containers', () => {
     expect(diagnosis.message).toContain('4 restarts, exit code 137: killed');
   });
 
-  test('quotes the log without what is secret in it', () => {
+  test('quotes the log with secrets masked', () => {
     const container = {
       restartCount: 3,
       state: { waiting: { reason: 'CrashLoopBackOff' } },
@@ -335,26 +335,29 @@ describe('before the containers', () => {
   test.each([
     ['FailedMount', noPath, 'unmounted-volume', 'its volume cannot be mounted'],
     ['FailedCreatePodSandBox', noRuntime, 'no-sandbox', 'its sandbox cannot be created on node-1'],
-  ])('%s ends the rollout after a while, with the kubelet’s words', (reason, said, cause, why) => {
-    expect(only(failing(reason, said))).toMatchObject({
-      settles: 'preparation',
-      diagnosis: {
-        cause,
-        message: `xerv-0 cannot start: ${why}`,
-        evidence: [`${reason}: ${said}`],
-      },
-    });
-  });
+  ])(
+    '%s ends the rollout after a while, with the kubelet’s message',
+    (reason, said, cause, why) => {
+      expect(only(failing(reason, said))).toMatchObject({
+        settles: 'preparation',
+        diagnosis: {
+          cause,
+          message: `xerv-0 cannot start: ${why}`,
+          evidence: [`${reason}: ${said}`],
+        },
+      });
+    },
+  );
 
   test.each([
     'Multi-Attach error for volume "pv-1" Volume is already used by pod(s) xerv-0',
     'AttachVolume.Attach failed for volume "pv-1" : timed out waiting for external-attacher',
     'MountVolume.MountDevice failed: driver name ebs.csi.aws.com not found in the list of registered CSI drivers',
-  ])('waits while it may pass: %s', (message) => {
+  ])('waits while it may be transient: %s', (message) => {
     expect(only(failing('FailedAttachVolume', message)).settles).toBe('never');
   });
 
-  test('a failure counts no longer once the containers are being started', () => {
+  test('a failure no longer counts once the containers are starting', () => {
     const events = [
       makeEvent('xerv-0', 'FailedMount', noPath, 10),
       makeEvent('xerv-0', 'Pulling', 'Pulling image', 12),
@@ -397,19 +400,16 @@ describe('nodes', () => {
     expect(diagnosis.evidence).toEqual([message]);
   });
 
-  test.each(['TriggeredScaleUp', 'Nominated'])(
-    'an autoscaler at work (%s) is waited for',
-    (reason) => {
-      const snapshot = makeSnapshot({
-        pods: [pending('0/3 nodes are available: 3 Insufficient cpu.')],
-        events: [makeEvent('xerv-0', reason, 'pod triggered scale-up')],
-      });
+  test.each(['TriggeredScaleUp', 'Nominated'])('waits for an active autoscaler (%s)', (reason) => {
+    const snapshot = makeSnapshot({
+      pods: [pending('0/3 nodes are available: 3 Insufficient cpu.')],
+      events: [makeEvent('xerv-0', reason, 'pod triggered scale-up')],
+    });
 
-      expect(only(snapshot).settles).toBe('never');
-    },
-  );
+    expect(only(snapshot).settles).toBe('never');
+  });
 
-  test('a pod that waits for its claim is the claim’s matter', () => {
+  test('blames the claim if a pod is waiting for it', () => {
     const pods = [pending('pod has unbound immediate PersistentVolumeClaims')];
 
     expect(find(makeSnapshot({ pods })).map(({ settles }) => settles)).toEqual(['never']);
@@ -471,11 +471,11 @@ describe('claims', () => {
     expect(said).not.toMatch(/delete|uninstall/);
   });
 
-  test('a PVC that wants no class waits for a PersistentVolume, not for a default class', () => {
+  test('a PVC without a class waits for a PersistentVolume, not for a default class', () => {
     expect(advice('', noClass, ['gp3'])).toContain('Create a PersistentVolume');
   });
 
-  test('another class for a PVC costs no data of the other PVCs', () => {
+  test('changing the class of one PVC keeps the data of the others', () => {
     const said = advice('nope', 'storageclass.storage.k8s.io "nope" not found', ['gp3']);
     expect(said).toContain('Create StorageClass nope');
     expect(said).toContain('uninstall --keep-data');
@@ -483,7 +483,7 @@ describe('claims', () => {
     expect(said).not.toContain('--delete-data');
   });
 
-  test('a missing class is seen from the list of classes alone', () => {
+  test('detects a missing class from the list of classes alone', () => {
     const found = only(
       makeSnapshot({
         claims: [
@@ -522,7 +522,7 @@ describe('controllers', () => {
     'create Pod xerv-0 in StatefulSet xerv failed error: pods "xerv-0" is forbidden: violates PodSecurity "restricted:latest"',
   );
 
-  test('Pod Security refuses for ever', () => {
+  test('a Pod Security refusal is final', () => {
     const snapshot = makeSnapshot({ live: set('2026-01-31T10:00:29Z'), events: [refusal] });
 
     expect(only(snapshot)).toMatchObject({ settles: 'now', diagnosis: { cause: 'pods-refused' } });
@@ -561,7 +561,7 @@ describe('controllers', () => {
     });
   });
 
-  test('one that was deleted is told, once it may be taken for gone', () => {
+  test('reports a deleted controller once it is certainly gone', () => {
     const found = only(makeSnapshot({ live: undefined, pods: [makePod('xerv-0')] }));
     expect(found).toMatchObject({ settles: 'gone', diagnosis: { cause: 'gone' } });
     expect(found.diagnosis.message).toContain('or its namespace was deleted');
@@ -574,7 +574,7 @@ describe('controllers', () => {
     expect(find(snapshot)).toEqual([]);
   });
 
-  test('nor one after which all pods were made', () => {
+  test('an event does not count if all pods were created after it', () => {
     const pods = ['xerv-0', 'xerv-1', 'xerv-2'].map((name) => makePod(name, { ready: true }));
 
     expect(
@@ -586,7 +586,7 @@ describe('controllers', () => {
 describe('rolling updates', () => {
   const broken = makePod('xerv-1', { revision: 'old', ...waiting('ErrImagePull', 'not found') });
 
-  test('a broken old pod is no cause while a Parallel StatefulSet is busy with another', () => {
+  test('a broken old pod is not a cause while a Parallel StatefulSet is busy with another', () => {
     const spec = { podManagementPolicy: 'Parallel' };
     const blocked = (other: Parameters<typeof makePod>[1], status = {}) =>
       find(
@@ -641,7 +641,7 @@ test('names the probe that fails', () => {
   });
 });
 
-test('a pod that does not stop is told once it has outstayed its time', () => {
+test('reports a pod that does not stop once its grace period is over', () => {
   const stopping = (deleted: string) =>
     makeSnapshot({ pods: [makePod('xerv-0', { deleted, revision: 'old' })] });
 
@@ -652,7 +652,7 @@ test('a pod that does not stop is told once it has outstayed its time', () => {
   });
 });
 
-test('certain causes come before those that may pass', () => {
+test('certain causes come before transient ones', () => {
   const snapshot = makeSnapshot({
     pods: [makePod('xerv-0'), makePod('xerv-1', waiting('ErrImagePull', 'not found'))],
   });

@@ -43,7 +43,7 @@ describe('expectedSeconds', () => {
     );
   });
 
-  test('gives probes the time that they may take', () => {
+  test('allows for the time that probes may take', () => {
     const probe = { initialDelaySeconds: 5, periodSeconds: 10, failureThreshold: 30 };
     const slow = workload(
       'Deployment',

@@ -62,11 +62,11 @@ describe('a StatefulSet', () => {
     }
   });
 
-  test('that wants no pods is ready at once', () => {
+  test('with zero replicas is ready at once', () => {
     expect(state({ live: makeSet({ replicas: 0 }) })).toMatchObject({ wanted: 0, done: true });
   });
 
-  test('that is not there yet is waited for', () => {
+  test('that does not exist yet is waited for', () => {
     expect(state({ live: undefined, replicas: 3 })).toMatchObject({
       done: false,
       wanted: 3,
@@ -132,7 +132,7 @@ test('describes pods in a few words', () => {
   expect(state.pods[0]).toMatchObject({ node: 'node-1', restarts: 0, ageSeconds: 60 });
 });
 
-test('quotes the kubelet where a pod gets no further', () => {
+test('quotes the kubelet if a pod is stuck', () => {
   const pods = [
     makePod('a', { container: { state: { waiting: { reason: 'ContainerCreating' } } } }),
   ];
@@ -144,7 +144,7 @@ test('quotes the kubelet where a pod gets no further', () => {
   });
 });
 
-test('shows claims with what they got', () => {
+test('shows claims with their volumes', () => {
   const { claims } = rolloutState(makeSnapshot({ claims: [makeClaim('data-xerv-0')] }), now);
 
   expect(claims).toEqual([

@@ -20,7 +20,7 @@ const shape = releaseShape(
   parseManifest('apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: xerv}\nspec: {}\n'),
 );
 
-/** What the scheduler says of a pod that it cannot place. */
+/** The scheduler's message for an unschedulable pod. */
 const noNodes = 'no nodes available to schedule pods';
 const notReady =
   '0/1 nodes are available: 1 node(s) had untolerated taint {node.kubernetes.io/not-ready: }.';
@@ -88,7 +88,7 @@ const unreachable: ApiFailure = { kind: 'unreachable', message: 'connection refu
 const forbidden: ApiFailure = { kind: 'forbidden', message: 'pods is forbidden' };
 
 describe('watchRollout', () => {
-  test('says something only where something changed', async () => {
+  test('reports only changes', async () => {
     const server = fakeServer(['starting', 'starting', 'starting', 'ready']);
 
     const { events, result } = await watch(server);
@@ -97,13 +97,13 @@ describe('watchRollout', () => {
     expect(result).toMatchObject({ kind: 'ready' });
   });
 
-  test('bears with a server that is away for a while', async () => {
+  test('tolerates a brief server outage', async () => {
     const server = fakeServer(['starting', unreachable, unreachable, 'ready']);
 
     expect((await watch(server)).result.kind).toBe('ready');
   });
 
-  test('tells that the server is away for longer than a moment, and that it is back', async () => {
+  test('reports a longer server outage, and the recovery', async () => {
     const away = Array<ApiFailure>(30).fill(unreachable);
     const { events } = await watch(fakeServer(['starting', ...away, 'ready']));
     expect(events.map((event) => (event.type === 'notice' ? event.message : event.type))).toEqual([
@@ -116,7 +116,7 @@ describe('watchRollout', () => {
     expect(moment.events.map(({ type }) => type)).toEqual(['rollout', 'rollout']);
   });
 
-  test('does not pretend to know when the server stays away', async () => {
+  test('reports an unknown result if the server stays unreachable', async () => {
     const server = fakeServer(['starting', unreachable]);
 
     expect((await watch(server, 5)).result).toEqual({
@@ -125,7 +125,7 @@ describe('watchRollout', () => {
     });
   });
 
-  test('waits for the first node of a cluster, also until that is ready', async () => {
+  test('waits until a cluster’s first node exists and is ready', async () => {
     const [empty, starting] = [noNodes, notReady].map((state) => Array(40).fill(state));
     const grown = fakeServer([...(empty ?? []), ...(starting ?? []), 'ready']);
     expect((await watch(grown, 600)).result.kind).toBe('ready');
@@ -134,14 +134,14 @@ describe('watchRollout', () => {
     expect(stuck.result.kind).toBe('failing');
   });
 
-  test('ends at once where it may not look', async () => {
+  test('ends at once without permission to read', async () => {
     const server = fakeServer([forbidden]);
 
     expect((await watch(server)).result).toMatchObject({ kind: 'unwatchable' });
     expect(server.turns()).toBe(0);
   });
 
-  test('looks often at first and then spares the server', async () => {
+  test('polls often at first, then backs off', async () => {
     const server = fakeServer(['starting']);
 
     await watch(server, 60);
@@ -150,7 +150,7 @@ describe('watchRollout', () => {
     expect(server.turns()).toBeLessThan(90);
   });
 
-  test('stops when it is told to', async () => {
+  test('stops on abort', async () => {
     const controller = new AbortController();
     controller.abort();
 
@@ -172,7 +172,7 @@ describe('settled', () => {
     diagnosis: { cause: 'unknown', object: key, message: '', evidence: [], next: '' },
   });
 
-  test('waits as long as the kind of cause may take to heal', () => {
+  test('waits as long as each kind of cause may take to clear', () => {
     const sightings = new Map<string, Sighting>();
     const at = (seconds: number) =>
       confirmedCauses([possibleCause('image')], sightings, seconds * 1000, defaultGracePeriods)
@@ -181,7 +181,7 @@ describe('settled', () => {
     expect([at(0), at(5), at(10), at(14), at(15)]).toEqual([0, 0, 0, 0, 1]);
   });
 
-  test('a cause that went away starts anew, one that blinked does not', () => {
+  test('restarts the timer for a cause that went away, but not for one that flickered', () => {
     const sightings = new Map<string, Sighting>();
     const at = (seconds: number, found: readonly PossibleCause[]) =>
       confirmedCauses(found, sightings, seconds * 1000, defaultGracePeriods).length;
@@ -194,7 +194,7 @@ describe('settled', () => {
     expect(at(31, [possibleCause('image')])).toBe(0);
   });
 
-  test('one that may heal never ends anything; a certain one brings its group along', () => {
+  test('a transient cause never ends the watch, and a certain one is reported with its group', () => {
     const found = [
       possibleCause('now', 'a', 'image x'),
       possibleCause('image', 'b', 'image x'),

@@ -22,7 +22,7 @@ test.each([
   expect(describeCallers(objects)).toEqual(said);
 });
 
-test('the key counts only once every pod asks for it', () => {
+test('the key counts only once every pod requires it', () => {
   expect(callersOf([keyed, ingress], [podWithKey, podWithoutKey])).toEqual({
     warning: 'Old pods still answer without the API key.',
   });

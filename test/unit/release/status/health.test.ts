@@ -30,7 +30,7 @@ const waiting = (options: PodOptions = {}) => ({
 });
 
 describe('a pod that is not ready', () => {
-  test('is starting at first, and a fault after the time that a start may take', () => {
+  test('is starting at first, and faulty after the startup time limit', () => {
     expect(judgeAfter(1, waiting())).toEqual({ health: 'progressing' });
     expect(judgeAfter(10, waiting())).toEqual({ health: 'failing', waitedSeconds: 600 });
   });
@@ -52,7 +52,7 @@ describe('a pod that is not ready', () => {
     expect(judgeAfter(310, waiting({ conditions: [ready] })).health).toBe('failing');
   });
 
-  test('is no fault while an autoscaler adds its node', () => {
+  test('is not a fault while an autoscaler adds its node', () => {
     const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable' };
     const parts = waiting({ node: null, conditions: [scheduled] });
     const events = [makeEvent('xerv-0', 'TriggeredScaleUp', 'pod triggered scale-up')];
@@ -62,14 +62,14 @@ describe('a pod that is not ready', () => {
   });
 });
 
-test('an update that stands still is a fault, though every pod is ready', () => {
+test('a stalled update is a fault, although every pod is ready', () => {
   const pods = [makePod('xerv-0', { ready: true, revision: 'old' })];
   const live = makeSet({ status: { updatedReplicas: 0 } });
   expect(judgeAfter(1, { live, pods }).health).toBe('progressing');
   expect(judgeAfter(10, { live, pods }).health).toBe('failing');
 });
 
-test('a helm that was killed leaves a fault, not an eternal upgrade', () => {
+test('a killed helm leaves a fault, not an endless upgrade', () => {
   const pods = [makePod('xerv-0', { ready: true })];
   const pending = { ...deployed, status: 'pending-upgrade' };
   expect(judgeAfter(1, { pods }, pending).health).toBe('progressing');

@@ -55,7 +55,7 @@ const ledger = (
     ...rest,
   });
 
-describe('whose a claim is', () => {
+describe('who owns a claim', () => {
   test('claims of a neighbour with a similar name never appear', () => {
     const claims = [
       makeClaim('data-xerv-2-0', { metadata: owned('xerv-2') }),
@@ -84,7 +84,7 @@ describe('whose a claim is', () => {
     ]);
   });
 
-  test('what a larger replica count or another backend left is still ours', () => {
+  test('claims left by a larger replica count or another backend are still ours', () => {
     const claims = [makeClaim('data-xerv-6', { metadata: owned('xerv') })];
     const deployment = manifest()
       .replace('kind: StatefulSet', 'kind: Deployment')
@@ -103,7 +103,7 @@ describe('whose a claim is', () => {
     ]);
   });
 
-  test('one that was made by hand under the pods’ name is the user’s too', () => {
+  test('a claim created by hand under the pods’ name is the user’s, too', () => {
     const claims = [makeClaim('data-xerv-0', { metadata: { labels: {} } })];
 
     expect(ledger(claims)).toMatchObject([{ name: 'data-xerv-0', owner: 'user' }]);
@@ -125,7 +125,7 @@ describe('whose a claim is', () => {
   });
 });
 
-describe('what becomes of it', () => {
+describe('what happens to it', () => {
   const chartClaim = [
     makeClaim('xerv-data', { metadata: { ...owned('xerv'), ...madeByHelm('xerv') } }),
   ];

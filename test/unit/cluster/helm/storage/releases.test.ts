@@ -56,7 +56,7 @@ describe('decoding', () => {
     ['broken gzip', Buffer.from([0x1f, 0x8b, 0, 1, 2]).toString('base64')],
     ['something else', encode({ name: 'xerv' })],
     ['a bomb', gzipSync(Buffer.alloc(80 * 1024 * 1024)).toString('base64')],
-  ])('%s is no release', async (_, stored) => {
+  ])('%s is not a release', async (_, stored) => {
     expect(await decodeRelease(stored)).toBeUndefined();
   });
 
@@ -165,7 +165,7 @@ describe('the history', () => {
   });
 });
 
-test('revisions stay marked as ones that ran, though helm 3.12 removes the labels', async () => {
+test('revisions keep their mark of having run, although helm 3.12 removes the labels', async () => {
   const ran = { 'create-xerv-deploy/ran-revision': '1' };
   const revision = (version: number, labels: object) => ({
     metadata: {

@@ -19,7 +19,7 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'archive-'));
   await runOrThrow('npm', ['pack', root, '--ignore-scripts', '--silent'], { cwd: directory });
   const [packed = ''] = await readdir(directory);
-  // It has no dependencies: no registry is asked.
+  // It has no dependencies, so no registry is contacted.
   const args = ['install', '--offline', '--no-audit', '--no-fund', '--prefix', directory];
   await runOrThrow('npm', [...args, join(directory, packed)], { cwd: directory });
   installed = join(directory, 'node_modules/create-xerv-deploy');

@@ -31,7 +31,7 @@ async function ownProxy(...args: Parameters<typeof startProxy>): Promise<AuthPro
   return proxy;
 }
 
-/** The script of a probe or hook of the pod, with texts replaced that fit only there. */
+/** The script of a pod's probe or hook, with pod-specific text replaced. */
 async function scriptAt(path: string, replacements: Record<string, string>): Promise<string> {
   const { podTemplate } = await render({ auth: { enabled: true }, shutdownDelaySeconds: 0 });
   const [index, ...keys] = path.split('.');
@@ -113,22 +113,27 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     expect(JSON.parse(answer.text).error).toContain('X-API-Key');
   });
 
-  test.each(['/api/v1/health', '/api/v1/metrics'])('GET %s is open, and no more', async (path) => {
-    const { status, text } = await send(proxy.port, `GET ${path}?/../pipelines`);
-    expect([status, JSON.parse(text).url]).toEqual([200, path]);
-    const others = [
-      ...['HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS'].map((method) => `${method} ${path}`),
-      ...['/', 'x', '/../pipelines', '/%2e%2e/pipelines', '%2f..%2fpipelines', ';a', '%00'].map(
-        (end) => `GET ${path}${end}`,
-      ),
-      ...['/', '/api/v1/pipelines/..', '/api/v1/pipelines?'].map((start) => `GET ${start}${path}`),
-      `GET ${path.toUpperCase()}`,
-      `GET /api/v1/pipelines?x-api-key=${KEY}`,
-    ];
-    for (const line of others) expect([line, await statusOf(line)]).toEqual([line, 401]);
-  });
+  test.each(['/api/v1/health', '/api/v1/metrics'])(
+    'GET %s is open, but nothing that resembles it',
+    async (path) => {
+      const { status, text } = await send(proxy.port, `GET ${path}?/../pipelines`);
+      expect([status, JSON.parse(text).url]).toEqual([200, path]);
+      const others = [
+        ...['HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS'].map((method) => `${method} ${path}`),
+        ...['/', 'x', '/../pipelines', '/%2e%2e/pipelines', '%2f..%2fpipelines', ';a', '%00'].map(
+          (end) => `GET ${path}${end}`,
+        ),
+        ...['/', '/api/v1/pipelines/..', '/api/v1/pipelines?'].map(
+          (start) => `GET ${start}${path}`,
+        ),
+        `GET ${path.toUpperCase()}`,
+        `GET /api/v1/pipelines?x-api-key=${KEY}`,
+      ];
+      for (const line of others) expect([line, await statusOf(line)]).toEqual([line, 401]);
+    },
+  );
 
-  test('asks for the key in each request of a connection, also in HTTP/2 as from a mesh', async () => {
+  test('requires the key for every request on a connection, including HTTP/2 from a mesh', async () => {
     const session = connect(`http://127.0.0.1:${proxy.port}`);
     onTestFinished(() => session.destroy());
     const statuses = [];
@@ -143,7 +148,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     expect(statuses).toEqual([200, 200, 401]);
   });
 
-  test('strangers neither use up the rate limit of callers nor fail the probe', async () => {
+  test('requests without the key neither use up the rate limit nor fail the probe', async () => {
     const from = async (line: string, headers?: Headers) =>
       JSON.parse((await send(proxy.port, line, headers)).text).from;
     expect(await from('GET /api/v1/status', withKey)).toBe('127.0.0.1');
@@ -153,7 +158,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     expect(await statusOf('GET /api/v1/metrics', { 'x-status': '429' })).toBe(429);
   });
 
-  test('passes each event of a stream on at once, and ends it when the caller leaves', async () => {
+  test('forwards each stream event at once, and ends the stream when the caller disconnects', async () => {
     const request = get(`http://127.0.0.1:${proxy.port}/stream`, { headers: withKey });
     const [response] = await once(request, 'response');
     expect(String(await once(response, 'data'))).toBe('data: 1\n\n');
@@ -163,7 +168,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     await once(stream as ServerResponse, 'close');
   });
 
-  test('logs nothing, so no key either', () => {
+  test('logs nothing, so the key cannot leak', () => {
     expect(proxy.output()).toBe('');
   });
 
@@ -176,7 +181,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     `${KEY} ${KEY}`,
     `${KEY}\n${KEY}`,
     `${KEY}é`,
-  ])('refuses to start with the key %j, as the checks foresee', async (key) => {
+  ])('refuses to start with the key %j, as the checks predict', async (key) => {
     const { ended, output } = await spawnProxy(key, portOf(xerv));
     expect(await ended).toBe(1);
     expect(output()).toContain(`The API key ${findApiKeyFault(key ?? '')}.`);
@@ -219,7 +224,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
 });
 
 test.skipIf(process.platform === 'win32')(
-  'a busy XERV passes the liveness probe, and only one that is gone fails it',
+  'the liveness probe passes while XERV is busy, and fails once it is gone',
   async () => {
     let status: number | undefined;
     const xerv = await listen((_, response) => status && response.writeHead(status).end());

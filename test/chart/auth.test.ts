@@ -70,7 +70,7 @@ test.concurrent.each([
   expect(proxyOf(closed)?.name).toBe('auth');
 });
 
-test.concurrent('the canary asks for the same key, and its proxy comes from the mirror', async () => {
+test.concurrent('the canary requires the same key, and pulls its proxy from the mirror', async () => {
   const { objects } = await render({
     auth,
     global: { imageRegistry: 'mirror.example.com' },
@@ -87,7 +87,7 @@ test.concurrent('the canary asks for the same key, and its proxy comes from the 
   expect(canary).toHaveProperty('image', expect.stringMatching(/^mirror.example.com\/library\//));
 });
 
-test.concurrent('the inner port avoids all others, and the pipeline goes there', async () => {
+test.concurrent('the inner port collides with no other, and receives the pipeline', async () => {
   const { container } = await render({
     auth,
     server: { apiPort: 18081 },
@@ -101,7 +101,7 @@ test.concurrent('the inner port avoids all others, and the pipeline goes there',
   );
 });
 
-test.concurrent('the proxy gets a user id only if neither the values nor OpenShift give one', async () => {
+test.concurrent('the proxy gets a user id only if neither the values nor OpenShift set one', async () => {
   const without = await render({ auth, podSecurityContext: { runAsUser: null } });
   expect(proxyOf(without)).toHaveProperty('securityContext.runAsUser', 99);
   const args = ['--api-versions', 'security.openshift.io/v1'];
@@ -117,7 +117,7 @@ test.concurrent('the VerticalPodAutoscaler leaves the proxy alone', async () => 
   });
 });
 
-test.concurrent('refuses each way round the key, with the reason', async () => {
+test.concurrent('refuses every setting that bypasses the key, and says why', async () => {
   const values = {
     command: ['xerv'],
     args: ['serve'],

@@ -54,7 +54,7 @@ describe('raft', () => {
     });
   });
 
-  test.concurrent('another replicaCount does not restart the pods', async () => {
+  test.concurrent('changing replicaCount does not restart the pods', async () => {
     const [three, five] = await Promise.all([
       render(values),
       render({ ...values, replicaCount: 5 }),
@@ -72,7 +72,7 @@ describe('raft', () => {
     });
   });
 
-  test.concurrent('an IPv6 listen address stands in brackets', async () => {
+  test.concurrent('an IPv6 listen address is in brackets', async () => {
     const { variables } = await render({ ...values, server: { host: '::', grpcPort: 5001 } });
     expect(variables.XERV_DISPATCH_RAFT_LISTEN_ADDR).toBe('[::]:5001');
   });

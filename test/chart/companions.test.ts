@@ -17,7 +17,7 @@ const labels = podTemplate.metadata.labels ?? {};
 const discovered = (label: string) => label.replaceAll(/[^a-zA-Z0-9_]/g, '_');
 const toMetadata = ['node_id', 'pipeline_id', 'trace_id'];
 
-test('there is a file for everything that the README has beside the chart', () => {
+test('everything that the README shows besides the chart has a file', () => {
   expect(files).toEqual([
     'filebeat-9.yaml',
     'grafana-alloy.alloy',
@@ -37,14 +37,14 @@ test('the index links to every file', async () => {
 });
 
 describe.each(files)('%s', (file) => {
-  test('says what it is for, where it goes, what it rests on and how it is tested', () => {
+  test('states its purpose, location, sources and tests', () => {
     const head = textOf(file).split('\n').slice(0, 20).join('\n');
     for (const key of ['title', 'goes to', 'facts', 'tested']) {
       expect(head).toMatch(new RegExp(`^(# |// |)${key}: \\S`, 'm'));
     }
   });
 
-  test.runIf(file.endsWith('.yaml'))('is YAML without errors', () => {
+  test.runIf(file.endsWith('.yaml'))('is valid YAML', () => {
     const documents = parseAllDocuments(textOf(file));
     expect(documents.flatMap(({ errors, warnings }) => [...errors, ...warnings])).toEqual([]);
   });
@@ -61,7 +61,7 @@ interface PromtailJob {
 const [promtail] = parse(textOf('promtail.yaml')).scrape_configs as [PromtailJob];
 const stage = (name: string) => promtail.pipeline_stages.find((each) => name in each)?.[name];
 
-describe('what reads the logs', () => {
+describe('log collectors', () => {
   test('the chart’s pods write JSON', () => {
     expect(variables.XERV_LOG_FORMAT).toBe('json');
   });
@@ -77,14 +77,14 @@ describe('what reads the logs', () => {
     ]);
   });
 
-  test('Promtail: the level alone is a label, what differs from line to line is metadata', () => {
+  test('Promtail: only the level is a label, and per-line fields are metadata', () => {
     expect(Object.keys(stage('labels') ?? {})).toEqual(['level']);
     expect(Object.keys(stage('structured_metadata') ?? {}).sort()).toEqual(toMetadata);
     const found = Object.keys((stage('json') as { expressions: object }).expressions);
     expect(found).toEqual(expect.arrayContaining([...toMetadata, 'level', 'timestamp']));
   });
 
-  test('the pipeline is named as in the API, also where a span writes Some("…")', () => {
+  test('the pipeline has its API name, even if a span writes Some("…")', () => {
     const { source, expression } = stage('regex') as { source: string; expression: string };
     expect(source).toBe('pipeline_id');
     const pattern = new RegExp(expression.replace('?P<', '?<'));
@@ -93,7 +93,7 @@ describe('what reads the logs', () => {
     expect(textOf('grafana-alloy.alloy')).toContain(`expression = \`${expression}\``);
   });
 
-  test('Alloy does as Promtail, and each of its parts is given what is there', () => {
+  test('Alloy matches Promtail, and refers only to components that exist', () => {
     const text = textOf('grafana-alloy.alloy').replaceAll(/^\/\/.*$/gm, '');
     expect(text).toContain(`label = "app.kubernetes.io/name=${labels['app.kubernetes.io/name']}"`);
     expect(text).toContain(`regex         = "${container.name}"`);
@@ -116,7 +116,7 @@ describe('what reads the logs', () => {
     }
   });
 
-  test('Filebeat has the input of version 9 and the conditions of the chart’s pods', () => {
+  test('Filebeat uses the version 9 input, and conditions that match the chart’s pods', () => {
     const [provider] = parse(textOf('filebeat-9.yaml'))['filebeat.autodiscover'].providers;
     const [{ condition, config }] = provider.templates;
     expect(condition.and).toEqual([
@@ -131,7 +131,7 @@ describe('what reads the logs', () => {
   });
 });
 
-describe('what takes the traces', () => {
+describe('trace collectors', () => {
   const services = { 'jaeger-v2.yaml': 'jaeger', 'opentelemetry-collector.yaml': 'otel-collector' };
 
   test.each(Object.entries(services))(
@@ -159,7 +159,7 @@ describe('what takes the traces', () => {
     for (const name of service.extensions) expect(parts.extensions).toHaveProperty(name);
   });
 
-  test('Tempo takes OTLP over gRPC, as the README has it', async () => {
+  test('Tempo accepts OTLP over gRPC, as in the README', async () => {
     const { endpoint } = parse(textOf('tempo.yaml')).tempo.receivers.otlp.protocols.grpc;
     expect(await readUpstreamReadme()).toContain(
       `tempo.receivers.otlp.protocols.grpc.endpoint=${endpoint}`,
@@ -168,7 +168,7 @@ describe('what takes the traces', () => {
 });
 
 describe('several clusters', () => {
-  test('Linkerd exports the Service by a label that the chart takes', async () => {
+  test('Linkerd exports the Service by a label that the chart accepts', async () => {
     const text = textOf('linkerd-multi-cluster.md');
     const [set = ''] = /service\.labels\S+=true/.exec(text) ?? [];
     const rendering = await render({}, { args: ['--set-string', set] });
@@ -179,7 +179,7 @@ describe('several clusters', () => {
     expect(text).not.toMatch(/multicluster link\s+--/);
   });
 
-  test.each(['istio', 'linkerd'])('the preset %s, which the steps name, is there', async (name) => {
+  test.each(['istio', 'linkerd'])('the steps name the preset %s, which exists', async (name) => {
     expect(textOf(`${name}-multi-cluster.md`)).toContain(`presets/${name}.yaml`);
     await readFile(fileURLToPath(new URL(`../../presets/${name}.yaml`, import.meta.url)));
   });

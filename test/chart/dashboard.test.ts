@@ -37,7 +37,7 @@ test('data source, namespace and release are variables', async () => {
   expect(panels.length).toBeGreaterThan(9);
   for (const { title, datasource, targets } of panels) {
     expect([title, datasource?.uid]).toEqual([title, expect.stringMatching(/^\$\{datasource\}$/)]);
-    // Each selector of series is of the namespace and the release that were chosen.
+    // Every series selector filters by the chosen namespace and release.
     for (const { expr } of targets)
       expect(
         expr

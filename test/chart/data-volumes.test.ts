@@ -36,13 +36,13 @@ test.concurrent('pods without a PVC are replaced by RollingUpdate', async () => 
 describe.each(queues)('volumes with %s', (backend, server) => {
   const dispatch = { backend, [backend]: server };
 
-  test.concurrent('several replicas share no ReadWriteOnce PVC', async () => {
+  test.concurrent('several replicas cannot share a ReadWriteOnce PVC', async () => {
     const rendering = await render({ replicaCount: 2, dispatch, persistence: claimed });
     expect(rendering.find('PersistentVolumeClaim')).toBeUndefined();
     expect(volume(rendering, 'data')).toEqual({ name: 'data', emptyDir: {} });
   });
 
-  test.concurrent('nor an existing PVC', async () => {
+  test.concurrent('several replicas cannot share an existing PVC', async () => {
     const persistence = { ...claimed, existingClaim: 'mine' };
     const rendering = await render({ replicaCount: 2, dispatch, persistence });
     expect(volume(rendering, 'data')).toEqual({ name: 'data', emptyDir: {} });

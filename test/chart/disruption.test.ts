@@ -37,7 +37,7 @@ test.concurrent('raft loses one pod at a time, which keeps its quorum', async ()
   expect(await notesOf({}, raft)).not.toContain('podDisruptionBudget');
 });
 
-test.concurrent('NOTES warn of less than the quorum', async () => {
+test.concurrent('NOTES warn of a budget below the quorum', async () => {
   expect(await notesOf({ minAvailable: 2 }, raft)).toContain(
     'podDisruptionBudget.minAvailable 2 is below the raft quorum (3 of 5). Leave it empty.',
   );

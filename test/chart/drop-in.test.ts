@@ -55,7 +55,7 @@ describe('the default', () => {
   });
 });
 
-describe('does something', () => {
+describe('has an effect', () => {
   test.concurrent.each(upstream)('%s', async (path, fallback) => {
     const context = contextOf(path);
     // Invert booleans of the context, which may not be the default.

@@ -18,7 +18,7 @@ test.concurrent('extraObjects, as maps and as text, with templates in them', asy
   expect(rendering.get('ConfigMap', 'second')).toBeDefined();
 });
 
-test.concurrent('containers before and beside XERV, and how the pod is wired', async () => {
+test.concurrent('init containers, sidecars and other pod settings', async () => {
   const initContainers = [{ name: 'wait', image: '{{ .Values.image.repository }}:1' }];
   const extraContainers = [{ name: 'proxy', image: 'a', ports: [{ containerPort: 9000 }] }];
   const values = {
@@ -72,7 +72,7 @@ describe('NOTES name a better value for', () => {
     expect(await deprecated({})).toEqual([]);
   });
 
-  test.concurrent('a variable of the chart’s own in extraEnv', async () => {
+  test.concurrent('an extraEnv variable that the chart sets itself', async () => {
     const extraEnv = [
       { name: 'RUST_LOG', value: 'xerv=info' },
       { name: 'XERV_DISPATCH_BACKEND', value: 'memory' },

@@ -63,7 +63,7 @@ describe.skipIf(onWindows)('the script of `helm test`', () => {
 });
 
 describe('the pod of `helm test`', () => {
-  test.concurrent('asks through the Service, at the port of the values', async () => {
+  test.concurrent('connects through the Service, on the configured port', async () => {
     const rendering = await render({ server: { apiPort: 9000 } });
     const pod = rendering.get('Pod', name);
     expect(variablesOf(pod)).toEqual({
@@ -78,7 +78,7 @@ describe('the pod of `helm test`', () => {
     });
   });
 
-  test.concurrent('gets no requests for XERV', async () => {
+  test.concurrent('receives no traffic meant for XERV', async () => {
     const rendering = await render({});
     const { labels = {} } = rendering.get('Pod', name).metadata;
     const { selector } = rendering.get('Service', 'xerv').spec as {
@@ -90,7 +90,7 @@ describe('the pod of `helm test`', () => {
   test.concurrent.each([
     ['istio', 'http://localhost:15020/quitquitquit', 'sidecar.istio.io/inject'],
     ['linkerd', 'http://localhost:4191/shutdown', undefined],
-  ] as const)('is a part of %s, and ends its proxy', async (provider, stop, label) => {
+  ] as const)('joins %s, and stops its proxy', async (provider, stop, label) => {
     const rendering = await render({ serviceMesh: { enabled: true, provider } });
     const pod = rendering.get('Pod', name);
     expect(variablesOf(pod)).toMatchObject({ PROXY_STOP_URL: stop });
@@ -104,7 +104,7 @@ describe('the pod of `helm test`', () => {
     expect(Object.keys(pod.metadata.annotations ?? {}).join()).not.toContain('prometheus.io');
   });
 
-  test.concurrent('uses the image, the security and the registry of the values', async () => {
+  test.concurrent('uses the configured image, security context and registry', async () => {
     const rendering = await render({
       image: { repository: 'registry.example/xerv', tag: 1 },
       imagePullSecrets: [{ name: 'registry' }],

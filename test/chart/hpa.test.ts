@@ -125,7 +125,7 @@ test.concurrent('empty lists of metrics and policies are left out', async () => 
   });
 });
 
-test.concurrent('several replicas share no ReadWriteOnce volume', async () => {
+test.concurrent('several replicas cannot share a ReadWriteOnce volume', async () => {
   const values = { persistence: { enabled: true }, autoscaling: on };
   const several = await render(values);
   expect(several.podTemplate.spec.volumes).toContainEqual({ name: 'data', emptyDir: {} });

@@ -40,7 +40,7 @@ test.concurrent('matches, filters and timeouts', async () => {
   ]);
 });
 
-test.concurrent('extra rules lead to the API by default', async () => {
+test.concurrent('extra rules route to the API by default', async () => {
   const redirect = {
     matches: prefix('/old'),
     filters: [{ type: 'RequestRedirect', requestRedirect: { statusCode: 301 } }],

@@ -74,7 +74,7 @@ describe.each([
     });
   });
 
-  test.concurrent('labels of the user do not change the selector', async () => {
+  test.concurrent('the user’s labels do not change the selector', async () => {
     const labels = { 'app.kubernetes.io/name': 'other', team: 'a' };
     const rendering = await render(
       { ...values, commonLabels: labels, podLabels: labels },

@@ -29,7 +29,7 @@ describe('hosts', () => {
     });
   });
 
-  test.concurrent('as maps, as the 0.1.0 chart has them', async () => {
+  test.concurrent('as maps, as in the 0.1.0 chart', async () => {
     const hosts = [
       { host: 'xerv.local', paths: [{ path: '/', pathType: 'Exact' }, { path: '/api' }] },
     ];
@@ -57,7 +57,7 @@ describe('hosts', () => {
     ]);
   });
 
-  test.concurrent('without hosts it takes every host name', async () => {
+  test.concurrent('without hosts it matches every host name', async () => {
     expect(await rulesOf({})).toEqual([{ http: { paths: [to('/')] } }]);
   });
 
@@ -103,7 +103,7 @@ describe('the notes', () => {
     );
   });
 
-  test.concurrent('warn of all ways at once, and of none', async () => {
+  test.concurrent('warn of several exposures at once, and stay silent without any', async () => {
     const values = { ingress: { enabled: true }, service: { type: 'NodePort' } };
     expect(await renderNotes(values)).toContain(
       'published by its Ingress and its NodePort Service:',

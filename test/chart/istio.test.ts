@@ -72,7 +72,7 @@ test.concurrent('HTTP/2 is set for the API’s port only', async () => {
   ]);
 });
 
-test.concurrent('injection by label of the pods, not by annotation', async () => {
+test.concurrent('injection uses a pod label, not an annotation', async () => {
   const { metadata } = (await render(istio())).podTemplate;
   expect(metadata.labels).toMatchObject({ 'sidecar.istio.io/inject': 'true' });
   expect(metadata.labels).not.toHaveProperty(['istio.io/rev']);
@@ -97,7 +97,7 @@ test.concurrent('the verification in NOTES lists containers and init containers'
   expect(notes).toContain('STRICT: callers outside the mesh are refused.');
 });
 
-test.concurrent('rules are for the port of the API; without gateways the mesh is meant', async () => {
+test.concurrent('rules match the API port, and apply to the mesh if there are no gateways', async () => {
   const { spec } = (await render({ ...istio(), server: { apiPort: 9000 } })).get('VirtualService');
   expect(spec).not.toHaveProperty('gateways');
   const routes = spec.http as Route[];
@@ -127,7 +127,7 @@ test.concurrent('gateways keep the mesh, and do not publish metrics', async () =
     })),
     directResponse: { status: 404 },
   });
-  // A port at a gateway would be the gateway's own.
+  // At a gateway, a port would mean the gateway's own port.
   for (const { match } of routes) {
     expect(match).toMatchObject([{ port: 8080, gateways: ['mesh'] }, { gateways }]);
     expect(match[1]).not.toHaveProperty('port');
@@ -141,7 +141,7 @@ test.concurrent('NOTES warn of gateways without hosts', async () => {
   );
 });
 
-test.concurrent('after an answer, only reads are repeated', async () => {
+test.concurrent('after a response, only reads are retried', async () => {
   const routes = await routesOf(istio());
   expect(routes.reads).toMatchObject({
     match: [{ method: { regex: 'GET|HEAD' } }],
@@ -155,7 +155,7 @@ test.concurrent('after an answer, only reads are repeated', async () => {
   });
 });
 
-test.concurrent('the user’s retryOn concerns reads, and 0 attempts repeat nothing', async () => {
+test.concurrent('the user’s retryOn applies to reads, and 0 attempts turn retries off', async () => {
   const routes = await routesOf(
     istio({ virtualService: { retries: { retryOn: ['5xx', 'reset'] } } }),
   );
@@ -279,7 +279,7 @@ test.concurrent('without the chart’s sidecar, Istio detects TLS itself', async
   });
 });
 
-test.concurrent('ambient has no sidecar, and its probes ask the API', async () => {
+test.concurrent('ambient has no sidecar, and its probes call the API', async () => {
   const rendering = await render(istio({ ambient: { enabled: true } }));
   expect(rendering.podTemplate.metadata.labels).toMatchObject({
     'istio.io/dataplane-mode': 'ambient',
@@ -299,12 +299,12 @@ test.concurrent.each([
   ['nats://nats:4222', '4222'],
   ['nats://nats', '4222'],
   ['nats://a:4223,nats://user:p/w:1@b:4224', '4223,4224'],
-])('connections to NATS go around the sidecar (%s)', async (url, ports) => {
+])('connections to NATS bypass the sidecar (%s)', async (url, ports) => {
   const rendering = await render({ ...istio(), ...nats(url) });
   expect(rendering.podTemplate.metadata.annotations).toMatchObject({ [bypass]: ports });
 });
 
-test.concurrent('except with bypassNats=false or another backend', async () => {
+test.concurrent('connections use the sidecar with bypassNats=false or another backend', async () => {
   const values = istio({ injection: { bypassNats: false } });
   for (const other of [{ ...values, ...nats('nats://nats:4222') }, istio()])
     expect((await render(other)).podTemplate.metadata.annotations).not.toHaveProperty([bypass]);

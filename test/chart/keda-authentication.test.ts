@@ -44,7 +44,7 @@ describe('existing Secrets and authentications', () => {
     });
   });
 
-  test.concurrent('Redis, its address too', async () => {
+  test.concurrent('Redis, including its address', async () => {
     const authentication = { existingSecret: 'redis-login', secretKeys: { address: 'address' } };
     const dispatch = { backend: 'redis', redis: { existingSecret: 'redis-url' } };
     const trigger = await firstTrigger({
@@ -70,7 +70,7 @@ describe('existing Secrets and authentications', () => {
     });
   });
 
-  test.concurrent('an authentication of the user’s replaces the Secret', async () => {
+  test.concurrent('the user’s own authentication replaces the Secret', async () => {
     const authenticationRef = { name: 'platform', kind: 'ClusterTriggerAuthentication' };
     const prometheus = { authentication: { existingSecret: 'a', authenticationRef } };
     const rendering = await render(withTriggers({ pendingTraces: on }, { prometheus }));

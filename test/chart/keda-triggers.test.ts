@@ -104,7 +104,7 @@ describe('the trigger on NATS', () => {
     });
   });
 
-  test.concurrent('a password of the URL is not in it', async () => {
+  test.concurrent('does not contain the URL’s password', async () => {
     const trigger = await triggerOf('tls://user:secret@a.x:4222,tls://b.x:4222', {});
     expect(trigger?.metadata.natsServerMonitoringEndpoint).toBe('a.x:8222');
     expectNoSecret(trigger, 'secret');
@@ -128,7 +128,7 @@ describe('the trigger on NATS', () => {
   });
 });
 
-test.concurrent('CPU, memory, hours and whatever else KEDA takes', async () => {
+test.concurrent('CPU, memory, cron and custom triggers', async () => {
   const cron = { timezone: 'UTC', start: '0 8 * * *', end: '0 18 * * *', desiredReplicas: 3 };
   const { triggers, ...spec } = await scaledObject({
     ...withTriggers(

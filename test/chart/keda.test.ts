@@ -67,7 +67,7 @@ describe('values-keda.yaml', () => {
 describe('KEDA without a trigger is refused', () => {
   const message = 'keda.enabled is true, but there is nothing to scale on: enable one of';
 
-  test.concurrent('and says which triggers there are', async () => {
+  test.concurrent('and lists the available triggers', async () => {
     expect(await renderError({ keda: on })).toContain(message);
   });
 

@@ -11,7 +11,7 @@ const preset = async (name: string) =>
     await readFile(fileURLToPath(new URL(`../../presets/${name}.yaml`, import.meta.url)), 'utf8'),
   ) as Tree;
 
-/** As many presets together as can be: each is in one of them. */
+/** The largest possible combinations of presets. Together they cover every preset. */
 const stacks = {
   raft: ['production-raft', 'istio', 'observability', 'network-secure'],
   redis: ['redis', 'linkerd', 'keda', 'observability'],
@@ -25,11 +25,11 @@ const addOns = [
   ...['security.istio.io/v1', 'split.smi-spec.io/v1alpha2'],
 ].map((api) => `--api-versions=${api}`);
 
-/** The oldest and the newest, and those from which on templates render more. */
+/** The oldest, the newest, and each version at which the templates start to render more. */
 const versions = ['1.25.0', '1.27.0', '1.33.0', '1.37.0'];
 
 test.each(versions)(
-  'renders the same kinds for Kubernetes %s, whatever it serves',
+  'renders the same kinds for Kubernetes %s, whatever APIs it has',
   async (version) => {
     const args = ['--kube-version', version];
     for (const names of Object.values(stacks)) {
@@ -46,7 +46,7 @@ test.each(versions)(
   },
 );
 
-test.each(['1.24.9', '1.20.0'])('refuses Kubernetes %s in words', async (version) => {
+test.each(['1.24.9', '1.20.0'])('refuses Kubernetes %s with a clear message', async (version) => {
   await expect(render({}, { args: ['--kube-version', version] })).rejects.toThrow(
     /requires kubeVersion: >=1\.25\.0-0/,
   );

@@ -4,7 +4,7 @@ import { render } from '../support/render.ts';
 const raft = { replicaCount: 3, dispatch: { backend: 'raft' } };
 const health = { httpGet: { path: '/api/v1/health', port: 'http' } };
 
-test.concurrent('health for start and readiness, a TCP connect for liveness', async () => {
+test.concurrent('startup and readiness use the health endpoint, liveness uses TCP', async () => {
   const { container } = await render(raft);
   expect(container).toMatchObject({
     startupProbe: { ...health, periodSeconds: 2, failureThreshold: 90 },
@@ -40,7 +40,7 @@ describe('XERV stops on SIGINT only', () => {
     expect(podTemplate.spec.terminationGracePeriodSeconds).toBe(30);
   });
 
-  test.concurrent('hooks of the user replace ours', async () => {
+  test.concurrent('the user’s hooks replace ours', async () => {
     const lifecycle = { preStop: { httpGet: { path: '/', port: 'http' } } };
     expect((await render({ lifecycle })).container).toHaveProperty('lifecycle', lifecycle);
   });

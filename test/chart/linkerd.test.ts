@@ -35,7 +35,7 @@ test.concurrent('the verification in NOTES lists containers and init containers'
   expect(notes).toContain('{.spec.initContainers[*].name} {.spec.containers[*].name}');
 });
 
-test.concurrent('every request of the API has a route, and none repeats work', async () => {
+test.concurrent('every API request has a route, and no retry repeats work', async () => {
   const { spec } = (await render(linkerd())).get('ServiceProfile');
   const routes = spec.routes as Route[];
   const routeOf = (method: string, path: string) =>
@@ -54,7 +54,7 @@ test.concurrent('every request of the API has a route, and none repeats work', a
   }
 });
 
-test.concurrent("a method of '*' means every method, and repeats reads only", async () => {
+test.concurrent('the method * matches every method, and retries only reads', async () => {
   const api = { name: 'api', timeout: '30s', isRetryable: true };
   expect(
     await routesOf([
@@ -75,7 +75,7 @@ test.concurrent("a method of '*' means every method, and repeats reads only", as
   ]);
 });
 
-test.concurrent('a POST is never repeated, even if its route says so', async () => {
+test.concurrent('a POST is never retried, even if its route says so', async () => {
   const condition = { method: 'POST', pathRegex: '/api/v1/traces' };
   const responseClasses = [{ condition: { status: { min: 500 } }, isFailure: true }];
   expect(await routesOf([{ name: 'a', condition, isRetryable: true, responseClasses }])).toEqual([
@@ -94,7 +94,7 @@ test.concurrent('calls between raft peers have a profile that matches them', asy
   expect(rendering.find('ServiceProfile', 'xerv.team.svc.k8s.internal')).toBeDefined();
 });
 
-test.concurrent('connections to NATS go around the proxy', async () => {
+test.concurrent('connections to NATS bypass the proxy', async () => {
   const skip = 'config.linkerd.io/skip-outbound-ports';
   const annotations = async (values: object) =>
     (await render(values)).podTemplate.metadata.annotations;

@@ -51,7 +51,7 @@ const sections = {
 } as const;
 
 test.concurrent.each(['istio', 'linkerd'] as const)(
-  '%s: defaults taken away with null',
+  '%s: defaults removed with null',
   async (provider) => {
     const values = (inner: unknown) => ({
       serviceMesh: { enabled: true, provider, [provider]: inner },
@@ -83,7 +83,7 @@ test.concurrent.each(['istio', 'linkerd'] as const)(
   },
 );
 
-// XERV limits requests by client address; behind a proxy the probe shares that of all clients.
+// XERV limits requests by client address. Behind a proxy, the probe shares it with all clients.
 test.concurrent.each(['istio', 'linkerd'])(
   'with the proxy of %s, the readiness probe does not use the API',
   async (provider) => {

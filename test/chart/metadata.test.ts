@@ -54,7 +54,7 @@ describe('what Artifact Hub shows', () => {
     ]);
   });
 
-  test('the changes are those of the changelog that concern the chart', () => {
+  test('the changes are the changelog’s entries about the chart', () => {
     const changes = annotation('changes') as { kind: string; description: string }[];
     expect(changes.map(({ description }) => description)).toEqual(chartChanges(changelog));
     expect(changes.length).toBeGreaterThan(0);

@@ -26,7 +26,7 @@ const metricsIn = (text: string) =>
     .filter((name) => name !== 'xerv_xerv_')
     .sort();
 
-test('the metrics are those of the README’s table', () => {
+test('the metrics match the README’s table', () => {
   expect(readMetricsTable(readme)).toEqual(
     metrics.map(({ name, type, description }) => ({ name, type, description })),
   );
@@ -155,7 +155,7 @@ test('KEDA queries metrics of the README, one number each', async () => {
   for (const query of queries) expect(givesOneNumber(query)).toBe(true);
 });
 
-test.each(['LoadBalancer', 'NodePort'])('metrics stay inside with type %s', async (type) => {
+test.each(['LoadBalancer', 'NodePort'])('metrics are not exposed with type %s', async (type) => {
   const values = { service: { type }, metrics: { serviceMonitor: { enabled: true } } };
   const rendering = await render(values);
   const portsOf = (name: string) =>
@@ -174,7 +174,7 @@ test.each(['LoadBalancer', 'NodePort'])('metrics stay inside with type %s', asyn
   expect(asked.get('Service').spec.ports).toMatchObject([{ name: 'http' }, { name: 'metrics' }]);
 });
 
-test('the environment that checks compare extraEnv with is the one that is rendered', async () => {
+test('checks compare extraEnv with the environment that is really rendered', async () => {
   const tracing = { enabled: true, endpoint: 'tempo:4317', serviceName: 'a' };
   for (const given of [
     {},

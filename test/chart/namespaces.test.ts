@@ -14,7 +14,7 @@ const namespaceValues = leavesOf(describeValues().flatMap(({ values }) => values
   .map(({ path }) => path)
   .filter((path) => path.endsWith('.namespace'));
 
-/** Switches of everything; two backends and three meshes exclude each other. */
+/** Turns everything on. Two backends and three meshes exclude each other. */
 const everything = {
   networkPolicy: on,
   ingress: on,
@@ -93,7 +93,7 @@ test('every template names the namespace of the release', async () => {
   const files = (await readdir(templates, { recursive: true })).filter((file) =>
     file.endsWith('.yaml'),
   );
-  // Extra objects are the user's own; requirements make none.
+  // Extra objects are the user's own, and requirements.yaml renders none.
   const others = ['extra-objects.yaml', 'requirements.yaml'];
   expect(files.filter((file) => !made.has(file)).sort()).toEqual(others);
 });

@@ -13,7 +13,7 @@ import {
   xerv,
 } from './support/let-through.ts';
 
-describe('in', () => {
+describe('ingress', () => {
   const sidecar = ['Prometheus', 'istiod'].flatMap((who) =>
     [15020, 15021, 15090].map((port) => `${who}:${port}`),
   );

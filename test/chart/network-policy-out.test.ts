@@ -19,7 +19,7 @@ import {
 const nats = (url: string) => ({ dispatch: { backend: 'nats', nats: { url } } });
 
 describe('DNS', () => {
-  test.concurrent('of Kubernetes, NodeLocal DNSCache and OpenShift, by UDP and TCP', async () => {
+  test.concurrent('Kubernetes DNS, NodeLocal DNSCache and OpenShift, over UDP and TCP', async () => {
     const policies = [(await render(on)).get('NetworkPolicy')] as unknown as NetworkPolicy[];
     const asks = (who: string, port: number, protocol: 'TCP' | 'UDP') =>
       isAllowed(policies, {
@@ -39,7 +39,7 @@ describe('DNS', () => {
     expect(asks('DNS', 443, 'TCP')).toBe(false);
   });
 
-  test.concurrent('elsewhere', async () => {
+  test.concurrent('a custom DNS server', async () => {
     const dns = { namespaces: ['stranger'], podLabels: { a: 'b' }, cidrs: [], ports: [1234] };
     const rendering = await render({ networkPolicy: { enabled: true, dns } });
     expect(letThrough(rendering, 'out')).toEqual([]);
@@ -51,7 +51,7 @@ describe('DNS', () => {
   });
 });
 
-describe('out: the backend', () => {
+describe('egress to the backend', () => {
   test.concurrent.each([
     ['memory', {}, []],
     ['raft: its peers', raft, ['peer:5000']],
@@ -97,14 +97,14 @@ describe('out: the backend', () => {
   describe('a URL in a Secret', () => {
     const secret = { dispatch: { backend: 'redis', redis: { existingSecret: 'redis' } } };
 
-    test.concurrent('by the usual port, as NOTES say', async () => {
+    test.concurrent('opens the default port, as NOTES say', async () => {
       expect(await letOut(secret)).toEqual(every(6379).sort());
       expect(await renderNotes({ ...on, ...secret })).toContain(
         'The URL of redis is in a Secret: its port is open to every address until networkPolicy.backendServers is set.',
       );
     });
 
-    test.concurrent('to the servers of the values', async () => {
+    test.concurrent('opens the servers named in the values', async () => {
       const backendServers = { namespaces: ['data'], cidrs: ['198.51.100.0/24'], ports: [6380] };
       const values = { ...secret, networkPolicy: { enabled: true, backendServers } };
       expect(await letOut(values)).toEqual(['namespace data:6380', 'outside:6380']);
@@ -125,7 +125,7 @@ describe('out: the backend', () => {
   });
 });
 
-describe('out: traces', () => {
+describe('egress for traces', () => {
   const tracing = (endpoint: string) => ({ monitoring: { tracing: { enabled: true, endpoint } } });
   test.concurrent.each([
     ['http://jaeger.data:4317', 'namespace data:4317'],
@@ -142,7 +142,7 @@ describe('out: traces', () => {
   });
 });
 
-describe('out: the mesh', () => {
+describe('egress to the mesh', () => {
   test.concurrent.each([
     ['istio', mesh('istio'), ['istiod:15012']],
     [

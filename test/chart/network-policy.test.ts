@@ -105,7 +105,7 @@ test.concurrent('every value of it may be null', async () => {
 });
 
 describe('NOTES warn of', () => {
-  test.concurrent('a label that no namespace has by itself', async () => {
+  test.concurrent('a label that no namespace has by default', async () => {
     const notes = await renderNotes(readValuesFile(readme, 'values-network-secure.yaml'));
     expect(notes).toContain('use kubernetes.io/metadata.name=frontend');
     expect(await renderNotes(on)).not.toContain('kubernetes.io/metadata.name');

@@ -31,7 +31,7 @@ describe('the backend', () => {
     expect(notes).toContain(`WARNING: ${xervFeatures.sharedQueue.missing}`);
   });
 
-  test.concurrent('a restart forgets the pipelines; several replicas are on their own', async () => {
+  test.concurrent('a restart clears the pipelines, and replicas do not share them', async () => {
     expect(await renderNotes({})).toContain(xervFeatures.keptPipelines.missing);
     expect(await renderNotes({})).not.toContain('WARNING');
     expect(await renderNotes({ replicaCount: 2 })).toContain(xervFeatures.sharedQueue.missing);
@@ -63,7 +63,7 @@ describe('the data', () => {
     expect(deletes(notes)).toEqual([]);
   });
 
-  test.concurrent('a claim of the chart; but never one that was there before', async () => {
+  test.concurrent('the chart’s own claim, but never an existing one', async () => {
     expect(deletes(await renderNotes({ persistence: { enabled: true } }))).toEqual([
       'kubectl -n team delete pvc xerv-data',
     ]);

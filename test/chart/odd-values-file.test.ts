@@ -13,7 +13,7 @@ const tools = await ensureTools();
 const facts = fileURLToPath(new URL('../fixtures/release-0.1.0/facts.json', import.meta.url));
 
 test.each([['render'], ['check', '--facts', facts]])(
-  '%s says what is odd about a values file',
+  '%s explains what is unusual about a values file',
   async (...args) => {
     const { stderr } = await runProgram([...args, '-f', '-'], {
       env: { HOME: tmpdir(), XERV_DEPLOY_HELM: tools.helm4 },

@@ -17,7 +17,7 @@ describe.each([
   ['memory', {}],
   ['raft', raft],
 ])('%s', (_backend, values) => {
-  test.concurrent('no version of the chart in the pods and the claim templates', async () => {
+  test.concurrent('pods and claim templates do not contain the chart version', async () => {
     const rendering = await render(values);
     expect(rendering.workload.metadata.labels?.['helm.sh/chart']).toMatch(/^xerv-\d/);
     const { podTemplate } = rendering;

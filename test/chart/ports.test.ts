@@ -132,7 +132,7 @@ test.concurrent.each([
   await render(values);
 });
 
-test.concurrent('no port, variable or mount is there twice', async () => {
+test.concurrent('no port, variable or mount appears twice', async () => {
   const rendering = await render({
     ...raft,
     extraPorts: [hooks, { name: 'a', port: 8081 + 1 }],

@@ -19,7 +19,7 @@ const meshKinds = {
 /** Compares values from flags alone with the examples in the README. */
 describe('question flags', () => {
   test.each(['istio', 'linkerd'] as const)(
-    '--mesh %s makes what the example does',
+    '--mesh %s renders the same as the example',
     async (mesh) => {
       const [byFlag, byPreset] = await Promise.all([
         kinds([['mesh', mesh]]),
@@ -30,7 +30,7 @@ describe('question flags', () => {
     },
   );
 
-  test('another mesh leaves nothing of the one before', async () => {
+  test('switching the mesh leaves nothing of the previous one', async () => {
     const [toLinkerd, toIstio, toNone] = await Promise.all([
       kinds([['mesh', 'linkerd']], bases.istio),
       kinds([['mesh', 'istio']], bases.linkerd),
@@ -40,7 +40,7 @@ describe('question flags', () => {
     for (const kind of meshKinds.linkerd) expect(toIstio).not.toContain(kind);
   });
 
-  test('--autoscaling makes one scaler, with its range and triggers', async () => {
+  test('--autoscaling creates one scaler, with its range and triggers', async () => {
     const keda = await apply([
       ...redis,
       ['autoscaling', 'keda'],
@@ -76,7 +76,7 @@ describe('question flags', () => {
     expect(await kinds([['vpa', 'none']], bases.vpa)).not.toContain('VerticalPodAutoscaler');
   });
 
-  test('observability makes what the example does', async () => {
+  test('observability renders the same as the example', async () => {
     const rendering = await apply([
       ['service-monitor', 'true'],
       ['alerts', 'true'],

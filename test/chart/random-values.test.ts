@@ -39,7 +39,7 @@ function expectUnique(list: unknown, keys: readonly string[]): void {
 /** The chart's own refusal of values that can never work. */
 const refusal = /XERV cannot run with these values/;
 
-test('any values of the schema become valid YAML, or are refused in words', async () => {
+test('any schema-valid values render valid YAML, or are refused with a message', async () => {
   let rendered = 0;
   await fc.assert(
     fc.asyncProperty(await arbitraryValues(), async (values) => {

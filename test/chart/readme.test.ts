@@ -16,7 +16,7 @@ const commands = [
     .matchAll(/^helm (?:install|upgrade) xerv \.\/charts\/xerv(.*)$/gm),
 ].map(([, rest = '']) => rest.trim().split(/\s+/).filter(Boolean));
 
-/** Files of presets as they are found from here; a values.yaml of the reader's is left out. */
+/** Points preset files at this repository, and drops the reader's own values.yaml. */
 const toArguments = (words: readonly string[]) =>
   words.flatMap((word, index) => {
     if (word === '-n' || words[index - 1] === '-n') return [];
@@ -29,7 +29,7 @@ test('it has commands', () => {
 });
 
 test.concurrent.each(commands.map((words) => [words.join(' '), words] as const))(
-  'helm takes: %s',
+  'helm accepts: %s',
   async (_, words) => {
     const { names } = await render({}, { args: toArguments(words) });
     expect(names).toContain('Service/xerv');
@@ -39,19 +39,16 @@ test.concurrent.each(commands.map((words) => [words.join(' '), words] as const))
   },
 );
 
-test.each(readYamlBlocks(prose))(
-  'the example of values has its effect: $name',
-  async ({ text }) => {
-    const { names } = await render(text);
-    expect(names).toEqual(
-      expect.arrayContaining([
-        'ConfigMap/xerv-dashboard',
-        'PrometheusRule/xerv',
-        'ServiceMonitor/xerv',
-      ]),
-    );
-  },
-);
+test.each(readYamlBlocks(prose))('the example values take effect: $name', async ({ text }) => {
+  const { names } = await render(text);
+  expect(names).toEqual(
+    expect.arrayContaining([
+      'ConfigMap/xerv-dashboard',
+      'PrometheusRule/xerv',
+      'ServiceMonitor/xerv',
+    ]),
+  );
+});
 
 test('it lists every metric, alert and preset', async () => {
   const metrics = parse(await readFile(join(chart, 'files/metrics.yaml'), 'utf8')) as Metric[];

@@ -16,13 +16,13 @@ import { readRecording, renderFor } from '../support/recordings.ts';
 import { situations } from './support/recorded-situations.ts';
 import type { Situation } from './support/situations/situation.ts';
 
-/** Parts of the facts that are about the very values they were recorded with. */
+/** Facts that hold only for the values they were recorded with. */
 const ofValues: readonly FactName[] = ['dryRun'];
 
 /** Checks of the dry run, which a fix makes unknown here. */
 const ofDryRun: ReadonlySet<CheckId> = new Set(['XV-102', 'XV-103', 'XV-104']);
 
-/** What the checks get for values on a recorded cluster, rendered by the real helm. */
+/** The check input for values on a recorded cluster, rendered by the real helm. */
 async function prepare({ on, live, target = {}, ...rest }: Situation, changed?: Tree) {
   const recording = await readRecording(on);
   const values = changed ?? rest.values ?? recording.values;
@@ -43,7 +43,7 @@ async function prepare({ on, live, target = {}, ...rest }: Situation, changed?: 
   return { input, facts, problems: values === recording.values ? recording.problems : undefined };
 }
 
-/** Runs all checks. Those that need the API server say what they said when it was recorded. */
+/** Runs all checks. Those that need the API server replay their recorded results. */
 async function judge({
   input,
   facts,
@@ -57,7 +57,7 @@ async function judge({
   return runChecks(checks, input, savedCluster(facts));
 }
 
-/** Hides each fact in turn, and names the checks that then pass although they had objected. */
+/** Hides each fact in turn, and lists the checks that objected before but now pass. */
 async function falsePasses(
   { input, facts }: Awaited<ReturnType<typeof prepare>>,
   findings: readonly Finding[],
@@ -86,7 +86,7 @@ const statusesOf = (findings: readonly Finding[], id: string): readonly Status[]
 
 const named = situations.map((one) => [`${one.what} (${one.on})`, one] as const);
 
-describe('on clusters as they were recorded', () => {
+describe('on recorded clusters', () => {
   test.concurrent.each(named)('%s', async (_, situation) => {
     const prepared = await prepare(situation);
     const findings = await judge(prepared);
@@ -103,7 +103,7 @@ describe('on clusters as they were recorded', () => {
   });
 });
 
-describe('each change of values that is offered fixes what it is offered for', () => {
+describe('each suggested change of values fixes its problem', () => {
   test.concurrent.each(named)('%s', async (_, situation) => {
     const findings = await judge(await prepare(situation));
     const recording = await readRecording(situation.on);

@@ -79,7 +79,7 @@ test.concurrent.each([
   },
 );
 
-test.concurrent('every value that raft cannot run with is named at once', async () => {
+test.concurrent('all values that raft cannot run with are reported at once', async () => {
   const dispatch = { backend: 'raft', raft: { electionTimeoutMs: 200 } };
   const values = {
     dispatch,

@@ -60,7 +60,7 @@ function marksIn(node: unknown): string[] {
   return /mark|^4\d{3}/.test(String(node)) ? [String(node)] : [];
 }
 
-test.each(cases)('the chart takes every value of $version, and uses it', async ({ values }) => {
+test.each(cases)('the chart accepts and uses every value of $version', async ({ values }) => {
   const renderings = await Promise.all(
     Object.values(deployments).map((sets) =>
       render(values, { args: sets.flatMap((set) => ['--set', set]) }),

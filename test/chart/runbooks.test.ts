@@ -29,7 +29,7 @@ test('every alert links to its section of the runbooks', async () => {
   expect(urls).toHaveLength(alertNames.length);
 });
 
-test('the link can lead to a copy, or be left out', async () => {
+test('the link can point to a copy, or be left out', async () => {
   const [own] = await readRules({ runbookUrl: 'https://wiki.example/xerv' });
   expect(own?.annotations.runbook_url).toBe(
     `https://wiki.example/xerv#${own?.alert.toLowerCase()}`,

@@ -8,8 +8,8 @@ const term = {
   topologyKey: 'kubernetes.io/hostname',
 };
 
-describe('pods of one release keep apart', () => {
-  test.concurrent('by default where possible, and only from their own kind', async () => {
+describe('pods of one release are spread out', () => {
+  test.concurrent('preferred by default, and only among the release’s pods', async () => {
     const { affinity } = await podSpec({});
     expect(affinity).toEqual({
       podAntiAffinity: {
@@ -33,7 +33,7 @@ describe('pods of one release keep apart', () => {
     expect(await podSpec({ podAntiAffinity: { type: 'none' } })).not.toHaveProperty('affinity');
   });
 
-  test.concurrent('the user’s other affinity stays, and his own rule replaces ours', async () => {
+  test.concurrent('the user’s other affinity stays, and their own rule replaces ours', async () => {
     const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: {} };
     const beside = await podSpec({ affinity: { nodeAffinity } });
     expect(beside.affinity).toMatchObject({ nodeAffinity });
@@ -50,14 +50,14 @@ describe('topologySpreadConstraints', () => {
     whenUnsatisfiable: 'ScheduleAnyway',
   };
 
-  test.concurrent('over the zones by default, those of this release', async () => {
+  test.concurrent('spread this release’s pods over the zones by default', async () => {
     const { topologySpreadConstraints } = await podSpec({});
     expect(topologySpreadConstraints).toEqual([
       { ...zone, labelSelector: { matchLabels: release } },
     ]);
   });
 
-  test.concurrent('a labelSelector of the user’s is left as it is', async () => {
+  test.concurrent('keep the user’s labelSelector', async () => {
     const own = { ...zone, labelSelector: { matchLabels: { a: 'b' } } };
     const given = [zone, own, zone];
     const { topologySpreadConstraints } = await podSpec({ topologySpreadConstraints: given });
@@ -65,7 +65,7 @@ describe('topologySpreadConstraints', () => {
     expect(topologySpreadConstraints).toEqual([filled, own, filled]);
   });
 
-  test.concurrent('an empty list takes the default away', async () => {
+  test.concurrent('an empty list removes the default', async () => {
     expect(await podSpec({ topologySpreadConstraints: [] })).not.toHaveProperty(
       'topologySpreadConstraints',
     );

@@ -31,7 +31,7 @@ const urls: readonly (readonly ['redis' | 'nats', string, boolean])[] = [
   ['nats', 'ws://nats:80?api_key=hunter2', true],
 ];
 
-describe('a URL with a credential goes to a Secret, by chart and program alike', () => {
+describe('both the chart and the program move a URL with a credential to a Secret', () => {
   test.each(urls)('%s: %s: %s', async (backend, url, secret) => {
     expect(hasPassword(url)).toBe(secret);
     const rendering = await render({ dispatch: { backend, [backend]: { url } } });

@@ -10,9 +10,7 @@ const releases = {
   'a long name': ['dispatch.backend=raft', `fullnameOverride=${'x'.repeat(63)}`],
 } as const;
 
-/**
- * Fields that an upgrade cannot or must not change: under another name, data is not found again.
- */
+/** Fields that an upgrade cannot or must not change: a new name would orphan the data. */
 function identityOf(rendering: Rendering): object {
   const { kind, metadata, spec } = rendering.workload;
   return {
@@ -32,7 +30,7 @@ function identityOf(rendering: Rendering): object {
 
 const sets = (values: readonly string[]) => values.flatMap((value) => ['--set', value]);
 
-test.each(Object.entries(releases))('fields that cannot change stay: %s', async (name, values) => {
+test.each(Object.entries(releases))('immutable fields stay the same: %s', async (name, values) => {
   const identity = identityOf(await render({}, { args: sets(values) }));
   const path = new URL('../fixtures/chart-identity.json', import.meta.url);
   // Changes here need a line "Moves:" in the changelog that tells users what to do.

@@ -73,7 +73,7 @@ test.concurrent.each([
   [1, 'raft', 'StatefulSet', 3],
   [2, 'redis', 'Deployment', 1],
   [3, 'nats', 'Deployment', 1],
-] as const)('install command %i makes backend %s', async (index, backend, kind, replicas) => {
+] as const)('install command %i selects backend %s', async (index, backend, kind, replicas) => {
   const rendering = await render({}, { args: commands[index] ?? [] });
   expect(rendering.workload).toMatchObject({ kind, spec: { replicas } });
   expect(rendering.variables.XERV_DISPATCH_BACKEND).toBe(backend);

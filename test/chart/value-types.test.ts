@@ -19,7 +19,7 @@ test.concurrent('numbers of a million and more stay numbers', async () => {
   expect(rendering.text).not.toMatch(/\de\+\d/);
 });
 
-test.concurrent('also in numeric fields of Kubernetes', async () => {
+test.concurrent('large numbers stay numbers in Kubernetes fields, too', async () => {
   const values = { revisionHistoryLimit: 1_000_000, terminationGracePeriodSeconds: 2_000_000 };
   const rendering = await render(values);
   expect(rendering.workload.spec.revisionHistoryLimit).toBe(1_000_000);
@@ -56,7 +56,7 @@ describe.each(backends)('%s', (backend, server) => {
   });
 });
 
-test.concurrent('without the section dispatch the backend is memory', async () => {
+test.concurrent('without the dispatch section, the backend is memory', async () => {
   const rendering = await render({}, { args: nulls(['dispatch']) });
   expect(rendering.variables.XERV_DISPATCH_BACKEND).toBe('memory');
 });

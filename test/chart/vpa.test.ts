@@ -77,7 +77,7 @@ test.concurrent('minReplicas is 1 by default', async () => {
 });
 
 describe('sidecars are left alone', () => {
-  test.concurrent('a policy of the user’s for one container stays', async () => {
+  test.concurrent('the user’s policy for one container stays', async () => {
     const containerPolicies = [
       { containerName: '*', maxAllowed: { cpu: 0.5, memory: 8_589_934_592 } },
       { containerName: 'istio-proxy', mode: 'Auto' },
@@ -90,7 +90,7 @@ describe('sidecars are left alone', () => {
     ]);
   });
 
-  test.concurrent('with a policy for xerv, * is for the others, as written', async () => {
+  test.concurrent('with a policy for xerv, * applies unchanged to the other containers', async () => {
     const containerPolicies = [
       { containerName: 'xerv', controlledResources: ['cpu'] },
       { containerName: '*', maxAllowed: { cpu: 1 } },

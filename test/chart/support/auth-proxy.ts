@@ -54,7 +54,7 @@ export async function spawnProxy(
   return { port, child, ended, output: () => output };
 }
 
-/** The same, once it answers. */
+/** Starts the proxy, and waits until it responds. */
 export async function startProxy(...args: Parameters<typeof spawnProxy>): Promise<AuthProxy> {
   const proxy = await spawnProxy(...args);
   await eventually(() => send(proxy.port, 'GET /').catch(() => undefined));

@@ -1,6 +1,6 @@
 import type { Tree, TreeNode } from '../../../src/values/tree.ts';
 
-/** Values under which those that begin with `prefix` do something; the first that fits counts. */
+/** The values that those starting with `prefix` need to have an effect. The first match wins. */
 export const contexts: readonly (readonly [prefix: string, values: Tree])[] = [
   ['dispatch.redis', { dispatch: { backend: 'redis', redis: { url: 'redis://redis:6379' } } }],
   ['dispatch.nats', { dispatch: { backend: 'nats', nats: { url: 'nats://nats:4222' } } }],
@@ -66,8 +66,8 @@ function mesh(provider: 'istio' | 'linkerd', values: Tree): Tree {
 }
 
 /**
- * A value for a path whose own text the rendering must then hold, where one made from the default
- * would not do; with what the rendering holds instead, where it is written in another way.
+ * Explicit test values for paths where one derived from the default would not work. The rendered
+ * output must contain the value, or the given alternative spelling.
  */
 export const markers: Readonly<Record<string, TreeNode | readonly [TreeNode, RegExp]>> = {
   'image.pullPolicy': 'Always',

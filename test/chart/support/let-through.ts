@@ -40,7 +40,7 @@ export const ports = [
   ...[15008, 15012, 15020, 15021, 15090],
 ];
 
-/** `who:port` of all TCP connections that are let through, of those that are tried. */
+/** `who:port` of each attempted TCP connection that is allowed. */
 export function letThrough(rendering: Rendering, direction: 'in' | 'out', pod = xerv): string[] {
   const policies = rendering.objects.filter(({ kind }) => kind === 'NetworkPolicy');
   return Object.entries(everybody).flatMap(([who, peer]) =>

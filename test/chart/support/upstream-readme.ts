@@ -53,7 +53,7 @@ export function readInstallCommands(readme: string): readonly (readonly string[]
     .filter((args) => !args.includes('-f'));
 }
 
-/** The YAML block whose first line is `# <name>`. @throws where there is none */
+/** The YAML block whose first line is `# <name>`. @throws if there is none */
 export function readValuesFile(readme: string, name: string): string {
   const block = [...readme.matchAll(/^```yaml\n([\s\S]*?)^```/gm)]
     .map(([, text = '']) => text)
@@ -78,7 +78,7 @@ export function readYamlBlocks(readme: string): readonly YamlBlock[] {
   );
 }
 
-/** Those that are for `helm install -f`. */
+/** The blocks that are meant for `helm install -f`. */
 export function readValuesBlocks(readme: string): readonly YamlBlock[] {
   const sections = ['metrics', 'monitoring', 'serviceMesh', 'networkPolicy', 'keda', 'vpa'];
   const own = new RegExp(`^(replicaCount|autoscaling|${sections.join('|')}):`, 'm');

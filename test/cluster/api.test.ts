@@ -32,7 +32,7 @@ const modes = [
   ['a kubectl for each request', '/no-such-folder'],
 ] as const;
 
-/** A credential plugin that does what a shell script says. */
+/** A credential plugin that runs a shell script. */
 async function writePlugin(script: string): Promise<string> {
   const plugin = join(await makeDirectory(), 'plugin');
   await writeFile(plugin, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
@@ -172,7 +172,7 @@ describeCluster('the API client', (cluster) => {
       expect(review.status.userInfo.groups).toEqual(expect.arrayContaining(['ops', 'dev']));
     });
 
-    test('a server that is not there', async () => {
+    test('an unreachable server', async () => {
       const path = await writeKubeconfig('https://127.0.0.1:1', { token: 'x' });
       const dead = await connect(cluster, { temporaryDirectory, kubeconfig: path });
       const startedAt = Date.now();
@@ -199,7 +199,7 @@ describeCluster('the API client', (cluster) => {
       return { api, shown };
     }
 
-    test('a credential plugin that is not there', async () => {
+    test('a missing credential plugin', async () => {
       const { api, shown } = await connectWith('no-such-plugin');
       expect(await api.get('/version', versionInfo)).toMatchObject({
         failure: { kind: 'unauthorized', message: expect.stringContaining('no-such-plugin') },
@@ -217,7 +217,7 @@ describeCluster('the API client', (cluster) => {
       ]);
     });
 
-    test('requests at the same time lead to one login', async () => {
+    test('concurrent requests share one login', async () => {
       const credential = JSON.stringify({
         apiVersion: 'client.authentication.k8s.io/v1',
         kind: 'ExecCredential',

@@ -48,7 +48,7 @@ describeCluster('a cluster with a fault', (cluster) => {
   });
 
   // Last: no namespace of this cluster can be deleted any more.
-  test('a removed add-on whose API is still registered holds every namespace', async () => {
+  test('a removed add-on whose API is still registered blocks the deletion of every namespace', async () => {
     const namespace = await makeNamespace(own);
     const { run, kubectl } = await openWorkplace(own, namespace);
     const group = `${namespace}.example.com`;

@@ -9,7 +9,7 @@ const readme = await readUpstreamReadme();
 const on = { enabled: true };
 const kinds = 'horizontalpodautoscaler,scaledobject,triggerauthentication,verticalpodautoscaler';
 
-/** As many fields as the objects can have, so that each one that the chart renders is seen. */
+/** Sets as many fields as possible, so that every field that the chart renders is tested. */
 const releases = {
   hpa: {
     commonAnnotations: { number: 1_000_000 },
@@ -114,7 +114,7 @@ describeCluster('the chart with autoscalers', (cluster) => {
     expect((await kubectl(cluster, ['get', 'deployment', 'xerv', ...replicas])).stdout).toBe('4');
   });
 
-  test('KEDA, the HPA and none follow each other without a trace', async () => {
+  test('switching between KEDA, the HPA and no autoscaler leaves nothing behind', async () => {
     const namespace = await makeNamespace(cluster);
     const url = 'dispatch.backend=redis,dispatch.redis.url=redis://:secret@redis:6379';
     const change = async (values: string) => {

@@ -16,9 +16,9 @@ const sets = [
   ...['--set', 'dnsPolicy=ClusterFirst,schedulerName=default-scheduler'],
 ];
 
-// Pods run no containers here: what the test's pod asks and finds out is tested with the chart.
+// Pods run no containers here. The chart tests cover the test pod's script.
 describeCluster('helm test', (cluster) => {
-  test('runs under Pod Security restricted, again and again, and leaves nothing', async () => {
+  test('runs repeatedly under Pod Security restricted, and leaves nothing behind', async () => {
     const namespace = await makeNamespace(cluster, restricted);
     const helm = (...args: string[]) =>
       runHelm(cluster, 'helm4', [...args, 'xerv', '-n', namespace]);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { tryChart } from '../support/try-chart.ts';
 
-/** All that a mesh can be given, so that each field that the chart renders is seen. */
+/** Every mesh setting, so that every field that the chart renders is tested. */
 const istio = {
   injection: { revision: '1-30-3' },
   destinationRule: {

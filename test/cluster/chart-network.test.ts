@@ -55,7 +55,7 @@ const published = {
   },
 };
 
-/** As many fields as the objects can have, so that each one that the chart renders is seen. */
+/** Sets as many fields as possible, so that every field that the chart renders is tested. */
 const releases = {
   'published in every way, with a policy': {
     ...published,
@@ -96,7 +96,7 @@ describeCluster('the chart with ways in and network policies', (cluster) => {
     expect([code, others]).toEqual([0, '']);
   });
 
-  test('an upgrade adds and removes the ways in', async () => {
+  test('an upgrade adds and removes the ways to reach the API', async () => {
     const namespace = await makeNamespace(cluster);
     const change = async (...values: string[]) => {
       const sets = values.flatMap((value) => ['--set', value]);

@@ -17,7 +17,7 @@ const rolling = {
 const onScratch = ['--set', 'persistence.enabled=false'];
 const onClaim = ['--set', 'persistence.enabled=true'];
 
-/** The chart as it was before it wrote down what Kubernetes fills in under RollingUpdate. */
+/** The chart before it spelled out Kubernetes' RollingUpdate defaults. */
 async function makeOldChart(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'xerv-chart-'));
   onTestFinished(() => rm(directory, { recursive: true }));
@@ -56,11 +56,11 @@ describeCluster('the strategy of a Deployment, with helm alone', (cluster) => {
     expect(await strategyIn(namespace)).toEqual({ type: 'Recreate' });
   });
 
-  test('changes in a release of helm 4 after the change by kubectl that the README has', async () => {
+  test('changes in a helm 4 release after the README’s kubectl patch', async () => {
     const namespace = await makeNamespace(cluster);
     const upgrade = ['upgrade', 'xerv', bundledChart, '-n', namespace];
     await runHelm(cluster, 'helm4', ['install', 'xerv', await makeOldChart(), '-n', namespace]);
-    // The numbers belong to nobody, and a server-side apply takes away only what helm owns.
+    // No manager owns these numbers, and a server-side apply removes only what helm owns.
     await expect(runHelm(cluster, 'helm4', [...upgrade, ...onClaim])).rejects.toThrow(
       "spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'",
     );

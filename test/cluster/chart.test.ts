@@ -12,7 +12,7 @@ import { type Rendering, render } from '../support/render.ts';
 
 const restricted = { 'pod-security.kubernetes.io/enforce': 'restricted' };
 
-/** As many values as one release can have, so that each field that the chart renders is seen. */
+/** Sets as many values as possible, so that every field that the chart renders is tested. */
 const everything = {
   replicaCount: 2,
   image: { tag: 1, digest: `sha256:${'a'.repeat(64)}`, pullPolicy: 'Always' },

@@ -25,7 +25,7 @@ describeCluster('room beside other pods', (cluster) => {
     metadata: { namespace, name, labels },
     spec: { containers: [{ name: 'x', image: 'x' }], ...spec },
   });
-  /** What the scheduler says of a pod that it finds no node for. */
+  /** The scheduler's message for an unschedulable pod. */
   const whyPending = (namespace: string, name: string) =>
     eventually(async () => {
       const path = '{.status.conditions[?(@.type=="PodScheduled")].message}';
@@ -34,7 +34,7 @@ describeCluster('room beside other pods', (cluster) => {
       return stdout || undefined;
     }, 30_000);
 
-  test('pods that keep all others away: none of ours fits, as the scheduler says', async () => {
+  test('none of our pods fits beside pods that repel all others, as the scheduler confirms', async () => {
     const [namespace, elsewhere] = await Promise.all([
       makeNamespace(cluster),
       makeNamespace(cluster),
@@ -65,7 +65,7 @@ describeCluster('room beside other pods', (cluster) => {
     await kubectl(cluster, ['-n', elsewhere, 'delete', 'pod', '--all', '--wait', '--force']);
   });
 
-  test('pods that ours must keep away from: none of ours fits', async () => {
+  test('none of our pods fits beside pods that they must avoid', async () => {
     const namespace = await makeNamespace(cluster);
     const rule = { topologyKey: host, labelSelector: { matchLabels: { app: 'noisy' } } };
     const away = { affinity: { podAntiAffinity: { [required]: [rule] } } };
@@ -82,7 +82,7 @@ describeCluster('room beside other pods', (cluster) => {
     expect(await whyPending(namespace, 'tried')).toContain(words);
   });
 
-  test('pods that keep only the canary away: the stable pods fit', async () => {
+  test('the stable pods fit beside pods that repel only the canary', async () => {
     const [namespace, elsewhere] = await Promise.all([
       makeNamespace(cluster),
       makeNamespace(cluster),
@@ -118,7 +118,7 @@ describeCluster('room beside other pods', (cluster) => {
     await kubectl(cluster, ['-n', elsewhere, 'delete', 'pod', '--all', '--wait', '--force']);
   });
 
-  test('more scratch space than a node has: less is offered', async () => {
+  test('too much scratch space for a node: a smaller size is suggested', async () => {
     const namespace = await makeNamespace(cluster);
     const asks = (amount: string) => ({ resources: { requests: { 'ephemeral-storage': amount } } });
     expect(await roomFor(namespace, asks('90Gi'))).toMatchObject([{ status: 'pass' }]);

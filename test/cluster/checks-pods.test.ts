@@ -31,7 +31,7 @@ describeCluster('room for the pods', (shared) => {
     findingsOf(await place.run(['check', ...args, '-o', 'json']));
 
   /**
-   * Has `check --fix` change values that fail with these checks, and installs them.
+   * Runs `check --fix` on values that fail these checks, and installs the result.
    * @returns the changed values
    */
   async function fixAndInstall(place: Workplace, ids: string, values: string): Promise<string> {
@@ -84,7 +84,7 @@ describeCluster('room for the pods', (shared) => {
     expect(text).toContain('key: dedicated');
   });
 
-  test('five replicas that may not share three nodes: they may share them', async () => {
+  test('five replicas that cannot share three nodes: the fix lets them share', async () => {
     const values =
       'dispatch:\n  backend: raft\nreplicaCount: 5\npodAntiAffinity:\n  type: required\n';
     const text = await fixAndInstall(await open(), 'XV-801', values);
@@ -154,7 +154,7 @@ describeCluster('room for the pods', (shared) => {
     expect(none).toContainEqual(expect.objectContaining({ check: 'XV-102', status: 'fail' }));
   });
 
-  test('nodes that the release itself fills: its upgrade passes', async () => {
+  test('an upgrade passes on nodes that the release itself fills', async () => {
     const place = await open();
     const values = ['--set', 'dispatch.backend=raft', '--set', 'replicaCount=3'];
     const large = [
@@ -169,7 +169,7 @@ describeCluster('room for the pods', (shared) => {
     const room = async (args: readonly string[]) =>
       (await findings(place, args)).find(({ check }) => check === 'XV-801');
     expect(await room(large)).toMatchObject({ status: 'pass' });
-    // Another release of that size finds none.
+    // Another release of that size finds no room.
     const other = await open();
     expect((await findings(other, large)).find(({ check }) => check === 'XV-801')).toMatchObject({
       status: 'fail',

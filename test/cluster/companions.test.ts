@@ -14,7 +14,7 @@ const object = (properties: object, required: string[] = []) => ({
   required,
 });
 
-/** Kind XervFederation after the source of its operator, which publishes no definition of it. */
+/** The XervFederation CRD, derived from the source of its operator, which publishes none. */
 const federation = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',

@@ -25,9 +25,9 @@ const kinds =
   'secrets,configmaps,serviceaccounts,services,poddisruptionbudgets,deployments,statefulsets';
 
 /**
- * Copies a namespace as a backup tool restores it into another one: the objects move, what is written in
- * them does not.
- * @param returnsFields whether the tool gives the fields back to their managers, as Velero does
+ * Copies a namespace the way a backup tool restores it under another name: the objects move, but
+ * their content is unchanged.
+ * @param returnsFields whether the tool restores the field managers, as Velero does
  */
 async function copyNamespace(
   cluster: SharedCluster,
@@ -71,7 +71,7 @@ async function listObjects(cluster: SharedCluster, namespace: string): Promise<s
 }
 
 describeCluster('a release that was copied from another namespace', (cluster) => {
-  /** Runs the program on the copy, and after each command looks whether the original is as it was. */
+  /** Runs the program on the copy, and checks after each command that the original is unchanged. */
   async function makeCopy(helm: HelmName, returnsFields: boolean) {
     const prod = await makeNamespace(cluster);
     const staging = await makeNamespace(cluster);
@@ -91,7 +91,7 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
     return { prod, staging, run, kubectl: copy.kubectl };
   }
 
-  test('is refused by every command, which names the way out', async () => {
+  test('is refused by every command, with a fix', async () => {
     const { prod, run } = await makeCopy('helm3', true);
     for (const args of [
       ['status'],

@@ -34,15 +34,15 @@ describeCluster('NetworkPolicies of the namespace', (cluster) => {
       [denyAll, allowDns],
       'NetworkPolicy default-deny blocks all traffic to the pods.',
     ],
-  ])('warns where one denies %s', async (_, policies, message) => {
+  ])('warns if one denies %s', async (_, policies, message) => {
     expect(await judge(policies)).toMatchObject([{ status: 'warn', message }]);
   });
 
-  test('passes where they concern other pods', async () => {
+  test('passes if they apply to other pods', async () => {
     expect(await judge([ofOthers])).toMatchObject([{ status: 'pass' }]);
   });
 
-  test('says nothing where XERV has a NetworkPolicy of its own', async () => {
+  test('says nothing if XERV has its own NetworkPolicy', async () => {
     expect(await judge([denyAll], '--network-policy')).toEqual([]);
   });
 });

@@ -21,7 +21,7 @@ import { applyObjects, makeSubject, seeFacts } from '../support/facts.ts';
 import { useOwnCluster } from '../support/own-cluster.ts';
 import type { FactName } from '../support/reads.ts';
 
-/** The recorded facts show everything else that is read. */
+/** The recorded facts cover all other reads. */
 describeCluster('reading a cluster', (shared) => {
   let cluster: SharedCluster;
   useOwnCluster(shared, (own) => {
@@ -31,7 +31,7 @@ describeCluster('reading a cluster', (shared) => {
     await applyCrds(await clientOf(cluster), cluster.crdsDirectory, ['istio', 'linkerd']);
   });
 
-  /** @throws where the part is not known */
+  /** @throws if the fact is unknown */
   async function read<Name extends FactName>(
     name: Name,
     options: Parameters<typeof seeFacts>[2] = {},
@@ -48,7 +48,7 @@ describeCluster('reading a cluster', (shared) => {
     if (code !== 0) throw new Error(stderr);
   }
 
-  test('the domain of the cluster, if the configuration of its DNS has it', async () => {
+  test('the cluster domain, if the DNS configuration has it', async () => {
     expect(await read('domains')).toEqual([]);
     const Corefile = '.:53 {\n    kubernetes corp.example in-addr.arpa {\n    }\n}\n';
     await applyObjects(cluster, [configMapObject('kube-system', 'coredns', { Corefile })]);
@@ -56,7 +56,7 @@ describeCluster('reading a cluster', (shared) => {
     await run('-n', 'kube-system', 'delete', 'configmap', 'coredns');
   });
 
-  test('webhooks: those that concern our objects, with whether they answer', async () => {
+  test('webhooks that apply to our objects, and whether they respond', async () => {
     const service = { namespace: 'gone', name: 'policy' };
     const selective = { matchLabels: { team: 'other' } };
     await applyObjects(cluster, [
@@ -147,7 +147,7 @@ describeCluster('reading a cluster', (shared) => {
     expect((await inNamespace('by-tag')).injectsNamespace).toBe('1-31');
     expect((await inNamespace('by-stale-revision')).injectsNamespace).toBe('');
     expect((await inNamespace('disabled')).injectsNamespace).toBe('');
-    // Without a look at webhooks, a revision is known, a tag is not.
+    // Without access to webhooks, a revision is known, but a tag is not.
     const viewed = (namespace: string) =>
       seeFacts(cluster, ['istio'], { user: 'viewer', subject: makeSubject({ namespace }) });
     expect((await viewed('by-injection')).istio).toMatchObject({

@@ -10,8 +10,8 @@ import { ensureTools } from '../../scripts/tools.mjs';
 import type { SharedCluster, SkippedCluster } from '../support/cluster.ts';
 
 /**
- * Starts a control plane for one of vitest's projects: `cluster` has the CRDs of every add-on,
- * `terminal` has none, as the wizard asks more where they are.
+ * Starts a control plane for one vitest project. `cluster` has the CRDs of every add-on. `terminal`
+ * has none, because the wizard asks more questions if they are installed.
  */
 export default async function setUp(project: TestProject): Promise<() => Promise<void>> {
   const { provided, stop } = await start({ hasCrds: project.name === 'cluster' });
@@ -24,7 +24,7 @@ interface Started {
   readonly stop: () => Promise<void>;
 }
 
-/** @throws in CI, where Go must be there */
+/** @throws in CI, where Go is required */
 async function start({ hasCrds }: { hasCrds: boolean }): Promise<Started> {
   const log = (message: string) => console.log(message);
   const options = { cacheDirectory: cacheDirectory(), log };

@@ -70,7 +70,7 @@ describeCluster('raft members', (cluster) => {
     expect(shrunk).toEqual([5, 4, 3]);
   });
 
-  test('join on the nodes of others once the running ones allow it, as printed', {
+  test('join on other members’ nodes once the running pods allow it, as printed', {
     tags: 'journey',
   }, async () => {
     const namespace = await makeNamespace(cluster);

@@ -123,7 +123,7 @@ describeCluster('larger volumes', (cluster) => {
     await installRelease(deps, target, { values: raft('1Gi') });
     const [first, ...others] = await uids('pod', namespace);
     const refused = await makePlan(deps, target, { values: raft('2Gi') });
-    // helm refuses, as if another one were at work.
+    // helm refuses, as if another helm were running.
     await setReleaseStatus(cluster, namespace, 'pending-upgrade');
 
     const failed = await run(applyRelease(deps, refused, new AbortController().signal));

@@ -44,7 +44,7 @@ describeCluster('objects that are missing or cannot be deleted', (cluster) => {
     expect(output).toMatch(/kubectl .*patch configmap held --type=merge -p/);
 
     await kubectl('delete', 'namespace', namespace, '--wait=false');
-    // The controller writes down what it waits for after its first attempt.
+    // The controller records what it waits for after its first attempt.
     await kubectl('wait', `namespace/${namespace}`, remaining, '--timeout=60s');
     const ending = await run(['status']);
     expect(ending.code).toBe(3);

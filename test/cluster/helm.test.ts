@@ -83,7 +83,7 @@ describeCluster('helm', (cluster) => {
       ...(signal && { signal }),
     });
   const history = () => value(setting.storage.history({ namespace, name: 'one' }));
-  /** What helm itself says, by a command. */
+  /** Runs a helm command, and returns its output. */
   const ask = async (...args: string[]): Promise<string> => {
     const env = { KUBECONFIG: cluster.kubeconfigs.admin, HOME: await makeTestDirectory() };
     const { code, stdout, stderr } = await runCommand(path, [...args, '-n', namespace], { env });
@@ -162,7 +162,7 @@ describeCluster('helm', (cluster) => {
   describe('helm 4', () => {
     beforeEach(() => use('helm4'));
 
-    describe("says in a user's words", () => {
+    describe('explains in plain words', () => {
       const failure = async (result: Promise<HelmResult<unknown>>) => {
         const settled = await result;
         if (settled.ok) throw new Error('helm did not fail');
@@ -248,7 +248,7 @@ describeCluster('helm', (cluster) => {
         });
       });
 
-      test('that the namespace is missing or going', async () => {
+      test('that the namespace is missing or terminating', async () => {
         const missing = { ...named(), namespace: `${namespace}-missing` };
         expect(
           await failure(setting.helm.upgradeInstall({ chart, ...missing, values: '{}' })),
@@ -272,7 +272,7 @@ describeCluster('helm', (cluster) => {
         ]);
       });
 
-      test('that credentials have expired, rights are missing', async () => {
+      test('that credentials have expired or permissions are missing', async () => {
         setting = await set(cluster, path, { user: 'expired' });
         expect(await failure(upgrade({}))).toMatchObject({ kind: 'unauthorized' });
         setting = await set(cluster, path, { user: 'nobody' });
@@ -282,7 +282,7 @@ describeCluster('helm', (cluster) => {
         });
       });
 
-      test('that another operation is going on', async () => {
+      test('that another operation is in progress', async () => {
         await value(upgrade({}));
         const controller = new AbortController();
         const running = upgrade({ objects: [hook()] }, controller.signal);
@@ -359,7 +359,7 @@ describeCluster('helm', (cluster) => {
       expect(listed).toMatchObject({ value: [{ name: 'one' }] });
     });
 
-    test('a failed upgrade leaves the deployed revision known', async () => {
+    test('the deployed revision is still known after a failed upgrade', async () => {
       await value(upgrade({}));
       await upgrade({ objects: [configMap('Not_A_Name')] });
       expect(await history()).toMatchObject({

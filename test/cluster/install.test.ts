@@ -50,7 +50,7 @@ describeCluster('install', (cluster) => {
       metadata: { name: 'no-services' },
       spec: { hard: { services: '0' } },
     });
-    // The API server enforces a quota only once the controller has counted for it.
+    // The API server enforces a quota only once the controller has computed its usage.
     const probe = ['create', 'service', 'clusterip', 'probe', '--tcp=80', '--dry-run=server'];
     await eventually(async () => {
       const { stderr } = await kubectl(cluster, [...probe, '-n', namespace]);
@@ -232,7 +232,7 @@ describeCluster('install', (cluster) => {
     });
   });
 
-  test('cancels helm, too, and says what is left', async () => {
+  test('cancels helm, too, and reports what is left', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const plan = await makePlan(deps, target);
@@ -277,7 +277,7 @@ describeCluster('install', (cluster) => {
     expect(await ourSecrets(target.namespace)).toEqual([]);
   });
 
-  test('stops only watching if it is cancelled after helm has finished', async () => {
+  test('only stops watching if it is cancelled after helm has finished', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const plan = await makePlan(deps, target, { values: { image: { tag: 'slow-start' } } });

@@ -7,7 +7,7 @@ describeCluster('leftovers', (cluster) => {
   const open = async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl } = await openWorkplace(cluster, namespace);
-    /** Runs a command that must end with this code; gives its output on one line. */
+    /** Runs a command that must exit with this code, and returns its output on one line. */
     const say = async (code: number, ...args: string[]) => {
       const result = await run(args);
       const output = result.stdout + result.stderr;
@@ -17,7 +17,7 @@ describeCluster('leftovers', (cluster) => {
     return { namespace, kubectl, say };
   };
 
-  test('pods that have ended get one note, and too few pods a warning', async () => {
+  test('terminated pods get one note, and too few pods a warning', async () => {
     const { namespace, kubectl, say } = await open();
     const scaled = ['--set', 'autoscaling.enabled=true,autoscaling.maxReplicas=1'];
     const skip = '--skip-check=XV-410=no metrics needed';

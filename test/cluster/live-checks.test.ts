@@ -28,7 +28,7 @@ describeCluster('checks that ask the API server', (cluster) => {
   ) => {
     const deps = await openDependencies(cluster, options);
     const state = await readTargetState(deps, target);
-    // Rendered as somebody who may look at the cluster: rendering itself needs none.
+    // Rendered as a user with read access, although rendering itself needs none.
     const admin = await openDependencies(cluster);
     const plan = await makePlan(admin, target, options);
     const { values = {}, action } = options;

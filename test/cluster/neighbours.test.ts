@@ -29,7 +29,7 @@ const ingress = (name: string, host: string, path: string, ingressClassName?: st
   },
 });
 
-/** What one check says in a namespace of its own. */
+/** Runs one check in its own namespace. */
 async function judge(cluster: SharedCluster, check: string, ...flags: string[]) {
   const { run } = await openWorkplace(cluster, await makeNamespace(cluster));
   const findings = findingsOf(await run(['check', '-o', 'json', ...flags]));
@@ -87,7 +87,7 @@ describeCluster('what others already have in the cluster', (cluster) => {
     expect(await by(classes[1])).toMatchObject([{ status: 'pass' }]);
   });
 
-  test('an install claims no way to the API that others close', async () => {
+  test('an install does not advertise an API address that others block', async () => {
     const shop = await makeNamespace(cluster);
     const namespace = await makeNamespace(cluster);
     const host = `${shop}.example.com`;
@@ -147,7 +147,7 @@ describeCluster('what others already have in the cluster', (cluster) => {
 });
 
 describeCluster('the data of a release that had another name', (cluster) => {
-  test('stays in use with the name that the warning gives', async () => {
+  test('stays in use under the name that the warning suggests', async () => {
     const { run } = await openWorkplace(cluster, await makeNamespace(cluster));
     const raft = ['--preset', 'production-raft', '--replicas', '3', '--yes'];
     expect(await run(['install', '--release', 'orders', ...raft])).toMatchObject({ code: 0 });

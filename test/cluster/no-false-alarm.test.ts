@@ -17,7 +17,7 @@ import { newPlace, runWizard } from '../support/wizard.ts';
 const folder = new URL('../../presets/', import.meta.url);
 const presets = (await readdir(folder)).map((file) => file.replace(/\.yaml$/, '')).sort();
 
-/** What the leading comments ask for beside the cluster. */
+/** The prerequisites that the presets' leading comments list. */
 const asked: Readonly<Record<string, readonly string[]>> = {
   observability: [
     ...['--set', 'metrics.serviceMonitor.labels.release=kps'],
@@ -72,7 +72,7 @@ describeCluster('no false alarm on a cluster with all that the presets need', (s
             status === 'unknown' ||
             (status === 'warn' && !expected.has(check)),
         );
-      // The pods of what is asked for may still be on their way.
+      // The prerequisites' pods may still be starting.
       let last: Finding[] = [];
       await eventually(async () => {
         last = await alarms();

@@ -8,14 +8,14 @@ import { openWorkplace } from '../support/on-cluster.ts';
 import { startOwnCluster } from '../support/own-cluster.ts';
 
 describeCluster('the oldest Kubernetes', (shared) => {
-  test('is the one that the chart asks for', async () => {
+  test('matches the chart’s kubeVersion', async () => {
     const minor = OLDEST_KUBERNETES.replace(/\.\d+$/, '');
     expect(await readFile('charts/xerv/Chart.yaml', 'utf8')).toContain(
       `kubeVersion: ">=${minor}.0-0"`,
     );
   });
 
-  test('takes an install, upgrade, rollback and uninstall, with the oldest helm', async ({
+  test('supports install, upgrade, rollback and uninstall with the oldest helm', async ({
     skip,
   }) => {
     const programs = await ensureOldestKubernetes(cacheDirectory());

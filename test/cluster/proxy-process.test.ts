@@ -16,7 +16,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return Date.now() - startedAt;
 }
 
-/** A process of its own that connects, prints "connected", and waits or comes to its end. */
+/** A separate process that connects, prints "connected", and then waits or exits. */
 async function startParent(
   cluster: SharedCluster,
   temporaryDirectory: string,

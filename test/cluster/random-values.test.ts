@@ -4,14 +4,14 @@ import { arbitraryValues } from '../support/arbitrary-values.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import { render } from '../support/render.ts';
 
-/** Words of the API server for an object that is not shaped as its kind. Values may be refused. */
+/** The API server's errors for an object that does not match its schema. Values may be refused. */
 const misshapen =
   /strict decoding error|unknown field|duplicate field|failed to create typed patch|cannot unmarshal|duplicate entries|Duplicate value|unable to recognize/;
 
 describeCluster('random values of the schema', (cluster) => {
   test('render objects whose fields the API server knows', async () => {
     const namespace = await makeNamespace(cluster);
-    // Objects, not whole renderings: what users may write into labels, say, is not all allowed.
+    // Tests single objects, because some user input, such as label text, is not always valid.
     let accepted = 0;
     // Only GKE has the CRD of its HealthCheckPolicy.
     const values = await arbitraryValues(['extraObjects', 'httpRoute.gkeHealthCheck']);

@@ -11,7 +11,7 @@ import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support
 import { bundledChart, runHelm } from '../support/release.ts';
 
 const examples = readValuesBlocks(await readUpstreamReadme());
-/** What the chart can make, but for claims and what Kubernetes puts into each namespace. */
+/** The kinds that the chart can create, except claims and Kubernetes' per-namespace objects. */
 const kinds = [
   ...['deployment', 'statefulset', 'service', 'configmap', 'secret', 'serviceaccount', 'pod'],
   ...['poddisruptionbudget', 'horizontalpodautoscaler', 'networkpolicy', 'ingress'],
@@ -72,8 +72,8 @@ describeCluster('the examples of the README', (cluster) => {
     };
   }
 
-  test('each runs, an upgrade leads from each to each other, and only volumes are left', async () => {
-    // Blocks that set one thing only differ too little to be worth a turn of their own.
+  test('each installs and upgrades to every other, and only volumes are left', async () => {
+    // Blocks that set only one thing differ too little to be worth their own run.
     const files = examples.filter(({ name }) => name.endsWith('.yaml'));
     const release = await openRelease();
     // helm runs through the examples once. For the other transitions, a dry run tries their objects.

@@ -41,7 +41,7 @@ const anyKind = (group: string, kind: string) => {
   };
 };
 
-/** Values that make every part of the facts about add-ons worth asking for. */
+/** Values that trigger every read about add-ons. */
 const addOnValues: Tree = {
   ...redis('redis://redis.cache.svc:6379'),
   keda: {
@@ -138,7 +138,7 @@ describeCluster('recorded facts about add-ons', (shared) => {
         stringData: { 'tls.crt': '', 'tls.key': '' },
       },
     );
-    // Nobody works on it but the test.
+    // Only the test changes it.
     await run(
       ...['patch', 'gatewayclass', 'public', '--subresource=status', '--type=merge', '-p'],
       JSON.stringify({ status: { conditions: [accepted] } }),

@@ -25,8 +25,8 @@ const raft: Tree = { dispatch: { backend: 'raft' }, replicaCount: 3, storage: { 
 const redis = (url: string): Tree => ({ dispatch: { backend: 'redis', redis: { url } } });
 
 /**
- * What the checks are given on a real control plane, situation after situation; the tables of
- * test/chart/recorded-checks.test.ts judge on it. `npm run record-facts` regenerates it.
+ * Records the facts that checks get on a real control plane, for each situation. The tables of
+ * test/chart/recorded-checks.test.ts run on them. `npm run record-facts` regenerates them.
  */
 describeCluster('recorded facts', (shared) => {
   let cluster: SharedCluster;
@@ -172,7 +172,7 @@ describeCluster('recorded facts', (shared) => {
     await run('wait', '--for=delete', 'namespace/leaving', '--timeout=120s');
   });
 
-  test('objects of others in the namespace', async () => {
+  test('other owners’ objects in the namespace', async () => {
     await apply(
       namespaceObject('occupied'),
       serviceObject('occupied', 'xerv', 80),

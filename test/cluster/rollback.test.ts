@@ -63,7 +63,7 @@ describeCluster('rollback', (cluster) => {
     });
   }
 
-  test('is advised only to a revision that ran', async () => {
+  test('is only suggested to a revision that ran', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     await install(deps, target);
@@ -99,7 +99,7 @@ describeCluster('rollback', (cluster) => {
     await install(deps, target, { values: { minReadySeconds: 1 } });
     await setReleaseStatus(cluster, target.namespace, 'pending-upgrade');
 
-    // A helm that began a moment ago may still end: nothing is planned before.
+    // A helm that has just started may still finish, so nothing is planned yet.
     const later = { ...deps, now: () => Date.now() + 120_000 };
     const plan = await planRollback(later, target);
     const { findings, preview } = plan;
@@ -114,7 +114,7 @@ describeCluster('rollback', (cluster) => {
     expect(read.ok && read.value?.newest).toMatchObject({ revision: 3, status: 'deployed' });
   });
 
-  test('wants the release’s name typed before an older XERV gets newer data', async () => {
+  test('requires the release’s name before an older XERV gets newer data', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const persistence = { enabled: true, size: '1Gi' };

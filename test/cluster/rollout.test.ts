@@ -58,7 +58,7 @@ describeCluster('rollout', (cluster) => {
     expect(outcome.state).toContain('Nothing was rolled back');
   });
 
-  test('quotes the last log lines of a container that crashes, and does not mind it in the next upgrade', async () => {
+  test('quotes the last log lines of a crashing container, and ignores it in the next upgrade', async () => {
     const { deps, target, outcome, seconds } = await fail({
       values: { image: { tag: 'crash-loop' } },
     });
@@ -101,7 +101,7 @@ describeCluster('rollout', (cluster) => {
     expect(outcome.diagnoses[0]).toMatchObject({ cause: 'not-ready' });
   });
 
-  test('says if the user may not try whether XERV can write its data', async () => {
+  test('says so if the user may not test whether XERV can write its data', async () => {
     const deps = await openDependencies(cluster);
     const { runInPod } = await openDependencies(cluster, { user: 'viewer' });
     const target = targetOf(cluster, await makeNamespace(cluster));

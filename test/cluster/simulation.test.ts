@@ -71,7 +71,7 @@ describeCluster('simulated pods', (cluster) => {
     );
   });
 
-  test('say why they take no port-forward', async () => {
+  test('explain why port-forward is not supported', async () => {
     const namespace = await makePod({});
     await waitForPod(namespace, ({ phase }) => phase === 'Running');
     const forward = await kubectl(cluster, ['port-forward', 'pod/pod', ':8080', '-n', namespace]);

@@ -26,7 +26,7 @@ const raft = { dispatch: { backend: 'raft' }, storage: { size: '1Gi' } };
 describeCluster('PVCs that are created while an uninstall deletes the data', (cluster) => {
   const never = new AbortController().signal;
 
-  /** Acts as soon as PVC `data-xerv-0` is gone, before the uninstall learns of it. */
+  /** Acts as soon as PVC `data-xerv-0` is gone, before the uninstall notices. */
   function onceGone(deps: ReleaseWriter, act: () => Promise<void>): ReleaseWriter {
     let isDone = false;
     const get: typeof deps.api.get = async (path, ...rest) => {
@@ -52,7 +52,7 @@ describeCluster('PVCs that are created while an uninstall deletes the data', (cl
       const made = await planUninstall(deps, target);
       return made.claims.length > 0 ? made : undefined;
     });
-    // Most often some are still to come; on a busy machine all may have been made by now.
+    // Usually some do not exist yet. On a busy machine, all may have been created by now.
     await eventually(async () => {
       const { length } = await names(cluster, 'pvc', namespace);
       return length > plan.claims.length || length === replicas ? true : undefined;

@@ -32,7 +32,7 @@ describeCluster('uninstall', (cluster) => {
     return { plan, ...(await run(uninstallRelease(deps, plan, options, never))) };
   };
 
-  /** By a pod of somebody else. */
+  /** By somebody else's pod. */
   const holdFirstClaim = (namespace: string) =>
     apply(cluster, namespace, {
       apiVersion: 'v1',
@@ -282,7 +282,7 @@ describeCluster('uninstall', (cluster) => {
     });
     expect((await claim()).metadata.deletionTimestamp).toBeUndefined();
 
-    // A pod of somebody else holds the claim.
+    // Somebody else's pod holds the claim.
     await kubectl(cluster, [
       ...['delete', 'pod', 'xerv-0', '--force', '--grace-period=0', '-n', target.namespace],
     ]);

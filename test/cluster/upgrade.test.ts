@@ -40,7 +40,7 @@ describeCluster('upgrade', (cluster) => {
     expect(rollouts[0]?.ready).toBeLessThan(5);
   });
 
-  test('makes a new Secret for a changed password, and deletes the old one once no revision needs it', async () => {
+  test('creates a new Secret for a changed password, and deletes the old one once no revision needs it', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const change = async (password: string) => {

@@ -24,7 +24,7 @@ describeCluster('the API key', (cluster) => {
     return { ...place, shown, end, storedKey, pods };
   }
 
-  test('is printed and replaced, and shows nowhere else', {
+  test('is printed and replaced, and appears nowhere else', {
     tags: 'journey',
     timeout: 300_000,
   }, async () => {
@@ -110,7 +110,9 @@ describeCluster('the API key', (cluster) => {
     expectNoSecret(shown, ...keys);
   });
 
-  test('goes off on an exposed API only with the typed name', { timeout: 400_000 }, async () => {
+  test('can be turned off on an exposed API only with the typed name', {
+    timeout: 400_000,
+  }, async () => {
     const { run, end, storedKey, kubectl, directory } = await open();
     // With known addresses, no check objects to an API without a key.
     const service = { type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] };

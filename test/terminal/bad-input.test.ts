@@ -8,7 +8,7 @@ import { setReleaseStatus } from '../support/release.ts';
 import { type CommandResult, runCommand } from '../support/run-command.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
-/** Each bad input has its exit code and words, and changes nothing on disk or in the cluster. */
+/** Each bad input has its exit code and message, and changes nothing on disk or in the cluster. */
 describeCluster('bad input', (cluster) => {
   let namespace: string;
   beforeAll(async () => {
@@ -118,7 +118,7 @@ describeCluster('bad input', (cluster) => {
   describe('the machine or the cluster is not ready (exit code 3)', () => {
     it('no kubeconfig', async () => {
       await refused(['install', '--yes'], 3, [/no kubeconfig/], async ({ directory }) => {
-        // Compiled code is kept in a home's cache folder: not in the folder that is looked at.
+        // The compile cache goes to the home's cache folder, not to the folder under test.
         const home = join(directory, 'home');
         await mkdir(home);
         return { KUBECONFIG: '', HOME: home };
@@ -165,7 +165,7 @@ describeCluster('bad input', (cluster) => {
       expectNoSecret(stderr, token.slice(0, 30));
     });
 
-    it('no right to act', async () => {
+    it('missing permissions', async () => {
       await refused(['install', '--yes'], 3, [/permission/], async () => ({
         KUBECONFIG: cluster.kubeconfigs.viewer,
       }));
@@ -190,7 +190,7 @@ describeCluster('bad input', (cluster) => {
         3,
         [/helm 3\.11\.0 is too old/],
         async ({ directory }) => {
-          // The one fake: a helm of 2023 cannot be had for every machine.
+          // The only fake: a 2023 helm is not available for every machine.
           const helm = join(directory, 'helm');
           await writeFile(helm, '#!/bin/sh\necho v3.11.0\n');
           await chmod(helm, 0o755);

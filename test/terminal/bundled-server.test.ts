@@ -8,7 +8,7 @@ import { expectNoSecret } from '../support/secrets.ts';
 const bundled = ['--backend=redis', '--redis-bundled'];
 
 describeCluster('a bundled server', (cluster) => {
-  test('keeps its password until the uninstall, and shows it nowhere', async () => {
+  test('keeps its password until the uninstall, and never shows it', async () => {
     const { run, kubectl, directory } = await openWorkplace(cluster, await makeNamespace(cluster));
     const shown: string[] = [];
     const succeed = async (...args: string[]) => {

@@ -30,7 +30,7 @@ describeCluster('check with a bad connection or few permissions', (cluster) => {
     expect(through.code).toBe(straight.code);
   });
 
-  test('with read-only access, it lists every missing permission and judges the rest', async () => {
+  test('with read-only access, it lists every missing permission and checks the rest', async () => {
     const namespace = await makeNamespace(cluster);
     const { run } = await openWorkplace(cluster, namespace, { user: 'viewer' });
     const result = await run([...args, '--set', 'replicaCount=2']);
@@ -42,7 +42,7 @@ describeCluster('check with a bad connection or few permissions', (cluster) => {
     expect(statuses).toContainEqual(['XV-301', 'unknown']);
   });
 
-  test('with read-only access and no values, it says why it cannot judge', async () => {
+  test('with read-only access and no values, it says why it cannot run the checks', async () => {
     const namespace = await makeNamespace(cluster);
     const { run } = await openWorkplace(cluster, namespace, { user: 'viewer' });
     const result = await run(['check']);
@@ -131,7 +131,7 @@ describeCluster('the output and the facts file of check', (cluster) => {
     const saved = await run(['check', '-f', 'values.yaml', '--facts-out', 'facts.json']);
     expect(saved.stdout).toMatch(/^\d+ checks: /m);
     const text = await readFile(join(directory, 'facts.json'), 'utf8');
-    // The names of the keys are there, so it was looked at.
+    // The key names are there, so the Secret was read.
     expect(text).toContain('"token"');
     const offline = { env: { KUBECONFIG: '/nowhere' } };
     const others = await Promise.all([

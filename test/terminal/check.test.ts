@@ -35,7 +35,7 @@ describeCluster('check', (cluster) => {
   test('starts kubectl once and renders once', async () => {
     const { run, directory } = await place();
     const calls = join(directory, 'calls');
-    /** The real program, after it has written down what it is called with. */
+    /** A wrapper that records its arguments, then runs the real program. */
     const watched = async (name: string, path: string) => {
       const file = join(directory, name);
       await writeFile(file, `#!/bin/sh\necho "${name} $1" >> "${calls}"\nexec "${path}" "$@"\n`);
@@ -110,7 +110,7 @@ describeCluster('check', (cluster) => {
     expect(nothing.stderr).toContain('No change of values fixes');
   });
 
-  test('a facts file can be judged later without the cluster', async () => {
+  test('a facts file can be checked later without the cluster', async () => {
     const { run, directory } = await place();
     const seen = await run(['check', '--preset', 'production-raft', '--facts-out', 'facts.json']);
     expect(seen).toMatchObject({ code: 0 });

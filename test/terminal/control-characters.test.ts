@@ -37,7 +37,7 @@ describeCluster('escape sequences', (cluster) => {
     return { ...place, inTerminal };
   }
 
-  it('of an event are printed as text by status, a failed install and JSON', async () => {
+  it('in an event are escaped by status, a failed install and JSON', async () => {
     const { namespace, run, inTerminal } = await open();
     const install = inTerminal(['install', '--yes', '--set', 'image.tag=crash-loop']);
     await writeEvent(cluster, namespace);
@@ -59,7 +59,7 @@ describeCluster('escape sequences', (cluster) => {
     expect(JSON.stringify(JSON.parse(json))).toContain('\u009b1m');
   });
 
-  it('of values are printed as text in a plan and a manifest, whose meaning stays', async () => {
+  it('in values are escaped in a plan and a manifest, without changing their meaning', async () => {
     const { directory, run, inTerminal } = await open();
     const values = join(directory, 'evil.yaml');
     await writeFile(values, JSON.stringify({ podAnnotations: { note: evil } }));
@@ -72,7 +72,7 @@ describeCluster('escape sequences', (cluster) => {
 
     const rendered = inTerminal(['render', ...args]);
     expect((await rendered.exit).code).toBe(0);
-    // YAML has spellings of its own for them.
+    // YAML has its own escapes for them.
     expect(rendered.screen()).toContain('owned');
     expect(rendered.raw()).not.toMatch(escaping);
     const objects = readYaml((await run(['render', ...args])).stdout) as readonly Tree[];
@@ -82,7 +82,7 @@ describeCluster('escape sequences', (cluster) => {
     expect(notes).toContain(evil);
   });
 
-  it('of a kubeconfig are printed as text in questions and in the wizard', async () => {
+  it('in a kubeconfig are escaped in questions and in the wizard', async () => {
     const { directory, env, inTerminal } = await open();
     const kubeconfig = join(directory, 'kubeconfig');
     await copyFile(env.KUBECONFIG ?? '', kubeconfig);
@@ -110,7 +110,7 @@ function expectHarmless(run: TerminalRun): void {
   expect(run.raw()).not.toMatch(escaping);
 }
 
-/** An event of the release's first pod, as anybody writes it who may create events there. */
+/** An event for the release's first pod, which anyone who may create events could write. */
 async function writeEvent(cluster: SharedCluster, namespace: string): Promise<void> {
   const pod = await eventually(async () => {
     const { items } = await kubectlJson<{ items: { metadata: { name: string; uid: string } }[] }>(
@@ -127,7 +127,7 @@ async function writeEvent(cluster: SharedCluster, namespace: string): Promise<vo
     metadata: { name: 'evil', namespace },
     involvedObject: { apiVersion: 'v1', kind: 'Pod', namespace, name, uid },
     reason: 'Unhealthy',
-    // YAML has no place for these two; JSON has.
+    // YAML cannot hold these two, but JSON can.
     message: `${evil}\u0085\u009b1m`,
     type: 'Warning',
     firstTimestamp: now,

@@ -4,7 +4,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 
 describeCluster('with a role that may create but not patch', (cluster) => {
-  it('helm 3 installs, and for helm 4 the missing right is named', async () => {
+  it('helm 3 installs, and for helm 4 the missing permission is named', async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     const user = `user-${randomBytes(4).toString('hex')}`;
     const kinds =

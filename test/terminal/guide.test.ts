@@ -11,7 +11,7 @@ const commands = guide.replaceAll('\\\n', '').match(/(?<=^\$ ).*/gm) ?? [];
 const files = [...guide.matchAll(/^```yaml\n# (\S+)\n([^`]*)```/gm)];
 const grantsRole = (command: string) => /^kubectl .* role/.test(command);
 
-/** What the guide asks its reader to bring. */
+/** The guide's prerequisites. */
 const variables =
   'REDIS_URL=redis://:old-password@redis.example.com:6379 NEW_REDIS_URL=redis://:new-password@redis.example.com:6379';
 const preparations = [
@@ -20,7 +20,7 @@ const preparations = [
 ];
 
 describeCluster('the guide', (cluster) => {
-  test('its commands work in their order, with only its Role', { timeout: 400_000 }, async () => {
+  test('its commands work in order, with only its Role', { timeout: 400_000 }, async () => {
     const namespace = await makeNamespace(cluster);
     const { directory, paste, kubectl } = await openWorkplace(cluster, namespace);
     for (const [, name = '', text = ''] of files) await writeFile(join(directory, name), text);

@@ -103,7 +103,7 @@ describeCluster("helm's lines", (shared) => {
     expect((await run('install web web --yes', 2)).stderr).toContain("web is not XERV's chart");
   });
 
-  test('never pass over HELM_NAMESPACE in silence', { timeout: 400_000 }, async () => {
+  test('never ignore HELM_NAMESPACE silently', { timeout: 400_000 }, async () => {
     const { run, place } = await open();
     const shop = { HELM_NAMESPACE: 'shop' };
     const installed = await run('install own xerv/xerv --yes', 0, shop);

@@ -5,7 +5,7 @@ import { describeCluster, kubectl } from '../support/cluster.ts';
 import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
 describeCluster('the life of a release', (cluster) => {
-  /** A namespace that does not exist yet, and the program, which must end well and say so. */
+  /** A namespace that does not exist yet, and the program, which must succeed and say so. */
   async function open(
     namespace: string,
     helm: HelmName,

@@ -27,7 +27,7 @@ describe.each(supportedNodeVersions)('on Node %s', (version) => {
 });
 
 describeCluster('on each Node', (cluster) => {
-  // Ink and its libraries promise to run on a newer Node only.
+  // Ink and its libraries officially support only newer Node versions.
   it('the wizard installs on the oldest', async () => {
     const oldest = '20.19.0';
     expect(`${engines.node}.0`).toBe(`>=${oldest}`);

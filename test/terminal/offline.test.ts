@@ -45,7 +45,7 @@ test('a wrong argument is named', async () => {
   expect((await runProgram(['explain', '--nonsense'])).stderr).toContain('no flag --nonsense');
 });
 
-/** A shell, so that standard output can be what no Node can make: a full disk, a slow reader. */
+/** Uses a shell, because Node cannot provide a full disk or a slow reader as standard output. */
 async function runInShell(command: string) {
   const node = process.execPath;
   const program = `${packageRoot}bin/create-xerv-deploy.js`;

@@ -3,7 +3,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 
 describeCluster('the oldest helm that we support', (cluster) => {
-  it('installs, upgrades, finds the way back and uninstalls', async () => {
+  it('installs, upgrades, rolls back and uninstalls', async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     const env = { XERV_DEPLOY_HELM: cluster.tools.oldestHelm };
     for (const args of [

@@ -8,7 +8,7 @@ import { deployPipeline, pipeline } from '../support/pipeline.ts';
 import { openDependencies } from '../support/release.ts';
 
 describeCluster('pipelines', (cluster) => {
-  test('are named before a restart that forgets them, and nothing is said without any', async () => {
+  test('are listed before a restart that clears them, and not mentioned if there are none', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);
     const install = ['install', '--preset', 'evaluation', '--yes', '--output', 'json'];
@@ -40,7 +40,7 @@ describeCluster('pipelines', (cluster) => {
     return place;
   }
 
-  test('that XERV does not hand out are named, and --confirm accepts their loss', async () => {
+  test('that XERV does not return are listed, and --confirm accepts their loss', async () => {
     const { run } = await installWith('Order Processing');
     for (const command of [['upgrade', '--log-level', 'warn'], ['uninstall']]) {
       const refused = await run([...command, '--yes']);
@@ -92,7 +92,7 @@ describeCluster('pipelines', (cluster) => {
     expect(atob(stored.stdout)).toBe('damaged');
   });
 
-  test('are saved and deployed again through exec where the proxy is closed', async () => {
+  test('are saved and deployed again through exec if the proxy is forbidden', async () => {
     const { run, kubectl, directory } = await installWith('hello');
     const resources =
       'pods,pods/exec,secrets,configmaps,services,serviceaccounts,pvc,*.apps,*.policy';
@@ -137,7 +137,7 @@ describeCluster('pipelines', (cluster) => {
     expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 0 });
   });
 
-  test('return to their Raft members after a restart, and stay as files where no pod is free', async () => {
+  test('return to their Raft members after a restart, and stay as files if no pod is free', async () => {
     const { run, kubectl, namespace, directory } = await openWorkplace(
       cluster,
       await makeNamespace(cluster),

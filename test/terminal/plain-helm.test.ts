@@ -25,7 +25,7 @@ interface Claims {
   }[];
 }
 
-/** Names and uids of the claims that stay; only a claim that was never deleted has its uid still. */
+/** Names and uids of the remaining claims. Only a claim that was never deleted keeps its uid. */
 async function readClaims(cluster: SharedCluster, namespace: string) {
   const { items } = await kubectlJson<Claims>(cluster, ['get', 'pvc', '-n', namespace]);
   return items

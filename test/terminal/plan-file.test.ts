@@ -13,7 +13,7 @@ const apply = ['--yes', '--timeout', '3s', '-o', 'json'];
 describeCluster('a saved plan', (cluster) => {
   const place = async () => openWorkplace(cluster, await makeNamespace(cluster));
 
-  test('is applied exactly and only once, also from another folder', async () => {
+  test('is applied exactly as planned and only once, even from another folder', async () => {
     const { run, kubectl, directory, namespace } = await place();
     await writeFile(
       join(directory, 'xerv-values.yaml'),

@@ -24,11 +24,11 @@ describeCluster('plan', (cluster) => {
     return parseManifest(stdout).map(({ kind, metadata }) => `${kind}/${metadata.name}`);
   };
 
-  test('names the objects that the release then has', async () => {
+  test('lists the objects that the release ends up with', async () => {
     const here = await place();
     const presets = [
       ...['--preset', 'production-raft', '--preset', 'observability'],
-      // Their kinds are not served here.
+      // Their CRDs are not installed here.
       ...['--set', 'metrics.serviceMonitor.enabled=false'],
       ...['--set', 'monitoring.alerts.enabled=false'],
     ];
@@ -110,7 +110,7 @@ describeCluster('plan', (cluster) => {
     expectNoSecret(shown.stdout, 'canary-s3cret');
   });
 
-  test('names a way around a field that cannot be changed, and the volumes that stay', async () => {
+  test('suggests a workaround for an immutable field, and names the volumes that stay', async () => {
     const here = await place();
     const small = ['--preset', 'production-raft', '--replicas', '3', '--storage-size', '1Gi'];
     await here.run(['install', ...small, ...apply]);

@@ -56,7 +56,7 @@ describeCluster('printed commands', (cluster) => {
     expect(asked()).toBeGreaterThan(0);
   });
 
-  test('at the end of an install are four, and lead to a pipeline and the logs', async () => {
+  test('at the end of an install lead to a pipeline and the logs in four steps', async () => {
     const { run, paste, directory } = await openSite(cluster);
     const raft = ['--preset', 'production-raft', '--replicas', '3'];
     const printed = await run(['install', ...raft, '--yes'], 0);
@@ -75,7 +75,7 @@ describeCluster('printed commands', (cluster) => {
     expect((await paste(logs)).stdout.match(/^\[xerv-\d] .*listening/gm)).toHaveLength(3);
   });
 
-  test('install without a values file where none can be written', async () => {
+  test('install without a values file if none can be written', async () => {
     const { run, paste, directory } = await openSite(cluster);
     await mkdir(join(directory, 'xerv-values.yaml'));
     const [install] = await run(['install', '--preset', 'evaluation', '--yes'], 1);

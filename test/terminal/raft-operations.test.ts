@@ -6,7 +6,7 @@ import { runCommand } from '../support/run-command.ts';
 const raft = ['install', '--backend', 'raft', '--replicas', '3', '--storage-size', '1Gi', '--yes'];
 
 describeCluster('a raft cluster in operation', (cluster) => {
-  /** The kubectl commands that a text names, run as they stand. */
+  /** Runs the kubectl commands in a text, exactly as printed. */
   const runCommands = async (text: string) => {
     for (const command of text.match(/kubectl .*(?:patch|delete) (?:pvc|statefulset) .*/g) ?? []) {
       const { code, stderr } = await runCommand(

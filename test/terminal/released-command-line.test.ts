@@ -68,7 +68,7 @@ function apart(line: Flags): readonly Flags[] {
 }
 
 describe.each(all)('$command', ({ command, operands, lines, known }) => {
-  test('takes every flag', async () => {
+  test('accepts every flag', async () => {
     for (const line of lines.flatMap(apart)) {
       const args = Object.entries(line).flatMap(([flag, value]) =>
         value === true ? [flag] : [value].flat().flatMap((one) => [flag, one]),
@@ -90,7 +90,7 @@ describe.each(all)('$command', ({ command, operands, lines, known }) => {
       expect(stdout).toMatch(new RegExp(`--(\\[no-\\])?${flag.slice(2)}\\b`));
   });
 
-  test('reads the variables that take only some words', async () => {
+  test('reads the variables that have a fixed set of values', async () => {
     const variables = Object.entries(known)
       .filter(([flag, value]) => /^--(?!no-(?!color))/.test(flag) && typeof value !== 'string')
       .map(([flag]) => variableOf(flag));
@@ -119,7 +119,7 @@ test('without a command it is an install', async () => {
   expect(await run(['--facts', 'facts.json'])).toMatchObject({ code: 2 });
 });
 
-test('every preset is still there, and can be used', { tags: 'journey' }, async () => {
+test('every preset still exists, and can be used', { tags: 'journey' }, async () => {
   const listed = await run(['presets', '-o', 'json']);
   const now: readonly { name: string }[] = JSON.parse(listed.stdout);
   expect(now.map(({ name }) => name)).toEqual(expect.arrayContaining([...names.presets]));
@@ -130,7 +130,7 @@ test('every preset is still there, and can be used', { tags: 'journey' }, async 
   expect(code, stderr).toBe(0);
 });
 
-test('every check is still there, and can be skipped', async () => {
+test('every check still exists, and can be skipped', async () => {
   const listed = await run(['explain', '-o', 'json']);
   const now: readonly { id: string }[] = JSON.parse(listed.stdout);
   expect(now.map(({ id }) => id)).toEqual(expect.arrayContaining([...names.checks]));

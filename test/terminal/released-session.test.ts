@@ -13,7 +13,7 @@ import {
 import { runWizard, type WizardRun } from '../support/wizard.ts';
 
 describeCluster('a wizard session that an earlier release saved', (cluster) => {
-  /** Continues a session, on a cluster whose context is called as it was then. */
+  /** Resumes a session on a cluster with the recorded context name. */
   async function resume(version: string, name: string, ...args: string[]): Promise<WizardRun> {
     const folder = await copyReleased(version);
     const state = join(folder, 'state', 'create-xerv-deploy');
@@ -44,7 +44,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test.each(releases)('%s: is offered for the release that it is about', async (version) => {
+  test.each(releases)('%s: is offered for its own release', async (version) => {
     const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
     await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
     await wizard.on(/Which StorageClass/, 'tab');
@@ -68,7 +68,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test('gives way to what the invocation says', async () => {
+  test('is overridden by the command line', async () => {
     const wizard = await resume(
       newestRelease,
       'session-half-answered.json',

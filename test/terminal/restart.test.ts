@@ -3,7 +3,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 
 describeCluster('a restart', (cluster) => {
-  test('stops before it writes if the quota has no room for its extra pod, and shows the way on', async () => {
+  test('stops before it writes if the quota has no room for its extra pod, and says how to continue', async () => {
     const { run, kubectl, paste } = await openWorkplace(cluster, await makeNamespace(cluster));
     await run(['install', '--preset=evaluation', '--memory=256Mi:1Gi', '--yes']);
     await kubectl('create', 'quota', 'team', '--hard=limits.memory=1536Mi');

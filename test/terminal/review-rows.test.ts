@@ -39,7 +39,7 @@ describeCluster('what people read before an install', (cluster) => {
 });
 
 describeCluster('what people read before a change', (cluster) => {
-  test('is the change, and the wizard takes y only with the risks in sight', async () => {
+  test('shows the change, and the wizard accepts y only while the risks are visible', async () => {
     const place = await newPlace(cluster);
     const { run } = place;
     await run(['install', '--backend', 'raft', '--replicas', '3', '--cpu', '500m:2', '--yes']);

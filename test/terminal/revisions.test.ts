@@ -26,7 +26,7 @@ describeCluster('revisions', (cluster) => {
   const records = async ({ kubectl }: Workplace) =>
     (await kubectl('get', 'secrets', '-o', 'jsonpath={.items[*].metadata.labels}')).stdout;
 
-  test('a revision that ran unwatched is the way back after a failure', async () => {
+  test('an unwatched revision that ran is the rollback target after a failure', async () => {
     const place = await installed();
     const { run } = place;
     await helmUpgrade(place, '0.1.1');

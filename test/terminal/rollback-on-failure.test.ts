@@ -198,7 +198,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await namesOf(place, 'pvc')).toHaveLength(5);
   });
 
-  test('prints a rollback that needs a consent of its own, even after --confirm', async () => {
+  test('prints a rollback that needs its own confirmation, even after --confirm', async () => {
     const place = await installed([]);
     const change = ['upgrade', ...raft, ...neverReady, ...soon, '--confirm=xerv'];
     const failed = await place.run([...change, ...inCi]);

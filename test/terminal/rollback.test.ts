@@ -93,7 +93,7 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     expect(await volumes()).toBe(before);
   });
 
-  test('uses the volume again that an upgrade kept, which helm alone cannot do', async () => {
+  test('reuses a volume that an upgrade kept, which helm alone cannot do', async () => {
     const { run, kubectl } = await open('helm3');
     const install = ['install', '--preset', 'evaluation', '--persistence', '--yes'];
     expect(await run(install)).toMatchObject({ code: 0 });
@@ -110,7 +110,7 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     expect(workload.stdout).toContain('claimName: xerv-data');
   });
 
-  test('names what a newer chart changes, and the way back', async () => {
+  test('says what a newer chart changes, and how to undo it', async () => {
     const { run, namespace, kubectl } = await open();
     await plainHelm(cluster, { namespace }, ['install', 'xerv', upstreamChart]);
     await kubectl('rollout', 'status', 'deployment/xerv', '--timeout=120s');

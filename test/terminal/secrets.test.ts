@@ -31,7 +31,7 @@ describeCluster('a password in the connection URL', (cluster) => {
   async function open() {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);
-    /** Everything but the Secrets that could hold it, the program's output aside. */
+    /** Everything that could hold it, except the Secrets and the program's output. */
     const leaks = async () => {
       const names = await readdir(place.directory);
       const files = names.filter((name) => name.startsWith('xerv-values.yaml'));
@@ -44,7 +44,7 @@ describeCluster('a password in the connection URL', (cluster) => {
       expect(manifest.stdout).toContain('kind: Deployment');
       return [...texts, values.stdout, manifest.stdout].join('\n');
     };
-    /** Name and decoded content of the Secrets, those of helm aside. */
+    /** Name and decoded content of the Secrets, except helm's. */
     const secrets = async () => {
       const { items } = await kubectlJson<Secrets>(cluster, ['get', 'secret', '-n', namespace]);
       return items
@@ -103,13 +103,13 @@ describeCluster('a password in the connection URL', (cluster) => {
     expect(() => JSON.parse(status.stdout)).not.toThrow();
     expect(status.stderr).toMatch(/kubectl get --raw \S+\/secrets.* -> exit 0$/m);
 
-    // The same password again, by a file: nothing new is made.
+    // The same password again, from a file: nothing new is created.
     await writeFile(join(directory, 'mine.yaml'), asValues(first));
     expectQuiet(await run(['upgrade', '-f', 'mine.yaml', '--yes', '-o', 'json']), 0);
     expectNoSecret(await leaks(), ...canaries);
     expect(await secrets()).toEqual(made);
 
-    // Another one, by standard input: another name, so that the pods roll.
+    // A new password from standard input: the Secret gets a new name, so that the pods roll.
     const input = asValues(second);
     expectQuiet(await run(['upgrade', '-f', '-', '--yes', '--debug'], { input }), 0);
     expectNoSecret(await leaks(), ...canaries);
@@ -157,7 +157,7 @@ describeCluster('a password in the connection URL', (cluster) => {
     }
   });
 
-  it('is not in the log of --debug, nor is a token of a flag, the kubeconfig or a chart', async () => {
+  it('is not in the --debug log, nor is a token from a flag, the kubeconfig or a chart', async () => {
     const { run, directory } = await open();
     const kubeconfig = join(directory, 'kubeconfig');
     const users = [{ name: 'ci', user: { token: first } }];
@@ -228,7 +228,7 @@ describeCluster('a password in the connection URL', (cluster) => {
     expectQuiet(await run(['check', '--backend', 'redis', '--redis-secret', 'xerv-redis-url']), 0);
   });
 
-  it('in live values is moved to a Secret, and it is told who still has it', async () => {
+  it('in live values is moved to a Secret, with a note on where it remains', async () => {
     const { run, namespace, leaks, secrets } = await open();
     await plainHelm(cluster, { namespace }, [
       ...['install', 'xerv', bundledChart, '--set', 'dispatch.backend=redis'],

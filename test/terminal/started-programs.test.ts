@@ -56,7 +56,7 @@ test.skipIf(process.platform === 'win32').each([
   expect(await started()).toBe('');
 });
 
-test.skipIf(process.platform === 'win32')('starts both where nothing is wrong', async () => {
+test.skipIf(process.platform === 'win32')('starts both if the input is valid', async () => {
   const { run, started } = await openPlace();
   expect((await run(['check'])).code).toBe(3);
   expect((await started()).split('\n').sort()).toContain('kubectl proxy');
@@ -67,7 +67,7 @@ test.skipIf(process.platform === 'win32').each([
   ['asks for a user name', 'printf "Please enter Username: "; echo "error: EOF" >&2; exit 1'],
   ['serves and ends', 'echo "Starting to serve on nothing"; exit 1'],
   ['serves and ends later', 'echo "Starting to serve on nothing"; sleep 0.2; exit 1'],
-])('a kubectl that %s is no success', async (_, script) => {
+])('a kubectl that %s is not a success', async (_, script) => {
   const { run } = await openPlace(script);
   for (const command of ['check', 'status']) {
     const { code, stderr } = await run([command]);
@@ -76,7 +76,7 @@ test.skipIf(process.platform === 'win32').each([
   }
 });
 
-test('a command that waits for what never comes ends with an error', async () => {
+test('a command that would wait forever ends with an error', async () => {
   const { directory } = await openPlace();
   const preload = join(directory, 'preload.cjs');
   await writeFile(

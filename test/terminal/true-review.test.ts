@@ -19,7 +19,7 @@ describeCluster('the review', (cluster) => {
     return { ...place, plan };
   }
 
-  test('asks for consent where only a step after helm is left', async () => {
+  test('asks for consent even if only a step after helm is left', async () => {
     const place = await open();
     const { run, kubectl } = place;
     await run(['install', ...raft]);
@@ -56,7 +56,7 @@ describeCluster('the review', (cluster) => {
     },
   );
 
-  test('names what helm removes of the deployed revision, after a failed one without it', async () => {
+  test('lists what helm removes from the deployed revision, after a failed one that lacked it', async () => {
     const { run, kubectl, plan, namespace } = await open();
     await run(['install', ...raft]);
     await kubectl('create', 'quota', 'none', '--hard=count/deployments.apps=0');
@@ -120,7 +120,7 @@ describeCluster('the review', (cluster) => {
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('replicas is 0') });
   });
 
-  test('no longer counts once somebody changes an object or deploys a pipeline', async () => {
+  test('expires once somebody changes an object or deploys a pipeline', async () => {
     const place = await newPlace(cluster);
     await place.run(['install', '--yes']);
     for (const [meanwhile, said] of [

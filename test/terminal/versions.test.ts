@@ -6,7 +6,7 @@ import { describeCluster } from '../support/cluster.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('another version of XERV', (cluster) => {
-  test('is named by the last line, status and history', async () => {
+  test('appears in the last line, in status and in history', async () => {
     const place = await newPlace(cluster);
     const run = async (...args: string[]) => {
       const { code, stdout, stderr } = await place.run(args);

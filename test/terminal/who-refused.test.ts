@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { describeCluster, makeNamespace, type SharedCluster } from '../support/cluster.ts';
 import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
 
-/** Writes a kubeconfig, JSON being YAML: the test cluster by default. */
+/** Writes a kubeconfig as JSON, which is valid YAML. Defaults to the test cluster. */
 async function writeKubeconfig(
   { directory }: Workplace,
   cluster: SharedCluster,
@@ -89,7 +89,7 @@ describeCluster('an error names who refused, and what helps', (cluster) => {
     expect(stderr).toContain(`kubectl --kubeconfig ${kubeconfig} --context eks get namespaces`);
   });
 
-  it('a kubeconfig that is too old for kubectl: it is to be written anew', async () => {
+  it('a kubeconfig that is too old for kubectl: the advice is to regenerate it', async () => {
     const place = await open();
     const user = await writeLogin(place, 'exit 1', 'v1alpha1');
     const name = 'arn:aws:eks:eu-west-1:111122223333:cluster/flows';
@@ -146,7 +146,7 @@ describeCluster('an error names who refused, and what helps', (cluster) => {
     expect(stderr).toContain(advice);
   });
 
-  it('a web page in place of the API is no missing permission', async () => {
+  it('a web page instead of the API is not reported as a missing permission', async () => {
     const place = await open();
     const server = createServer((_, response) => {
       response.writeHead(403, { 'Content-Type': 'text/html' });
@@ -162,7 +162,7 @@ describeCluster('an error names who refused, and what helps', (cluster) => {
     expect(stderr).not.toContain('permission');
   });
 
-  it('--as without the right to impersonate: the setting is named, flag or variable', async () => {
+  it('--as without permission to impersonate: the error names the flag or variable', async () => {
     const place = await open();
     const env = { KUBECONFIG: cluster.kubeconfigs.viewer };
 

@@ -98,7 +98,7 @@ describeCluster('the wizard installs', (cluster) => {
     expect(countReads()).toBe(first);
   });
 
-  it('Redis with a password, which stands nowhere but in a Secret', async () => {
+  it('Redis with a password, which appears only in a Secret', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');
@@ -143,7 +143,7 @@ describeCluster('the wizard installs', (cluster) => {
   it.each([
     ['redis', '3', 10],
     ['nats', '4', 3],
-  ])('%s where there is none', async (server, entry, replicas) => {
+  ])('%s if there is none', async (server, entry, replicas) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/❯ Evaluation/, entry, 'tab');
@@ -168,7 +168,7 @@ describeCluster('the wizard installs', (cluster) => {
     expect(wizard.screen()).toContain('XERV is running: 1 of 1 ready');
   });
 
-  it('after a look at the plan, the command and the manifests', async () => {
+  it('after viewing the plan, the command and the manifests', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--preset', 'evaluation'], { rows: 60 });
     await wizard.on(/y install/, 'd');
@@ -179,7 +179,7 @@ describeCluster('the wizard installs', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 0 });
   });
 
-  it('what the review shows after an edit there', async () => {
+  it('what the review shows after an edit on that screen', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');

@@ -44,7 +44,7 @@ describeCluster('leaving the wizard', (cluster) => {
     expect(wizard.modes()).toEqual(restored);
   });
 
-  it('saves the answers for the next one, without passwords', async () => {
+  it('saves the answers for the next run, without passwords', async () => {
     const place = await newPlace(cluster);
     const first = runWizard(place);
     await first.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { expectNoSecret } from '../support/secrets.ts';
 import { runWizard } from '../support/wizard.ts';
 
-it('the wizard without a cluster keeps a file that is there, and says how to give the password', async () => {
+it('without a cluster, the wizard keeps an existing file and says how to pass the password', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'xerv-offline-'));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   await writeFile(join(directory, 'xerv-values.yaml'), 'replicaCount: 7\n');

@@ -5,7 +5,7 @@ import { describeCluster } from '../support/cluster.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('a text field of the wizard', (cluster) => {
-  it.each(['gp3-fast', 'csi-rbd'])('takes each letter of %s', async (name) => {
+  it.each(['gp3-fast', 'csi-rbd'])('accepts each letter of %s', async (name) => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
     await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
@@ -28,7 +28,7 @@ describeCluster('a text field of the wizard', (cluster) => {
     expect(wizard.raw()).not.toMatch(/hunt|er2/);
   });
 
-  it('explains the words of a screen, whose keys rest meanwhile', async () => {
+  it('explains the terms on a screen, and ignores that screen’s keys meanwhile', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'evaluation']);
     await wizard.on(/y install/, '?');
     await wizard.on(/Help\n[\s\S]*replica +one copy of XERV/, 'y');
@@ -36,7 +36,7 @@ describeCluster('a text field of the wizard', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  it('takes the name of a production cluster as consent', async () => {
+  it('accepts the name of a production cluster as consent', async () => {
     const place = await newPlace(cluster);
     const kubeconfig = join(place.directory, 'kubeconfig');
     const text = await readFile(place.env.KUBECONFIG ?? '', 'utf8');
@@ -61,7 +61,7 @@ describeCluster('a short list of names in the wizard', (cluster) => {
     await wizard.on(/class fast/, 'ctrl-c');
   });
 
-  it('takes a digit as part of a file’s name, not as the number of an option', async () => {
+  it('treats a digit as part of a file name, not as an option number', async () => {
     const place = await newPlace(cluster);
     for (const name of ['eu-2.yaml', 'us-1.yaml'])
       await writeFile(join(place.directory, name), 'replicaCount: 1\n');

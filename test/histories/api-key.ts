@@ -10,7 +10,7 @@ import {
 } from './observe.ts';
 import { apiOf } from './pipelines.ts';
 
-/** The Secret whose key a pod or workload asks for. */
+/** The Secret that holds the API key of a pod or workload. */
 function keySecretOf({ spec }: LiveObject): string | undefined {
   const { containers } = spec.template?.spec ?? spec;
   const { env = [] } = containers.find(({ name }: LiveObject) => name === 'auth') ?? {};

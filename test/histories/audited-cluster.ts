@@ -77,7 +77,7 @@ export async function startAuditedCluster(programs: string) {
     return answer.body;
   }
 
-  /** A new administrator, whose writes the audit log tells from all others. */
+  /** A new administrator, whose writes can be told apart in the audit log. */
   async function addUser() {
     const user = `user-${++users}`;
     const accounts = '/api/v1/namespaces/default/serviceaccounts';

@@ -88,7 +88,7 @@ export async function explore(cluster: AuditedCluster, seed: number): Promise<Re
       command(['run', line]),
       ...(needsRestart ? [command(growOnRestart)] : []),
     ]);
-  // A try takes many seconds, so shrinking only leaves moves out.
+  // Each attempt takes many seconds, so shrinking only removes moves.
   const one = fc.noShrink(fc.tuple(anyMove, reinstall).map((both) => command(...both)));
   const commands = fc.commands([one], { maxCommands: maxMoves, size: 'max' });
   const results: Result[] = [];

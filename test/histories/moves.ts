@@ -58,7 +58,7 @@ const moves = {
     const first = await startProgram(world, line, { isAlone: false });
     // A moment after the watch never comes with a failing image.
     await Promise.race([first.reach(at), first.reach('a wait')]);
-    // Either may inherit the other's failing image, so their time is up when the pods are at rest.
+    // Either may inherit the other's failing image, so both time out once the pods have settled.
     const second = await startProgram(world, otherLine, { isAlone: false });
     const both = [first, second];
     await Promise.all(both.map((one) => one.reach('a wait')));

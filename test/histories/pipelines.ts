@@ -11,7 +11,7 @@ export const sourceFile = 'source/pipeline.yaml';
 export interface Deployed {
   /** Such as `orders@v1`. */
   readonly id: string;
-  /** Tells its definition from all others. Undefined if the server returns no definitions. */
+  /** Distinguishes its definition from all others. Undefined if the server returns none. */
   readonly edition: string | undefined;
   /** Whether it is the one that the pod loaded from the release. */
   readonly isOwn: boolean;
@@ -29,7 +29,7 @@ export interface Pipelines {
 
 let editions = 0;
 
-/** A definition like no other. Its description carries the edition, since XERV drops comments. */
+/** A unique definition. Its description carries the edition, since XERV drops comments. */
 export function newDefinition(name: string, version = 1): string {
   const description = `${name}-edition-${++editions} has the password ${password}`;
   return `${hello.replace('hello', name).replace('1.0', `${version}.0`)}description: ${description}\n`;

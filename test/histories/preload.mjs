@@ -17,7 +17,7 @@ subscribe('child_process', (message) => {
   child.once('exit', () => children.delete(child));
 });
 
-// SIGUSR2 moves the clock on by a minute, so that no test sits out a fixed wait.
+// SIGUSR2 advances the clock by a minute, so that no test sits through a fixed wait.
 const realNow = Date.now;
 let skipped = 0;
 Date.now = () => realNow() + skipped;

@@ -31,7 +31,7 @@ export interface Run {
   review?: Review;
   /** What `uninstall` announced, each as `Kind name`. */
   removes?: readonly string[];
-  /** What came of `--rollback-on-failure`. */
+  /** The result of `--rollback-on-failure`. */
   rollback?: { readonly result: string; readonly revision?: number };
   /** The exit code, or the signal that ended it. */
   code?: number | string;
@@ -203,7 +203,7 @@ async function waitsInVain(world: World, { steps }: Run): Promise<boolean> {
   return isWaiting && (await waitsForUnreadyPod(world)) && steps.at(-1) === step;
 }
 
-/** Whether only time stands between the program and the restart that its volumes need. */
+/** Whether the program only waits for a timer before the restart that its volumes need. */
 async function waitsForVolumes(world: World, run: Run): Promise<boolean> {
   const isWaiting = () => /"wait until the volumes[^"]*","state":"started".*\n$/.test(run.output);
   if (!isWaiting()) return false;

@@ -38,13 +38,13 @@ test.each([
   expect(proxiesOf(await firstPod(namespace))).toEqual(['Always']);
 });
 
-test('so do those of values-istio.yaml of the README', async () => {
+test('pods from the README’s values-istio.yaml have one sidecar', async () => {
   const namespace = await makeNamespace(cluster);
   await installRelease(cluster, namespace, readme, '--wait');
   expect(proxiesOf(await firstPod(namespace))).toEqual(['Always']);
 });
 
-test('so do three raft members, each of them', async () => {
+test('each of three raft members has one sidecar', async () => {
   const namespace = await makeNamespace(cluster);
   const values = { ...preset, dispatch: { backend: 'raft' }, replicaCount: 3 };
   await installRelease(cluster, namespace, values, '--wait');
@@ -52,7 +52,7 @@ test('so do three raft members, each of them', async () => {
   expect(pods.map(proxiesOf)).toEqual([['Always'], ['Always'], ['Always']]);
 });
 
-test('with the API key, Istio takes over the probe of HAProxy, and none of XERV', async () => {
+test('with the API key, Istio takes over HAProxy’s probe, but not XERV’s', async () => {
   const namespace = await makeNamespace(cluster);
   await installRelease(cluster, namespace, { ...preset, ...withApiKey }, '--wait');
   const pod = await firstPod(namespace);
@@ -63,7 +63,7 @@ test('with the API key, Istio takes over the probe of HAProxy, and none of XERV'
   ]);
 });
 
-test('a pod asks for the revision that it is told, and no other one takes it', async () => {
+test('only the configured revision injects a pod', async () => {
   const namespace = await makeNamespace(cluster);
   const values = withIstio({ injection: { enabled: true, revision: 'canary' } });
   await installRelease(cluster, namespace, values);
@@ -91,7 +91,7 @@ test.each([
   expect(proxiesOf(await firstPod(namespace))).toEqual([]);
 });
 
-test('in ambient mode there is none either where the namespace would add one', async () => {
+test('ambient mode adds no sidecar, even if the namespace enables injection', async () => {
   const namespace = await makeNamespace(cluster, { 'istio-injection': 'enabled' });
   await installRelease(cluster, namespace, withIstio({ ambient: { enabled: true } }), '--wait');
   expect(proxiesOf(await firstPod(namespace))).toEqual([]);
@@ -109,7 +109,7 @@ test("the proxy starts first and bypasses NATS, as the chart's annotations say",
   expect(JSON.stringify(init)).toContain('4333');
 });
 
-test('istiod is asked: it refuses a DestinationRule that no schema would', async () => {
+test('istiod rejects a DestinationRule that passes the schema', async () => {
   const namespace = await makeNamespace(cluster);
   const rule = {
     apiVersion: 'networking.istio.io/v1',
@@ -159,7 +159,7 @@ test.each([
   expect(level, stderr).toEqual([]);
 });
 
-test('istioctl analyze would find a route to nowhere', async () => {
+test('istioctl analyze detects a route without a destination', async () => {
   const namespace = await makeNamespace(cluster);
   const { objects } = await render(preset, { namespace });
   const route = objects.find(({ kind }) => kind === 'VirtualService');

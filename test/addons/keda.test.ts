@@ -69,7 +69,7 @@ interface Autoscaler {
   };
 }
 
-/** Waits until KEDA has taken the ScaledObject. @throws with what KEDA says of it */
+/** Waits until KEDA has accepted the ScaledObject. @throws with KEDA's status message */
 async function whenReady(namespace: string): Promise<{ object: ScaledObject; hpa: Autoscaler }> {
   const object = await eventually(async () => {
     const found = await kubectlJson<ScaledObject>(cluster, [
@@ -96,7 +96,7 @@ async function whenAt(namespace: string, replicas: number): Promise<void> {
   }, PATIENCE);
 }
 
-test('the webhook is asked: it refuses to scale to zero on CPU alone', async () => {
+test('the webhook rejects scaling to zero on CPU alone', async () => {
   const namespace = await makeNamespace(cluster);
   await installRelease(cluster, namespace, {});
   const scaledObject = {
@@ -115,7 +115,7 @@ test('the webhook is asked: it refuses to scale to zero on CPU alone', async () 
 });
 
 test.each(['cpu', 'memory'])(
-  'the chart asks for one replica where only %s scales',
+  'the chart keeps one replica if %s is the only trigger',
   async (resource) => {
     const namespace = await makeNamespace(cluster);
     const values = {
@@ -135,7 +135,7 @@ test('KEDA scales on CPU and memory with the API key, whose proxy requests both'
   expect(hpa.spec.metrics).toMatchObject([{ type: 'Resource' }, { type: 'Resource' }]);
 });
 
-test('KEDA takes every kind of trigger at once', async () => {
+test('KEDA accepts every kind of trigger at once', async () => {
   const namespace = await makeNamespace(cluster);
   const prometheus = { enabled: true, serverAddress: servers.prometheus.url };
   const values = withRedis(servers.redis, {
@@ -168,7 +168,7 @@ test('KEDA takes every kind of trigger at once', async () => {
   expect(hpa.spec.metrics).toHaveLength(object.spec.triggers.length);
 });
 
-test('KEDA takes values-keda.yaml of the README, though its Prometheus is not there', async () => {
+test('KEDA accepts the README’s values-keda.yaml, although its Prometheus is missing', async () => {
   const namespace = await makeNamespace(cluster);
   const values = readValuesFile(await readUpstreamReadme(), 'values-keda.yaml');
   await installRelease(cluster, namespace, values);
@@ -176,7 +176,7 @@ test('KEDA takes values-keda.yaml of the README, though its Prometheus is not th
   expect(hpa.spec).toMatchObject({ minReplicas: 1, maxReplicas: 20 });
 });
 
-test('one replica stays without work, since no trigger but the queue could wake XERV', async () => {
+test('one idle replica stays, since only the queue trigger could wake XERV', async () => {
   const namespace = await makeNamespace(cluster);
   await installRelease(cluster, namespace, withRedis(servers.redis, { triggers: {} }));
   const { hpa } = await whenReady(namespace);
@@ -200,7 +200,7 @@ test('a message in Redis wakes XERV from zero, and without work it goes to zero 
   await whenAt(namespace, 0);
 });
 
-test('so does one in a Redis with a password, given in its URL', async () => {
+test('a message wakes XERV if the Redis URL has a password', async () => {
   const { secured } = servers;
   await secured.command('XGROUP', 'CREATE', STREAM, GROUP, '0', 'MKSTREAM');
   const namespace = await makeNamespace(cluster);
@@ -211,7 +211,7 @@ test('so does one in a Redis with a password, given in its URL', async () => {
   await whenAt(namespace, 1);
 });
 
-test('so does one in NATS JetStream', async () => {
+test('a message in NATS JetStream wakes XERV', async () => {
   const { nats } = servers;
   const stream = 'XERV_TRACES';
   await nats.request(`$JS.API.STREAM.CREATE.${stream}`, { name: stream, subjects: ['traces'] });
@@ -227,7 +227,7 @@ test('so does one in NATS JetStream', async () => {
   await whenAt(namespace, 1);
 });
 
-test('what KEDA decided stays where the chart is upgraded', async () => {
+test('an upgrade keeps the replica count that KEDA chose', async () => {
   const namespace = await makeNamespace(cluster);
   const values = withRedis(servers.redis, {
     triggers: {

@@ -21,7 +21,7 @@ const NAME = 'main';
 const LABELS = { release: 'kube-prometheus-stack' };
 const cluster = useAddOnCluster(startPrometheusOperator);
 
-/** As kube-prometheus-stack makes it: it takes what has the label of its release. */
+/** As kube-prometheus-stack creates it: it selects objects with its release's label. */
 async function makePrometheus(): Promise<string> {
   const namespace = await makeNamespace(cluster);
   const selector = { matchLabels: LABELS };
@@ -69,24 +69,21 @@ const withMonitor = (kind: string, labels: object) => ({
 test.each([
   ['serviceMonitor', 'serviceMonitor'],
   ['podMonitor', 'podMonitor'],
-])(
-  '%s: with the label that Prometheus selects there is a scrape job, without it none',
-  async (kind, job) => {
-    const prometheus = await makePrometheus();
-    const labelled = await makeNamespace(cluster);
-    const unlabelled = await makeNamespace(cluster);
-    await installRelease(cluster, unlabelled, withMonitor(kind, {}));
-    await installRelease(cluster, labelled, withMonitor(kind, LABELS));
-    await eventually(async () => {
-      const names = await jobsOf(prometheus, labelled);
-      return names.length > 0 ? true : undefined;
-    }, PATIENCE);
-    expect(await jobsOf(prometheus, labelled)).toEqual([`${job}/${labelled}/xerv/0`]);
-    expect(await jobsOf(prometheus, unlabelled)).toEqual([]);
-  },
-);
+])('%s: a scrape job exists only with the label that Prometheus selects', async (kind, job) => {
+  const prometheus = await makePrometheus();
+  const labelled = await makeNamespace(cluster);
+  const unlabelled = await makeNamespace(cluster);
+  await installRelease(cluster, unlabelled, withMonitor(kind, {}));
+  await installRelease(cluster, labelled, withMonitor(kind, LABELS));
+  await eventually(async () => {
+    const names = await jobsOf(prometheus, labelled);
+    return names.length > 0 ? true : undefined;
+  }, PATIENCE);
+  expect(await jobsOf(prometheus, labelled)).toEqual([`${job}/${labelled}/xerv/0`]);
+  expect(await jobsOf(prometheus, unlabelled)).toEqual([]);
+});
 
-test('the rules are in its rule files, those with the label only', async () => {
+test('Prometheus loads only the rules that have its label', async () => {
   const prometheus = await makePrometheus();
   const labelled = await makeNamespace(cluster);
   const unlabelled = await makeNamespace(cluster);
@@ -133,7 +130,7 @@ test.each([
   ['serviceMonitor', { onApiPort: true }, '8080/api/v1/metrics', true],
   ['podMonitor', { onApiPort: true }, '8080/api/v1/metrics', true],
 ])(
-  'a real Prometheus takes the configuration of the operator: it finds the pods by our %s (%o), scrapes %s, and an alert fires (API key: %s)',
+  'a real Prometheus loads the operator’s configuration, finds the pods by our %s (%o), scrapes %s, and fires an alert (API key: %s)',
   async (kind, more, path, isGuarded) => {
     const prometheus = await makePrometheus();
     const namespace = await makeNamespace(cluster);
@@ -159,7 +156,7 @@ test.each([
 
     requested.length = 0;
     const server = await startPrometheus(cluster, await localConfiguration(prometheus, namespace));
-    // It would go on asking the stand-in, which the next one shares.
+    // Otherwise it would keep scraping the stand-in, which the next test shares.
     onTestFinished(server.stop);
     const target = await eventually(async () => {
       const { activeTargets } = await server.api<{ activeTargets: Target[] }>('/targets');
@@ -183,9 +180,8 @@ test.each([
 );
 
 /**
- * The operator's configuration, with the rule files where they are here, the pods and endpoints
- * of this cluster in files, and every request to a pod sent to the stand-in: no pod has an address
- * that exists.
+ * The operator's configuration, adapted to local rule files and file-based discovery. Every request
+ * to a pod goes to the stand-in, because no pod has a real address.
  */
 async function localConfiguration(prometheus: string, namespace: string): Promise<string> {
   const directory = join(cluster.directory, `rules-${prometheus}`);
@@ -193,7 +189,7 @@ async function localConfiguration(prometheus: string, namespace: string): Promis
   for (const [name, text] of Object.entries(await readRuleFiles(cluster, prometheus, NAME)))
     if (name.includes(namespace)) await writeFile(join(directory, name), text);
   const text = await readConfiguration(cluster, prometheus, NAME);
-  // What the operator's config-reloader fills in beside the first Prometheus of a shard.
+  // The variables that the operator's config-reloader fills in for a shard's first Prometheus.
   const configuration = parse(text.replaceAll('$(SHARD)', '0')) as {
     scrape_configs: ScrapeConfiguration[];
   };
@@ -213,7 +209,7 @@ async function localConfiguration(prometheus: string, namespace: string): Promis
   });
 }
 
-/** promtool, on what the operator made and on our rules as they stand. */
+/** Runs promtool on the operator's output and on our unmodified rules. */
 async function checkConfiguration(prometheus: string): Promise<void> {
   const { path, env } = await ensureDebianProgram('promtool');
   const rules = join(cluster.directory, `rules-${prometheus}`);
@@ -228,7 +224,7 @@ async function checkConfiguration(prometheus: string): Promise<void> {
   });
 }
 
-test('the operator is asked: it leaves out a monitor that no schema would refuse', async () => {
+test('the operator drops an invalid monitor that passes the schema', async () => {
   const prometheus = await makePrometheus();
   const namespace = await makeNamespace(cluster);
   await apply(cluster, [

@@ -14,8 +14,8 @@ const sidecar = {
 };
 
 /**
- * As the recommender writes it, which says nothing of containers whose mode is Off: that is how the
- * chart has sidecars left alone.
+ * Like the real recommender, this omits containers whose mode is Off. The chart relies on that to
+ * leave sidecars alone.
  */
 function recommend(namespace: string, containers: Readonly<Record<string, object>>) {
   const containerRecommendations = Object.entries(containers).map(([containerName, target]) => ({
@@ -40,7 +40,7 @@ function recommend(namespace: string, containers: Readonly<Record<string, object
   ]);
 }
 
-test('the admission controller is asked: it refuses what no schema would', async () => {
+test('the admission controller rejects an invalid object that passes the schema', async () => {
   const namespace = await makeNamespace(cluster);
   const vpa = {
     apiVersion: 'autoscaling.k8s.io/v1',
@@ -58,7 +58,7 @@ test('the admission controller is asked: it refuses what no schema would', async
   await expect(apply(cluster, [vpa])).rejects.toThrow('max resource for cpu is lower than min of');
 });
 
-test('a new pod requests what was recommended, within the bounds, and its sidecars what they had', async () => {
+test('a new pod gets the recommended requests, within the bounds, and its sidecars keep theirs', async () => {
   const namespace = await makeNamespace(cluster);
   await installRelease(cluster, namespace, await loadPreset('vpa'), '--wait');
   const patched = await recommend(namespace, { xerv: { cpu: '777m', memory: '64Gi' } });

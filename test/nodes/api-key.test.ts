@@ -30,7 +30,7 @@ const status: Request = ['GET', '/api/v1/status'];
 const quote = (word: string) => `'${word.replaceAll("'", "'\\''")}'`;
 
 describeCluster('an API key with real containers', (cluster) => {
-  it('keeps another pod out of each route, lets the key in, and is replaced', async () => {
+  it('blocks another pod on every route, accepts the key, and can be rotated', async () => {
     const place = await openPlace(cluster, { onTestFinished });
     const { namespace, run, kubectl, env } = place;
     await kubectl('create', 'namespace', namespace);

@@ -4,7 +4,7 @@ import { describeCluster, kubectl as runKubectl } from '../support/cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { openPlace } from './support/xerv.ts';
 
-/** What a client sends to log in with a URL and ask for an answer. */
+/** The bytes that a client sends to log in with a URL and get a reply. */
 const greetings = {
   redis: ({ username, password }: URL) =>
     `${password ? `AUTH ${username} ${password}\r\n` : ''}PING\r\n`,
@@ -15,7 +15,7 @@ const refusals = { redis: 'NOAUTH', nats: 'Authorization Violation' };
 
 describeCluster('a bundled server with real containers', (cluster) => {
   it.concurrent.for(serverNames)(
-    '%s lets in XERV’s URL, and nobody without the password',
+    '%s accepts XERV’s URL, and rejects clients without the password',
     async (server, { expect, onTestFinished }) => {
       const { run, kubectl, namespace } = await openPlace(cluster, { onTestFinished });
       await kubectl('create', 'namespace', namespace);

@@ -14,9 +14,9 @@ import { startRealCluster } from './support/real-cluster.ts';
 const nodes = 3;
 
 /**
- * Starts one cluster for all tests of the folder. Where it cannot run they are skipped, with the
+ * Starts one cluster for all tests in this folder. If it cannot run, they are skipped with the
  * reason.
- * @throws in CI, if the set-up fails on a machine that can have real nodes
+ * @throws in CI, if the set-up fails on a machine that supports real nodes
  */
 export default async function setUp(project: TestProject): Promise<(() => Promise<void>) | void> {
   const log = (line: string) => console.log(line);

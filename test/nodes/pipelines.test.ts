@@ -25,7 +25,7 @@ async function inEachPod({ kubectl }: Workplace, script: string): Promise<string
 }
 
 describeCluster('pipelines with real containers', (cluster) => {
-  it.concurrent('every new pod loads the release’s pipeline, and a broken one fails with XERV’s words', async ({
+  it.concurrent('every new pod loads the release’s pipeline, and a broken one fails with XERV’s error', async ({
     expect,
     onTestFinished,
   }) => {

@@ -4,7 +4,7 @@ import { runCommand } from '../support/run-command.ts';
 import { xervImages } from './support/image.ts';
 import { openPlace } from './support/xerv.ts';
 
-/** The presets that a release starts from, with fewer pods where two cores would take long. */
+/** The base presets, with fewer pods if two cores would be too slow. */
 const presets: [
   preset: string,
   replicas: number,
@@ -40,7 +40,7 @@ describeCluster('with real containers', (cluster) => {
         return new Set((await kubectl('get', 'pods', '-o', path)).stdout.split(' '));
       };
 
-      // Nobody sends requests that would need time to go elsewhere.
+      // There are no requests to drain.
       const quick = ['--replicas', String(replicas), '--set', 'shutdownDelaySeconds=0'];
       const installed = await run(
         'install',

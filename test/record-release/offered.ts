@@ -31,7 +31,7 @@ export async function recordOffered(
   place: Workplace,
   source: string,
 ): Promise<Record<string, unknown>> {
-  // Up to 0.3.0, the exit codes stood directly in src.
+  // Up to 0.3.0, the exit codes were directly in src.
   const contents = ['cli/command-table', 'cli/flag-table', 'base/exit-codes', 'exit-codes']
     .filter((name) => existsSync(`${source}/src/${name}.ts`))
     .map((name) => `export * from './src/${name}.ts';`)

@@ -29,7 +29,7 @@ export interface AddOnCluster {
   readonly apply: (...objects: readonly object[]) => Promise<void>;
 }
 
-/** Gives the tests of a file, or of a block, such a control plane to themselves. */
+/** Gives the tests of a file or block their own such control plane. */
 export function useAddOnCluster(
   shared: SharedCluster,
   options: Parameters<typeof startOwnCluster>[1] = {},
@@ -62,7 +62,7 @@ export const served = (namespace: string, name: string, port: number) => [
   serviceObject(namespace, name, port),
 ];
 
-/** Istio, and Linkerd as `linkerd install` leaves it where nothing else is said. */
+/** Istio, and Linkerd as `linkerd install` sets it up by default. */
 export const meshesAtWork = () => [
   ...istio(),
   ...linkerd().map((object) =>
@@ -70,10 +70,10 @@ export const meshesAtWork = () => [
   ),
 ];
 
-/** The kind of which the Prometheus among the objects below is; comes before them. */
+/** The CRD for the Prometheus object below. Apply it first. */
 export { prometheusKind };
 
-/** KEDA, the Vertical Pod Autoscaler, Prometheus with Grafana, and the metrics that they want. */
+/** KEDA, the Vertical Pod Autoscaler, Prometheus with Grafana, and the metrics APIs they need. */
 export const scalersAndMonitoringAtWork = ({ metricsApi }: Pick<AddOnCluster, 'metricsApi'>) => [
   ...keda(),
   ...vpa(),
@@ -85,7 +85,7 @@ export const scalersAndMonitoringAtWork = ({ metricsApi }: Pick<AddOnCluster, 'm
 
 const presetFolder = new URL('../../presets/', import.meta.url);
 
-/** Ids of the warnings that the leading comments of presets say are to be expected. */
+/** Ids of the expected warnings, from the presets' leading comments. */
 export async function warningsListedBy(...presets: readonly string[]): Promise<Set<string>> {
   const lists = await Promise.all(
     presets.map(async (name) => {

@@ -135,7 +135,7 @@ export function istio({ revision = 'default', version = '1.30.4', mesh = '' } = 
   ];
 }
 
-/** What `istioctl tag set` makes. */
+/** The webhook that `istioctl tag set` creates. */
 export const istioTag = (tag: string, revision: string) =>
   webhookObject('Mutating', {
     name: `istio-revision-tag-${tag}`,
@@ -185,7 +185,7 @@ export function keda() {
   ];
 }
 
-/** As its own manifests make it: without labels. */
+/** As its own manifests create it: without labels. */
 export const vpa = () =>
   ['vpa-recommender', 'vpa-updater', 'vpa-admission-controller'].map((name) =>
     deployment({

@@ -15,7 +15,7 @@ export interface AggregatedApi {
   readonly close: () => Promise<void>;
 }
 
-/** @throws where there is no openssl, which makes its certificate */
+/** @throws without openssl, which creates its certificate */
 export async function serveAggregatedApi(): Promise<AggregatedApi> {
   const folder = await mkdtemp(join(tmpdir(), 'xerv-aggregated-'));
   const [key, cert] = ['key.pem', 'cert.pem'].map((name) => join(folder, name));

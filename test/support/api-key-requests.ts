@@ -10,7 +10,7 @@ export async function pasteRequest({ paste }: Workplace, output: string): Promis
 }
 
 /**
- * Makes a user who may do all in the namespace but run commands in pods.
+ * Creates a user with every permission in the namespace except exec.
  * @returns the flags to act as that user
  */
 export async function allowProxyOnly({ kubectl }: Workplace): Promise<string[]> {

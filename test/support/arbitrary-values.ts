@@ -22,7 +22,7 @@ interface ChartSchema {
   readonly maxLength?: number;
 }
 
-/** Texts that YAML or a template might take for something else. */
+/** Strings that YAML or a template might misread. */
 const awkward = [
   'yes',
   'null',
@@ -35,10 +35,10 @@ const awkward = [
   '- a',
   'ü: x',
 ];
-/** Texts that Kubernetes takes wherever it takes texts. */
+/** Strings that Kubernetes accepts in any string field. */
 const plain = ['a', 'b-1', 'yes', '0777', '1e3', 'null'];
 
-/** Values that the schema of values.schema.json allows; of free-form ones only the empty one. */
+/** Values that values.schema.json allows. Free-form values stay empty. */
 function anyOf(schema: ChartSchema, texts: readonly string[]): fc.Arbitrary<TreeNode> {
   if (schema.enum) return fc.constantFrom(...schema.enum);
   const types = [schema.type ?? []].flat();
@@ -125,16 +125,16 @@ function describesItsParts(schema: ChartSchema): boolean {
   return schema.properties !== undefined || typeof schema.additionalProperties === 'object';
 }
 
-/** A value of the chart, by its path, and what it may be. */
+/** A chart value's path, and its possible values. */
 interface Choice {
   readonly path: readonly string[];
   readonly value: fc.Arbitrary<TreeNode>;
 }
 
 /**
- * Values as somebody could write them: some paths of the chart with something that the schema
- * allows, an example of the documentation among it.
- * @param except paths, and what lies below them, that stay as they are
+ * Values that a user could write: a few of the chart's paths, each with a schema-valid value or a
+ * documented example.
+ * @param except paths that stay unchanged, including everything below them
  */
 export async function arbitraryValues(except: readonly string[] = []): Promise<fc.Arbitrary<Tree>> {
   const text = await readFile(join(chart, 'values.schema.json'), 'utf8');

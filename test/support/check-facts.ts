@@ -27,7 +27,7 @@ export function operatorWith(...prometheuses: Prometheus[]): FactValue<'promethe
   return { served: true, controllers: [], prometheuses };
 }
 
-/** A listener of a Gateway that takes every route. */
+/** A Gateway listener that accepts every route. */
 export const anyListener: Listener = {
   name: 'http',
   port: 80,

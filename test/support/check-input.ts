@@ -20,11 +20,11 @@ export type KnownFacts = { readonly [Name in FactName]?: FactValue<Name> };
 export interface CheckSituation {
   /** What the user set. */
   readonly values?: Tree;
-  /** What is known of the cluster; the rest was not asked for. */
+  /** The known facts about the cluster. The rest was not read. */
   readonly facts?: KnownFacts;
-  /** What the API server answers, by a part of the path: an object or a status. All else is not found. */
+  /** The API server's answers by path fragment: an object or a status. Anything else is a 404. */
   readonly answers?: Readonly<Record<string, object | number>>;
-  /** Parts that could not be seen. */
+  /** Facts that could not be read. */
   readonly unknown?: readonly FactName[];
   readonly objects?: CheckInput['objects'];
   readonly live?: Tree;
@@ -43,7 +43,7 @@ export function checkInput({
   helm = '4.1.4',
 }: CheckSituation): CheckInput {
   const effective = coalesce(z.parse(valuesSchema, {}) as Tree, values);
-  // Throws where a test gives what the chart refuses.
+  // Throws if a test passes values that the chart refuses.
   z.parse(valuesSchema, effective);
   return {
     target: { context: 'test', namespace: 'xerv', release: 'xerv', flags: undefined, ...target },
@@ -80,10 +80,7 @@ export function clusterOf(situation: CheckSituation): Cluster {
   return { ...saved, ask };
 }
 
-/**
- * What one check says; nothing where it does not apply.
- * @throws where there is no such check
- */
+/** One check's results, or none if it does not apply. @throws if there is no such check */
 export async function runCheck(
   id: CheckId,
   situation: CheckSituation,
@@ -94,11 +91,11 @@ export async function runCheck(
   return check.applies(input) ? printed(await run(check, input, clusterOf(situation))) : [];
 }
 
-/** The statuses of what one check says. */
+/** The statuses of one check's results. */
 export const statusesOf = async (id: CheckId, situation: CheckSituation) =>
   (await runCheck(id, situation)).map(({ status }) => status);
 
-/** The values after the changes of a verdict's first remedy that has any. */
+/** The values after applying the first fix that changes any. */
 export function fix(verdict: Verdict | undefined, values: Tree): Tree {
   const changes = verdict?.remedies?.find((remedy) => remedy.changes)?.changes ?? [];
   return applyChanges(values, changes);

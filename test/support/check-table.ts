@@ -28,7 +28,7 @@ export function judgeVerdicts(table: readonly Row[]): void {
 /** Also tests that the suggested values fix it. Objects are not rendered again. */
 export function judgeTable(table: readonly Row[]): void {
   judgeVerdicts(table);
-  describe('what fixes them', async () => {
+  describe('their fixes', async () => {
     const fixable: Row[] = [];
     for (const row of table) if (withChanges(await runCheck(row[0], row[2]))) fixable.push(row);
     test.each(fixable)('%s %s', async (id, _, situation) => {

@@ -21,7 +21,7 @@ export interface SharedCluster {
   readonly crdsDirectory: string;
 }
 
-/** Why there is none on this machine. */
+/** Why this machine has no control plane. */
 export interface SkippedCluster {
   readonly kind: 'skipped';
   readonly reason: string;
@@ -34,8 +34,8 @@ declare module 'vitest' {
 }
 
 /**
- * A group of tests on the shared control plane. Where there is none they are skipped, and counted
- * as such, with the reason in the group's name.
+ * A group of tests on the shared control plane. Without one, they are skipped and counted as
+ * skipped, with the reason in the group's name.
  */
 export function describeCluster(name: string, define: (cluster: SharedCluster) => void): void {
   const cluster = inject('cluster');
@@ -64,10 +64,7 @@ export function kubectl(
   return runCommand(cluster.tools.kubectl, ['--kubeconfig', kubeconfig, ...args], { input });
 }
 
-/**
- * What kubectl gives as JSON.
- * @throws with its error output, where it fails
- */
+/** kubectl's output as JSON. @throws with its error output if it fails */
 export async function kubectlJson<T>(
   cluster: Pick<SharedCluster, 'tools' | 'kubeconfigs'>,
   args: readonly string[],
@@ -88,7 +85,7 @@ export async function clientOf({ kubeconfigs }: SharedCluster): Promise<Client> 
 }
 
 /**
- * A namespace of the running test's own, which is emptied after it.
+ * A namespace for the running test, emptied afterwards.
  * @param labels of the namespace, such as those of Pod Security
  */
 export async function makeNamespace(

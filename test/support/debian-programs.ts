@@ -4,7 +4,7 @@ import { cacheDirectory } from '../../scripts/cache.mjs';
 import { ensureFolder } from '../../scripts/programs/cached-folder.mjs';
 import { run, runOrThrow } from '../../scripts/run.mjs';
 
-/** Redis, with its libraries that are rarely there already. */
+/** Redis, with the libraries that are rarely installed. */
 const redis = ['redis-server', 'redis-tools', 'liblzf1', 'libjemalloc2', 'libatomic1'];
 
 /** A program's path, and its Debian and Ubuntu packages. */
@@ -23,9 +23,8 @@ interface DebianProgram {
 }
 
 /**
- * A program that is on PATH, or else in a package, which is unpacked into the cache folder and not
- * installed: that takes no root.
- * @throws where it cannot be had, with what to do
+ * Finds a program on PATH, or else unpacks its package into the cache folder, which needs no root.
+ * @throws with advice if it is unavailable
  */
 export async function ensureDebianProgram(name: keyof typeof programs): Promise<DebianProgram> {
   const onPath = { path: name, env: {} };
@@ -59,7 +58,7 @@ async function unpack(packages: readonly string[], folder: string): Promise<void
   const lists = join(downloads, 'lists');
   await mkdir(join(lists, 'partial'), { recursive: true });
   await mkdir(join(downloads, 'archives', 'partial'), { recursive: true });
-  // Lists of our own: those of the system may be missing, and only root could fetch them.
+  // Uses its own package lists: the system's may be missing, and only root could fetch them.
   const own = [`-oDir::State::Lists=${lists}`, `-oDir::Cache=${downloads}`];
   await runOrThrow('apt-get', ['update', ...own], { cwd: downloads });
   await runOrThrow('apt-get', ['download', ...own, ...packages], { cwd: downloads });

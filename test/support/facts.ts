@@ -10,7 +10,7 @@ import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
 import { type ClusterFacts, type FactName, readFacts, reads } from './reads.ts';
 import { makeWorkload, type WorkloadOptions } from './workloads.ts';
 
-/** One small pod, unless more is said. */
+/** One small pod by default. */
 export const makeWorkloads = (options: WorkloadOptions = {}) =>
   scheduledWorkloads([makeWorkload({ requests: { cpu: '100m', memory: '256Mi' }, ...options })]);
 
@@ -79,10 +79,7 @@ export async function seeFacts<Name extends FactName>(
   return facts as Required<Pick<ClusterFacts, Name>>;
 }
 
-/**
- * Makes objects, which stay.
- * @throws with what kubectl said
- */
+/** Creates objects, and does not clean them up. @throws with kubectl's error output */
 export async function applyObjects(
   cluster: Pick<SharedCluster, 'tools' | 'kubeconfigs'>,
   objects: readonly object[],

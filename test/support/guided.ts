@@ -23,7 +23,7 @@ export async function withMajority<T>(
     let members = 0;
     while (!isOver) {
       const set = await api.get(`${paths.statefulSets(namespace)}/xerv`, workload);
-      // While it is replaced, its members are those that it had.
+      // While it is being replaced, it keeps its previous members.
       if (set.ok) members = set.value.spec.replicas ?? 1;
       const pods = await api.list(paths.pods(namespace), pod);
       const ready = pods.ok ? pods.value.filter(isPodReady).length : members;
@@ -62,8 +62,8 @@ export async function stepsPlanned(
 }
 
 /**
- * Ends the program with SIGKILL as soon as it says something.
- * @param moment of a line of `-o json`
+ * Kills the program with SIGKILL as soon as it prints a matching line.
+ * @param moment matches a line of `-o json`
  */
 export function killWhen(
   { directory, env }: Workplace,
@@ -87,7 +87,7 @@ export function killWhen(
   );
 }
 
-/** Of {@link killWhen}: a step is done. */
+/** For {@link killWhen}: a step is done. */
 export const whenDone = (step: string) =>
   new RegExp(`"type":"step","step":"${step} [^"]*","state":"done"`);
 

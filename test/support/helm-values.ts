@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { runCommand } from './run-command.ts';
 
-/** What a real helm makes of values: the tree as JSON has it, or its refusal. */
+/** How a real helm reads values: the tree as JSON, or its error. */
 export type HelmAnswer =
   | { readonly ok: true; readonly values: unknown }
   | { readonly ok: false; readonly error: string };
@@ -24,11 +24,7 @@ export function fuzzRuns(fallback: number): number {
   return Number(process.env.XERV_DEPLOY_FUZZ_RUNS ?? fallback);
 }
 
-/**
- * Both real helms, working in a directory of their own.
- *
- * @returns them, and what removes the directory
- */
+/** Both real helms, in their own directory. @returns them, and a function that removes the directory */
 export async function startHelms(): Promise<{ helms: readonly HelmValues[]; stop: () => void }> {
   const directory = mkdtempSync(join(tmpdir(), 'xerv-helm-values-'));
   const { helm3, helm4 } = await ensureTools({ log: (line) => console.error(line) });

@@ -1,6 +1,6 @@
 /**
- * Paths of a kind of JSON document with the types found there, such as
- * `"findings[].message": "string"`. A `?` says that not every object there has the key.
+ * The paths in one kind of JSON document with their types, such as `"findings[].message":
+ * "string"`. A `?` marks an optional key.
  */
 export type JsonKeys = Readonly<Record<string, string>>;
 
@@ -39,7 +39,7 @@ function typeOf(node: unknown): string {
   return Array.isArray(node) ? 'array' : typeof node;
 }
 
-/** What a script that reads the known keys would miss now. New keys are no loss. */
+/** The known keys that a script would no longer find. New keys are fine. */
 export function lostKeys(known: JsonKeys, now: JsonKeys): string[] {
   return Object.entries(known).flatMap(([path, was]) => {
     const is = now[path];

@@ -73,7 +73,7 @@ export async function judge(
   return verdict;
 }
 
-/** The workload with what the remedy sets. */
+/** The workload with the fix applied. */
 export function fixed(
   workload: WorkloadOptions,
   verdict: Awaited<ReturnType<typeof judge>>,

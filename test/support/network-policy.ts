@@ -1,6 +1,6 @@
 import { BlockList, isIPv6 } from 'node:net';
 
-// What the Kubernetes API says of NetworkPolicies:
+// A model of NetworkPolicies, after the API reference:
 // https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/network-policy-v1/
 
 type Labels = Readonly<Record<string, string>>;
@@ -49,7 +49,7 @@ export interface Pod {
   readonly ports?: Readonly<Record<string, number>>;
 }
 
-/** The other end: a pod, or an address that is no pod's. */
+/** The other end: a pod, or an address outside the pods. */
 export type Peer = Pod | { readonly address: string };
 
 export interface Connection {
@@ -61,8 +61,8 @@ export interface Connection {
 }
 
 /**
- * Whether the policies let the pod have this connection. A pod that no policy of that direction
- * selects is free; else one rule of one policy must let it through.
+ * Whether the policies allow this connection. A pod that no policy of that direction selects is
+ * unrestricted. Otherwise one rule of one policy must allow it.
  */
 export function isAllowed(policies: readonly NetworkPolicy[], connection: Connection): boolean {
   const { pod, direction } = connection;
@@ -84,7 +84,7 @@ function concerns(spec: NetworkPolicy['spec'], direction: 'in' | 'out'): boolean
   return types.includes(direction === 'in' ? 'Ingress' : 'Egress');
 }
 
-/** Peers and ports must both fit; a list that is missing or empty fits everything. */
+/** Peers and ports must both match. A missing or empty list matches everything. */
 function letsThrough(rule: Rule, policy: NetworkPolicy, connection: Connection): boolean {
   const peers = (connection.direction === 'in' ? rule.from : rule.to) ?? [];
   const ports = rule.ports ?? [];
@@ -94,7 +94,7 @@ function letsThrough(rule: Rule, policy: NetworkPolicy, connection: Connection):
   );
 }
 
-/** Both selectors of one peer must fit; without one for namespaces the policy's own is meant. */
+/** Both selectors of a peer must match. The namespace defaults to the policy's own. */
 function isPeer(peer: PolicyPeer, { metadata }: NetworkPolicy, other: Peer): boolean {
   if ('address' in other) {
     if (!peer.ipBlock) return false;

@@ -9,7 +9,7 @@ import { type CommandResult, runCommand } from './run-command.ts';
 
 export type HelmName = 'helm3' | 'helm4';
 
-/** The built program in a working directory of its own, on a namespace of its own. */
+/** The built program, with its own working directory and namespace. */
 export interface Workplace {
   readonly namespace: string;
   readonly directory: string;
@@ -30,7 +30,7 @@ export async function openWorkplace(
   }: {
     helm?: HelmName;
     user?: ClusterUser;
-    /** The test's own, where tests run side by side: vitest does not know by itself which one asks. */
+    /** The test's own hook, for concurrent tests: vitest cannot tell which one is calling. */
     onFinished?: typeof onTestFinished;
   } = {},
 ): Promise<Workplace> {
@@ -61,10 +61,7 @@ export function outcomeOf({ stdout }: CommandResult): Record<string, unknown> {
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}');
 }
 
-/**
- * What `check -o json` found.
- * @throws what it said where it wrote no report
- */
+/** The results of `check -o json`. @throws with its output if it wrote no report */
 export function findingsOf({ stdout, stderr }: CommandResult): readonly Finding[] {
   if (!stdout) throw new Error(stderr);
   return JSON.parse(stdout).findings;

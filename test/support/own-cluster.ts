@@ -38,10 +38,7 @@ export async function startOwnCluster(
   };
 }
 
-/**
- * The same for the tests of a block, which follow each other on it.
- * @param take is given it before the first of them
- */
+/** The same for a block of tests that run in sequence. @param take receives it before the first test */
 export function useOwnCluster(
   shared: SharedCluster,
   take: (cluster: SharedCluster) => void,

@@ -8,10 +8,7 @@ import { packageRoot } from './terminal.ts';
 export const bundledChart = `${packageRoot}charts/xerv`;
 export const upstreamChart = `${packageRoot}test/fixtures/upstream-0.1.0`;
 
-/**
- * helm as people run it by themselves, in a namespace.
- * @throws with what it said, where it fails
- */
+/** Plain helm in a namespace. @throws with its error output if it fails */
 export async function plainHelm(
   cluster: SharedCluster,
   { helm = 'helm4', namespace }: { helm?: HelmName | undefined; namespace: string },
@@ -23,7 +20,7 @@ export async function plainHelm(
   return result;
 }
 
-/** The chart as a later version may bring it: without our schema, it takes values that ours does not. */
+/** A possible later version of the chart: without our schema, it accepts values that ours refuses. */
 export async function makeNewerChart(directory: string): Promise<string> {
   const chart = join(directory, 'newer');
   await cp(bundledChart, chart, { recursive: true });

@@ -26,7 +26,7 @@ export function podManifest(
   };
 }
 
-/** @throws where the server refuses it */
+/** @throws if the server refuses it */
 export async function apply(
   cluster: SharedCluster,
   namespace: string,
@@ -41,7 +41,7 @@ const lost = {
   terminated: { exitCode: 137, reason: 'ContainerStatusUnknown' },
 };
 
-/** What the kubelet reports of a pod that it has ended. */
+/** The status that the kubelet reports for a pod that it has terminated. */
 export const endings = {
   evicted: {
     phase: 'Failed',

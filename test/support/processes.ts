@@ -12,7 +12,7 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** The processes whose command line holds a text: of those that still run. */
+/** The running processes whose command line contains a text. */
 export function findProcesses(text: string): number[] {
   return ps(['-eo', 'pid=,stat=,args='])
     .split('\n')
@@ -23,7 +23,7 @@ export function findProcesses(text: string): number[] {
     });
 }
 
-/** Waits until none of them runs: what was killed when the program ended has yet to end itself. */
+/** Waits until none of them runs: processes that were killed with the program take a moment to exit. */
 export async function untilNoneRuns(text: string, milliseconds?: number): Promise<void> {
   await eventually(async () => {
     const left = findProcesses(text);

@@ -25,14 +25,14 @@ export const bases: Readonly<Record<string, Tree>> = {
   ),
 };
 
-/** @throws where there is no such question */
+/** @throws if there is no such question */
 export function question(id: string): Question {
   const found = questions.find((one) => one.id === id);
   if (!found) throw new Error(`no question ${id}`);
   return found;
 }
 
-/** @throws where the answer is refused */
+/** @throws if the answer is refused */
 export function layerOf(id: string, answer: string): Layer {
   const written = question(id).write(answer);
   if (!written.ok) throw new Error(`${id} ${answer}: ${written.problem.message}`);
@@ -42,7 +42,7 @@ export function layerOf(id: string, answer: string): Layer {
 
 export type Answers = readonly (readonly [id: string, answer: string])[];
 
-/** What a base and answers on top of it give users. */
+/** The values that result from a base plus answers. */
 export function given(base: Tree, answers: Answers): Tree {
   const layers: Layers = [
     { origin: { kind: 'file', path: 'base' }, values: base },
@@ -77,7 +77,7 @@ const labels = (key: string, value: string) => ({
 });
 const all = { matchLabels: {}, matchExpressions: [] };
 
-/** A cluster that has everything that options are made from. */
+/** A cluster with every fact that options depend on. */
 export const richCluster = {
   nodes: { total: 3, seen: [], complete: false },
   storageClasses: [

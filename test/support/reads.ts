@@ -31,7 +31,7 @@ import { webhooks } from '../../src/facts/reads/webhooks.ts';
 import { currentWorkload } from '../../src/facts/reads/workload.ts';
 import type { Cluster, Fact, ValueOf } from '../../src/facts/reads.ts';
 
-/** What tests name by its key in a facts file. */
+/** The reads that tests refer to by their key in a facts file. */
 export const reads = {
   apiServices,
   apis,

@@ -4,7 +4,7 @@ import { eventually, kubectl, type SharedCluster } from './cluster.ts';
 import { applyObjects } from './facts.ts';
 import { formatRecording, type RecordOptions, record, recordingFile } from './recordings.ts';
 
-/** Pods on a node that is named, so that every run finds the same room. */
+/** Pods pinned to one node, so that every run finds the same free capacity. */
 const pinned = (objects: readonly object[]): object[] =>
   objects.map((object) => {
     const { kind, spec } = object as { kind: string; spec?: Record<string, never> };

@@ -16,10 +16,10 @@ import { type ClusterFacts, type FactName, readFacts } from './reads.ts';
 import { openDependencies, targetOf } from './release.ts';
 import { type Rendering, render } from './render.ts';
 
-/** What was seen of a real cluster, and for which values. */
+/** The facts of a real cluster, and the values they were read for. */
 export interface Recording {
   readonly namespace: string;
-  /** What the values asked for; what these checks and the dry run are about. */
+  /** The requested values, which these checks and the dry run refer to. */
   readonly values: Tree;
   /** The live release's own values; absent for an install. */
   readonly live?: Tree;
@@ -34,10 +34,10 @@ export interface RecordOptions {
   readonly user?: ClusterUser;
 }
 
-/** Parts that no check reads of what is recorded. */
+/** Facts that no check reads in the recordings. */
 const leftOut: ReadonlySet<FactName> = new Set(['knownServices', 'secretNames']);
 
-/** The chart as the program renders it for a cluster of which these facts are known. */
+/** The chart as the program renders it for a cluster with these facts. */
 export function renderFor(
   { namespace, facts }: Pick<Recording, 'namespace' | 'facts'>,
   values: Tree,
@@ -54,7 +54,7 @@ export function renderFor(
   });
 }
 
-/** Looks at everything that the checks may read, as a user sees it. */
+/** Reads everything that the checks may need, as one user. */
 export async function record(
   cluster: SharedCluster,
   { namespace, values = {}, user = 'admin' }: RecordOptions,
@@ -99,14 +99,14 @@ export async function record(
   };
 }
 
-/** As it is kept: the same on every machine and in every run. */
+/** The stored form, which is the same on every machine and in every run. */
 export function formatRecording(recording: Recording, cluster: Pick<SharedCluster, 'context'>) {
   const text = JSON.stringify({ ...recording, facts: inOrder(recording.facts) }, null, 2)
     .replaceAll(cluster.context, 'CONTEXT')
     .replace(/https?:\/\/(localhost|127\.0\.0\.1):\d+/g, 'https://SERVER')
     .replace(/dial tcp [\d.:]+/g, 'dial tcp ADDRESS')
     .replace(/proxy error from [\d.:]+/g, 'proxy error from GATEWAY')
-    // Names of pods that nobody gave, and of objects that were tried elsewhere.
+    // Generated pod names, and names of objects that were tried elsewhere.
     .replace(/(pods \\"[a-z0-9-]*-)[a-z0-9]{5}\\"/g, '$1RANDOM\\"')
     .replace(/(-[0-9a-f]{8,10})-[a-z0-9]{5}"/g, '$1-RANDOM"')
     .replace(/-[0-9a-f]{8}\\"/g, '-RANDOM\\"');

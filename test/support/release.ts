@@ -53,7 +53,7 @@ export interface DependencyOptions {
   readonly helm?: (typeof helms)[number];
 }
 
-/** What acting on a release needs, on the shared control plane; closed after the running test. */
+/** A session on the shared control plane, closed after the running test. */
 export async function openDependencies(
   cluster: SharedCluster,
   { user = 'admin', helm = 'helm4' }: DependencyOptions = {},
@@ -108,7 +108,7 @@ export interface PlanOptions {
   readonly valuesFile?: InstallPlan['valuesFile'];
 }
 
-/** Short ones, where a test need not wait as long as a user would want it to. */
+/** Shorter ones, for tests that need not wait as long as a real run. */
 export const shortGraces: GracePeriods = {
   image: 2,
   crash: 2,
@@ -122,7 +122,7 @@ export const shortGraces: GracePeriods = {
   gone: 2,
 };
 
-/** What the commands do before consent: looks at what is live, renders and plans. */
+/** The commands' work before consent: reads the live state, renders and plans. */
 export async function makePlan(
   deps: ReleaseWriter,
   target: Target,
@@ -227,7 +227,7 @@ export async function makeForeignChart(): Promise<string> {
   return directory;
 }
 
-/** helm as a user runs it. @throws where it fails */
+/** Plain helm. @throws if it fails */
 export async function runHelm(
   cluster: SharedCluster,
   helm: (typeof helms)[number],
@@ -241,7 +241,7 @@ export async function runHelm(
   return stdout;
 }
 
-/** Installs with the program's own parts, and expects it to end well. */
+/** Installs with the program's own modules, and expects success. */
 export async function install(
   deps: ReleaseWriter,
   target: Target,
@@ -253,7 +253,7 @@ export async function install(
   return events;
 }
 
-/** The event that tells how it ended. */
+/** The outcome event. */
 export function outcomeOf(events: readonly ReleaseEvent[]) {
   const last = events.at(-1);
   if (last?.type !== 'outcome') throw new Error(`the last event is ${last?.type}`);
@@ -296,7 +296,7 @@ export async function setReleaseStatus(
     metadata: { ...secret.metadata, labels: { ...secret.metadata.labels, status } },
     data: { release: Buffer.from(stored).toString('base64') },
   };
-  // By standard input: the record holds the whole chart, which is more than an argument may.
+  // Through standard input: the record holds the whole chart, which is too large for an argument.
   const { code, stderr } = await kubectl(cluster, ['replace', '-n', namespace, '-f', '-'], {
     input: JSON.stringify(changed),
   });

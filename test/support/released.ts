@@ -29,7 +29,7 @@ export interface FlagCase {
   /** Values below the flags. */
   readonly base?: object;
   readonly flags: Readonly<Record<string, true | string>>;
-  /** What the release made of both. */
+  /** The values that the release produced from both. */
   readonly values: object;
 }
 
@@ -45,7 +45,7 @@ export function releasedFiles(version: string): string {
   return `${packageRoot}test/fixtures/release-${version}`;
 }
 
-/** One of these files. @throws where it is no JSON */
+/** One of these files. @throws if it is not JSON */
 export async function readReleased<T>(version: string, name: string): Promise<T> {
   return JSON.parse(await readFile(join(releasedFiles(version), name), 'utf8')) as T;
 }
@@ -63,7 +63,7 @@ export function distinct<T>(
   return cases.filter((one, index) => !cases.slice(index + 1).some((later) => covers(later, one)));
 }
 
-/** Writes a kubeconfig whose context is called as in the recordings. @returns its path */
+/** Writes a kubeconfig with the context name of the recordings. @returns its path */
 export async function productionKubeconfig(
   cluster: SharedCluster,
   folder: string,

@@ -64,12 +64,12 @@ export interface KubernetesObject {
   readonly stringData?: Readonly<Record<string, string>>;
 }
 
-/** What helm makes of the chart. */
+/** The chart as helm renders it. */
 export class Rendering {
   readonly text: string;
   readonly objects: readonly KubernetesObject[];
 
-  /** @throws where helm's output is no YAML, or has a key twice in one map */
+  /** @throws if helm's output is not YAML, or has a duplicate key */
   constructor(text: string) {
     this.text = text;
     this.objects = parseAllDocuments(text).flatMap((document) => {
@@ -84,14 +84,14 @@ export class Rendering {
     return this.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`).sort();
   }
 
-  /** The object of that kind and, where there are several, of that name, if there is one. */
+  /** The object of that kind, if there is one. The name chooses among several. */
   find(kind: string, name?: string): KubernetesObject | undefined {
     return this.objects.find(
       (object) => object.kind === kind && (name === undefined || object.metadata.name === name),
     );
   }
 
-  /** @throws where there is no such object */
+  /** @throws if there is no such object */
   get(kind: string, name?: string): KubernetesObject {
     const found = this.find(kind, name);
     if (!found) throw new Error(`no ${kind} ${name ?? ''} among ${this.names.join(', ')}`);
@@ -118,7 +118,7 @@ export class Rendering {
     return Object.fromEntries(this.container.env.map((entry) => [entry.name, entry]));
   }
 
-  /** The text of the variables that have one, by name. */
+  /** The variables that have a literal value, by name. */
   get variables(): Readonly<Record<string, string>> {
     return Object.fromEntries(
       this.container.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])),
@@ -129,7 +129,7 @@ export class Rendering {
 /**
  * Renders the chart with the real helm.
  * @param values as from a values file: an object, or its text
- * @throws with helm's error output, where helm refuses
+ * @throws with helm's error output if helm refuses
  */
 export async function render(
   values: object | string = {},
@@ -140,7 +140,7 @@ export async function render(
   return new Rendering(stdout);
 }
 
-/** What helm says about values that it refuses. @throws where it takes them */
+/** helm's error for values that it refuses. @throws if it accepts them */
 export async function renderError(
   values: object | string,
   options: RenderOptions = {},
@@ -171,7 +171,7 @@ interface HelmResult {
   readonly stderr: string;
 }
 
-/** What helm answered in this process: files render the same values, and the chart stays as it is. */
+/** Caches helm's output: test files render the same values, and the chart does not change. */
 const answers = new Map<string, Promise<HelmResult>>();
 
 function runHelm(

@@ -11,7 +11,7 @@ import {
 } from '../../src/cluster/objects/objects.ts';
 import type { Snapshot, WorkloadSnapshot } from '../../src/release/rollout/snapshot.ts';
 
-/** Objects as the API server sends them, through the same schemas; what is left out is healthy. */
+/** Objects as the API server sends them, parsed by the same schemas. The defaults are healthy. */
 
 export const labels = { 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': 'xerv' };
 

@@ -14,7 +14,7 @@ export function summary(belongs: (test: TestCase) => boolean): Reporter {
       const count = { passed: 0, failed: errors.length, skipped: 0, pending: 0 };
       printSlowest(modules);
       for (const module of modules) {
-        // A file that could not be loaded has no test that failed, nor has a block whose hook threw.
+        // A file that failed to load has no failed test, nor has a block whose hook threw.
         for (const block of [module, ...module.children.allSuites()])
           count.failed += block.errors().length;
         for (const test of [...module.children.allTests()].filter(belongs)) {

@@ -3,7 +3,7 @@ import { render } from './render.ts';
 import type { CommandResult } from './run-command.ts';
 
 /**
- * Has the API server judge every field of what the chart renders, and creates nothing.
+ * Has the API server validate every rendered field, without creating anything.
  * @param values as from a values file: an object, or its text
  */
 export async function tryChart(

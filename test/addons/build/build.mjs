@@ -38,7 +38,7 @@ export async function ensureProgram(name, { cacheDirectory, log }) {
   const folder = await ensureFolder(
     join(parent, name),
     hash,
-    // One after another: they share most of what is compiled, and each uses all cores.
+    // In sequence: they share most of the compiled code, and each uses all cores.
     (to) =>
       withLock(join(parent, 'build.lock'), async () =>
         build(await ensureGo({ cacheDirectory, log }), name, to, log),

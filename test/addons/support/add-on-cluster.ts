@@ -15,7 +15,7 @@ import { type GuardedProcess, type ProcessOptions, startGuarded } from './guarde
 /** How long to wait for an add-on, in milliseconds. It takes seconds unless the cores are busy. */
 export const PATIENCE = 90_000;
 
-/** A control plane of a test file's own, with processes beside it. */
+/** A control plane for one test file, with its add-on processes. */
 export interface AddOnCluster extends SharedCluster {
   readonly directory: string;
   /** A server certificate for 127.0.0.1, and the authority that signed it. */
@@ -26,16 +26,16 @@ export interface AddOnCluster extends SharedCluster {
     /** The authority as webhook configurations hold it. */
     readonly caBundle: string;
   };
-  /** An add-on's program and its files, built where it is missing. */
+  /** An add-on's program and its files, built if missing. */
   readonly program: (name: Parameters<typeof ensureProgram>[0]) => ReturnType<typeof ensureProgram>;
   /** Starts a process that ends with the cluster. */
   readonly start: (options: Omit<ProcessOptions, 'directory'>) => GuardedProcess;
 }
 
 /**
- * Starts a control plane for the tests of this file, and what `setUp` starts beside it; all of it
- * ends after them. The add-ons change objects of every namespace, so no file shares its cluster.
- * @returns gives the cluster, within tests
+ * Starts a control plane for this file's tests, then runs `setUp`. Everything stops after the
+ * tests. The add-ons change objects in every namespace, so no file shares its cluster.
+ * @returns a function that returns the cluster inside a test
  */
 export function useAddOnCluster(setUp: (cluster: AddOnCluster) => Promise<void>): AddOnCluster {
   const place: { cluster?: AddOnCluster } = {};
@@ -97,7 +97,7 @@ async function startCluster(): Promise<{ cluster: AddOnCluster; stop: () => Prom
   };
 }
 
-/** The API server's own, which is good for 127.0.0.1. */
+/** The API server's own certificate, which is valid for 127.0.0.1. */
 async function readCertificate(directory: string) {
   const ca = LAYOUT.certificateAuthority(directory);
   return {
@@ -109,9 +109,9 @@ async function readCertificate(directory: string) {
 }
 
 /**
- * Applies manifests as the admin, and waits for the kinds among them.
- * @param source a folder or a file, or objects
- * @throws with what kubectl said
+ * Applies manifests as the admin, and waits for any CRDs among them.
+ * @param source a folder, a file or objects
+ * @throws with kubectl's error output
  */
 export async function apply(
   cluster: AddOnCluster,
@@ -122,14 +122,14 @@ export async function apply(
   const file = typeof source === 'string' ? source : '-';
   const { code, stderr } = await kubectl(
     cluster,
-    // KEDA's kinds are too large for what a client-side apply would note on them.
+    // KEDA's CRDs are too large for the annotation of a client-side apply.
     ['apply', '--server-side', '--force-conflicts', '-f', file, ...args],
     { input: items },
   );
   if (code !== 0) throw new Error(stderr);
 }
 
-/** Applies a folder or file of CRDs, and waits until the kinds are served. */
+/** Applies a folder or file of CRDs, and waits until they are established. */
 export async function applyCrds(cluster: AddOnCluster, path: string): Promise<void> {
   await apply(cluster, path);
   const wait = ['wait', '--for=condition=Established', '--timeout=60s', '-f', path];

@@ -9,7 +9,7 @@ export interface ProcessOptions {
   readonly name: string;
   readonly file: string;
   readonly args: readonly string[];
-  /** Where its log goes, and where it works unless `cwd` is given. */
+  /** The folder for its log, and its working directory unless `cwd` is given. */
   readonly directory: string;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -18,14 +18,14 @@ export interface ProcessOptions {
 export interface GuardedProcess {
   /** What it wrote so far. */
   readonly log: () => Promise<string>;
-  /** Polls until the answer is defined. @throws with its log, where it ended or takes long */
+  /** Polls until the answer is defined. @throws with its log if it exits or times out */
   readonly until: <T>(what: string, ask: () => Promise<T | undefined>) => Promise<T>;
   readonly stop: () => Promise<void>;
 }
 
 /**
- * The program and all that it starts form one group, which ends when the shell's standard input
- * closes: with us, however we end. The shell ends when the program does.
+ * The program and its children form one process group, which ends when the shell's standard input
+ * closes, that is, whenever this process ends. The shell ends when the program does.
  */
 const GUARD = '("$@" </dev/null; kill -TERM 0) & cat >/dev/null; kill -KILL 0';
 const START_TIMEOUT = 180_000;

@@ -60,7 +60,7 @@ export async function startIstio(cluster: AddOnCluster): Promise<void> {
     const { ok } = await fetch(`http://127.0.0.1:${http}/ready`);
     return ok || undefined;
   });
-  // It writes its authority into the configurations of its webhooks, once for each of them.
+  // istiod writes its CA bundle into each of its webhook configurations separately.
   for (const kind of ['mutatingwebhookconfigurations', 'validatingwebhookconfigurations'])
     await istiod.until(`authority in ${kind}`, () => hasAuthority(cluster, kind));
 }
@@ -106,7 +106,7 @@ async function hasAuthority(cluster: AddOnCluster, kind: string): Promise<true |
     : undefined;
 }
 
-/** istioctl, with the mesh's and the cluster's configuration. @returns what it says, and its code */
+/** Runs istioctl with the mesh and cluster configuration. @returns its output and exit code */
 export async function istioctl(cluster: AddOnCluster, args: readonly string[]) {
   const { binary } = await cluster.program('istioctl');
   return runCommand(binary, ['--kubeconfig', cluster.kubeconfigs.admin, ...args]);

@@ -7,7 +7,7 @@ import type { AddOnCluster } from './add-on-cluster.ts';
 export interface NatsServer {
   readonly port: number;
   readonly monitoringPort: number;
-  /** Publishes a message and gives the answer, which is JSON: of JetStream's API or of a stream. */
+  /** Publishes a message, and returns the JSON reply of JetStream's API or of a stream. */
   readonly request: (subject: string, body: string | object) => Promise<Record<string, unknown>>;
 }
 
@@ -31,7 +31,7 @@ export async function startNats(cluster: AddOnCluster): Promise<NatsServer> {
   return { port, monitoringPort, request: (subject, body) => request(port, subject, body) };
 }
 
-/** One request over a connection of its own; NATS speaks lines of text. */
+/** One request on its own connection. The NATS protocol is line-based text. */
 async function request(port: number, subject: string, body: string | object) {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const socket = connect(port, '127.0.0.1');

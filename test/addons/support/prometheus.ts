@@ -6,12 +6,12 @@ import { kubectlJson } from '../../support/cluster.ts';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import { type AddOnCluster, applyCrds } from './add-on-cluster.ts';
 
-/** prometheus-operator: makes the configuration of the Prometheus objects that it finds. */
+/** prometheus-operator, which generates the configuration for each Prometheus object. */
 export async function startPrometheusOperator(cluster: AddOnCluster): Promise<void> {
   const { binary, files } = await cluster.program('prometheus-operator');
   await applyCrds(cluster, join(files, 'example/prometheus-operator-crd'));
   const [proxy = 0, web = 0] = await findFreePorts(2);
-  // It knows no kubeconfig.
+  // It does not support a kubeconfig.
   const kubectlProxy = cluster.start({
     name: 'kubectl-proxy',
     file: cluster.tools.kubectl,
@@ -58,9 +58,9 @@ export async function readRuleFiles(
 }
 
 export interface PrometheusServer {
-  /** Without a slash at its end. */
+  /** Without a trailing slash. */
   readonly url: string;
-  /** What its API gives for a path below /api/v1. */
+  /** The API's response for a path below /api/v1. */
   readonly api: <T>(path: string) => Promise<T>;
   readonly stop: () => Promise<void>;
 }

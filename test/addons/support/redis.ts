@@ -5,11 +5,11 @@ import type { AddOnCluster } from './add-on-cluster.ts';
 
 export interface RedisServer {
   readonly port: number;
-  /** Runs a command, such as `XADD`, and gives its answer. @throws with what redis-cli said */
+  /** Runs a command, such as `XADD`, and returns the reply. @throws with redis-cli's error */
   readonly command: (...args: string[]) => Promise<string>;
 }
 
-/** A real Redis on the loopback interface, with a password where one is given. */
+/** A real Redis on the loopback interface, with an optional password. */
 export async function startRedis(cluster: AddOnCluster, password = ''): Promise<RedisServer> {
   const server = await ensureDebianProgram('redis-server');
   const client = await ensureDebianProgram('redis-cli');

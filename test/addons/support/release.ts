@@ -18,7 +18,7 @@ export const withApiKey = {
   ],
 };
 
-/** Installs the chart with helm, and waits until its pods are ready. @throws where it fails */
+/** Installs the chart with helm, and waits until its pods are ready. @throws if that fails */
 export async function installRelease(
   cluster: AddOnCluster,
   namespace: string,

@@ -3,7 +3,7 @@ import { findFreePorts } from '../../../scripts/control-plane/processes.mjs';
 import { kubectlJson } from '../../support/cluster.ts';
 import { type AddOnCluster, applyCrds } from './add-on-cluster.ts';
 
-/** The VPA's admission controller: it judges VPAs, and sets the requests of new pods. */
+/** The VPA's admission controller, which validates VPAs and sets the requests of new pods. */
 export async function startVpa(cluster: AddOnCluster): Promise<void> {
   const { binary, files } = await cluster.program('vpa-admission-controller');
   await applyCrds(cluster, join(files, 'deploy/vpa-v1-crd-gen.yaml'));
@@ -21,7 +21,7 @@ export async function startVpa(cluster: AddOnCluster): Promise<void> {
       '--register-by-url=true',
       '--webhook-address=https://127.0.0.1',
       `--webhook-port=${port}`,
-      // By default a pod is admitted as it is where the webhook fails, and no test would notice.
+      // By default a pod is admitted unchanged if the webhook fails, and no test would notice.
       '--webhook-failure-policy-fail=true',
     ],
     env: { NAMESPACE: 'kube-system' },

@@ -5,7 +5,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 
-/** A network, mounts and processes apart from those of this machine. */
+/** Network, mount and process namespaces, isolated from this machine's. */
 export interface Namespaces {
   /** Unique name of this run, for its cgroups. */
   readonly run: string;
@@ -15,7 +15,7 @@ export interface Namespaces {
   readonly inNetwork: readonly string[];
   /** Starts a program inside, with its output in `NAME.log`. */
   readonly start: (name: string, program: string, args: readonly string[]) => void;
-  /** Ends all that runs inside, and waits until nothing is left of it. */
+  /** Stops everything inside, and waits until it is gone. */
   readonly close: () => Promise<void>;
 }
 

@@ -17,7 +17,7 @@ const packages = [
   { spec: 'coredns=1.8.4', files: programFiles(['coredns']) },
 ];
 
-/** Why no set-up could give this machine real nodes; undefined if it can have them. */
+/** Why this machine cannot have real nodes, or undefined if it can. */
 export async function findUnmetPrecondition(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'real nodes need Linux';
   if (process.getuid?.() !== 0) return 'real nodes need root';

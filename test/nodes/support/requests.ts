@@ -4,7 +4,7 @@ export const pipelines = '/api/v1/pipelines';
 const hello = `${pipelines}/hello@v1`;
 export type Request = readonly [method: string, path: string, body?: string];
 
-/** The life of a pipeline, and the mistakes on its way. */
+/** A pipeline's life cycle, including invalid requests. */
 export const requests: readonly Request[] = [
   ['GET', '/api/v1/health'],
   ['GET', '/health'],

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** A StorageClass, and what a volume of it is. */
+/** A StorageClass, and how its volumes behave. */
 const classes = {
   /** As most volumes are: the kubelet gives them to the pods' group. */
   standard: (path: string) => ({ local: { path } }),

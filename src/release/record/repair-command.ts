@@ -1,6 +1,7 @@
 import { replacesValues, typedCommand } from '../../cli/own-command.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import type { Command } from '../../shell/command.ts';
 import type { Action } from '../events.ts';
 
 /** What makes the chart create an object of a kind that not every cluster serves. */
@@ -30,7 +31,7 @@ export function repairCommand(
   target: CommandTarget,
   action: Action,
   unserved: readonly ManifestObject[] = [],
-): string {
+): Command {
   const changes = { confirm: [target.release], yes: [], 'dry-run': [] };
   if (action === 'rollback' || action === 'uninstall') return typedCommand(target, changes, action);
   const off = new Set(unserved.flatMap(({ kind }) => switches[kind] ?? []));

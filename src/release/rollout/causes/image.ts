@@ -1,5 +1,5 @@
 import { bundledServerVersion } from '../../../base/bundled-chart.ts';
-import { ownCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
@@ -96,7 +96,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
       .filter((line) => line.includes(image) || /image|pull/i.test(line));
     const said = [`${waiting.reason}: ${oneLine(waiting.message)}`, ...events];
     // The kubelet reports one failure several times; the longest report has all of it.
-    const [longest = ''] = [...said].sort((one, other) => other.length - one.length);
+    const [longest] = (waiting.message ? said : events).toSorted((a, b) => b.length - a.length);
     const kind = classify(said.join('\n'), pod, status.name, image);
     return [
       {
@@ -110,7 +110,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           message: `${pod.metadata.name} cannot start: ${kind.message(image)}`,
           evidence: [
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
-            ...(longest.endsWith(': ') ? [] : [context.redact(longest)]),
+            ...(longest ? [context.redact(longest)] : []),
           ],
           next: kind.next(context),
         },

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { run } from '../run.mjs';
@@ -57,7 +58,7 @@ export async function installFromCondaForge(client, packages, folder, platform) 
     );
     if (code === 0)
       for (const path of wanted.flatMap(({ files }) => files))
-        await rename(join(environment, path), join(folder, basename(path)));
+        await rename(locate(environment, path), join(folder, basename(path)));
     else reason = stderr.trim();
     await rm(environment, { recursive: true, force: true });
     return code === 0;
@@ -70,6 +71,16 @@ export async function installFromCondaForge(client, packages, folder, platform) 
   return { missing, reason };
 }
 
+/**
+ * On Windows, helm and kubectl are below Library, but etcd is not.
+ * @param {string} environment
+ * @param {string} path in a package
+ */
+function locate(environment, path) {
+  const inLibrary = join(environment, 'Library', path);
+  return existsSync(inLibrary) ? inLibrary : join(environment, path);
+}
+
 /** @param {string} name of a program */
 export const executable = (name) => (process.platform === 'win32' ? `${name}.exe` : name);
 
@@ -78,6 +89,5 @@ export const executable = (name) => (process.platform === 'win32' ? `${name}.exe
  * @param {readonly string[]} names
  */
 export function programFiles(names) {
-  const folder = process.platform === 'win32' ? 'Library/bin' : 'bin';
-  return names.map((name) => `${folder}/${executable(name)}`);
+  return names.map((name) => `bin/${executable(name)}`);
 }

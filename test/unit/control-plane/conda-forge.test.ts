@@ -33,11 +33,11 @@ echo "$@" >> "$folder/server"
 `;
 
 describe.skipIf(process.platform === 'win32')('installing from conda-forge', () => {
-  const install = async (lacking: string) => {
+  const install = async (lacking: string, afterwards = '') => {
     const directory = await mkdtemp(join(tmpdir(), 'xerv-conda-'));
     onTestFinished(() => rm(directory, { recursive: true }));
     const path = join(directory, 'micromamba');
-    await writeFile(path, client(lacking), { mode: 0o755 });
+    await writeFile(path, client(lacking) + afterwards, { mode: 0o755 });
     const folder = join(directory, 'programs');
     await mkdir(folder);
     const packages = ['etcd', 'helm'].map((name) => ({
@@ -50,6 +50,12 @@ describe.skipIf(process.platform === 'win32')('installing from conda-forge', () 
   test('keeps the wanted files only', async () => {
     const { folder, missing } = await install('nothing');
     expect(missing).toEqual([]);
+    expect((await readdir(folder)).sort()).toEqual(['etcd', 'helm']);
+  });
+
+  test('finds a program in bin or Library/bin, as packages for Windows differ', async () => {
+    const move = 'mkdir -p "$2/Library/bin"; mv "$2/bin/helm" "$2/Library/bin"';
+    const { folder } = await install('nothing', move);
     expect((await readdir(folder)).sort()).toEqual(['etcd', 'helm']);
   });
 

@@ -112,7 +112,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   restart: {
     name: 'restart',
-    summary: 'replace the pods, so that they read changed Secrets; pipelines come back',
+    summary: 'replace the pods, so that they read changed Secrets and ConfigMaps',
     groups: ['target', 'skipping', 'apply', 'rollout', 'structured', 'screen'],
     examples: ['create-xerv-deploy restart', 'create-xerv-deploy restart --yes -o json'],
   },

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { inParallel } from '../../base/in-parallel.ts';
 import { compareNames } from '../../base/text.ts';
+import { withTimeLimit } from '../../base/time-limit.ts';
 import { parseAnswer } from '../../cluster/api/api-answer.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
@@ -40,13 +41,8 @@ export function askXerv(
   signal?: AbortSignal,
 ): Promise<XervAnswer[]> {
   // One kubectl for the proxy, and one for curl in the pod.
-  const over = AbortSignal.timeout((limitSeconds + 2 * kubectlStartSeconds()) * 1000);
-  return askXervWithoutLimit(
-    access,
-    namespace,
-    pods,
-    AbortSignal.any(signal ? [over, signal] : [over]),
-  );
+  const limit = withTimeLimit(limitSeconds + 2 * kubectlStartSeconds(), signal);
+  return askXervWithoutLimit(access, namespace, pods, limit);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { withTimeLimit } from '../../base/time-limit.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { headersUnsupported } from '../../cluster/api/transport.ts';
 import { type Pod, secret } from '../../cluster/objects/objects.ts';
@@ -63,9 +64,8 @@ export async function requestXerv(
   signal?: AbortSignal,
 ): Promise<XervReply> {
   if (requiresApiKey(request.pod.spec)) return requestProtected(access, send, request, signal);
-  const over = AbortSignal.timeout((proxySeconds + kubectlStartSeconds()) * 1000);
   const url = proxyUrl(request);
-  const proxied = await send(url, AbortSignal.any(signal ? [over, signal] : [over]));
+  const proxied = await send(url, withTimeLimit(proxySeconds + kubectlStartSeconds(), signal));
   const first = toReply(proxied);
   if (isAnswer(first)) return first;
   const { reply, ran } = await curlInPod(access, request, signal);

@@ -1,6 +1,10 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
+import { noAnswer } from '../../../../src/cluster/api/transport.ts';
+import type { RunInPod } from '../../../../src/cluster/process/run-in-pod.ts';
 import { askXerv } from '../../../../src/release/pods/ask-xerv.ts';
 import { pretendWindows } from '../../../support/platform.ts';
 import { makePod } from '../../../support/snapshots.ts';
@@ -65,4 +69,32 @@ test('on Windows, waits for a kubectl that starts slowly', async () => {
   expect(await askXerv({ api, runInPod }, 'lab', [makeServer('xerv-0')])).toMatchObject([
     { answered: true },
   ]);
+});
+
+test('keeps its time limits through a garbage collection', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage: () => void = runInNewContext('gc');
+  const fast = fakeTransport(() => ({ json: {} }));
+  const aborted: (boolean | undefined)[] = [];
+  /** Stays silent until the caller gives up. */
+  const untilAbort = async (signal: AbortSignal | undefined) => {
+    await setImmediate();
+    collectGarbage();
+    await sleep(20_000, undefined, { signal }).catch(() => {});
+    aborted.push(signal?.aborted);
+  };
+  const send: typeof fast.send = async ({ signal }) => {
+    await untilAbort(signal);
+    return noAnswer('cancelled', 'the request was cancelled');
+  };
+  const silentPod: RunInPod = async (_, signal) => {
+    await untilAbort(signal);
+    return { ran: true, exitCode: 28, stdout: '' };
+  };
+  const api = createApi({ ...fast, send }, 60_000);
+
+  await askXerv({ api, runInPod: silentPod }, 'lab', [makeServer('xerv-0')]);
+
+  // First the proxy's limit, then that of the whole question.
+  expect(aborted).toEqual([true, true]);
 });

@@ -1,0 +1,9 @@
+/**
+ * A signal that aborts after this time, or with `signal`. `AbortSignal.timeout` will not do: inside
+ * `AbortSignal.any`, Node 20 may garbage-collect it, and then it never fires.
+ */
+export function withTimeLimit(seconds: number, signal?: AbortSignal): AbortSignal {
+  const limit = new AbortController();
+  setTimeout(() => limit.abort(), seconds * 1000).unref();
+  return signal ? AbortSignal.any([limit.signal, signal]) : limit.signal;
+}

@@ -65,7 +65,7 @@ export interface Verdict {
   readonly closes?: AccessPath;
   /** The add-on that is missing, in whole or in part. The first remedy says how to get it. */
   readonly addOn?: string;
-  /** The API groups, kinds or values that it concerns, where `causes.ts` needs to know them. */
+  /** The API groups, kinds, values or objects (`Kind/name`) that it concerns, for other checks. */
   readonly [about]?: readonly string[];
 }
 

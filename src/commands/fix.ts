@@ -10,8 +10,9 @@ import type { ValuesInput } from '../plan/input/values-input.ts';
 import { comparedReleaseOf } from '../plan/values-file/edits.ts';
 import { planValuesFile } from '../plan/values-file/values-file.ts';
 import { choosePath, defaultName } from '../plan/values-file/values-path.ts';
-import { diffTrees, formatChanges } from '../values/diff.ts';
+import { type Difference, diffTrees, formatChange } from '../values/diff.ts';
 import { coalesce } from '../values/merge.ts';
+import { overlap } from '../values/path.ts';
 import { validateValues } from '../values/validate.ts';
 
 /**
@@ -45,8 +46,8 @@ export async function fixValues(
     live: draft.live && comparedReleaseOf(releases, draft.live, context.signal),
   });
   refuseProblems(exitCodes.usage, problems);
-  for (const line of formatChanges(diffTrees(draft.values, values)))
-    context.showOnStderr(`${line}${reason(line, fixes)}\n`);
+  for (const change of diffTrees(draft.values, values))
+    context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
   for (const notice of notices) context.showOnStderr(`${notice}\n`);
   if (file?.path === '-') context.printYaml(file.text);
   else if (file) {
@@ -66,9 +67,9 @@ export async function fixValues(
 }
 
 /** The checks that a printed change fixes. */
-function reason(line: string, fixes: readonly Fix[]): string {
+function reason(change: Difference, fixes: readonly Fix[]): string {
   const ids = fixes
-    .filter(({ path }) => line.includes(path.join('.')))
+    .filter(({ path }) => overlap(path, change.path))
     .map(({ finding }) => finding.check);
   return ids.length === 0 ? '' : `  (${[...new Set(ids)].join(', ')})`;
 }

@@ -20,14 +20,18 @@ export function formatRollout(
   before: Rollout | undefined,
   palette: Palette,
 ): string[] {
-  const known = new Set(before ? describeAll(before, palette).map(withoutAge) : []);
+  // Neither a pod's age nor the width of a column is news.
+  const statesOf = (rollout: Rollout) => {
+    const pods = rollout.pods.map((pod) => ({ ...pod, ageSeconds: 0 }));
+    return describeAll({ ...rollout, pods }, palette, 0);
+  };
+  const known = new Set(before && statesOf(before));
+  const isNew = statesOf(now).map((state) => !known.has(state));
   const width = Math.max(...[...now.claims, ...now.pods].map(({ name }) => name.length), 0);
-  return describeAll(now, palette, width).filter(
-    (line) => !known.has(withoutAge(line)) && !(before === undefined && line === ''),
-  );
+  return describeAll(now, palette, width).filter((_, index) => isNew[index]);
 }
 
-function describeAll(rollout: Rollout, palette: Palette, width = nameWidth(rollout)): string[] {
+function describeAll(rollout: Rollout, palette: Palette, width: number): string[] {
   return [
     ...rollout.claims.map(
       ({ name, phase, size, storageClass }) =>
@@ -35,10 +39,6 @@ function describeAll(rollout: Rollout, palette: Palette, width = nameWidth(rollo
     ),
     ...rollout.pods.map((pod) => formatPod(pod, palette, width)),
   ];
-}
-
-function nameWidth({ claims, pods }: Rollout): number {
-  return Math.max(...[...claims, ...pods].map(({ name }) => name.length), 0);
 }
 
 export const podSigns: Readonly<Record<PodState['state'], Sign>> = {
@@ -81,8 +81,4 @@ export function formatAge(seconds: number): string {
   return seconds < 48 * 3600
     ? `${Math.floor(seconds / 3600)}h`
     : `${Math.floor(seconds / 86_400)}d`;
-}
-
-function withoutAge(line: string): string {
-  return line.replace(/ {2}\d+[smhd]$/, '').replace(/ +/g, ' ');
 }

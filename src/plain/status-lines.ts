@@ -29,10 +29,8 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
   // The headline may be the problem itself; that nothing is installed is no error.
-  const isAlreadyShown = ({ message, next }: Problem) =>
-    status.health === 'absent'
-      ? status.summary.startsWith(message)
-      : !next && message === status.summary;
+  const isAlreadyShown = (one: Problem) =>
+    status.health === 'absent' ? one === problems[0] : !one.next && one.message === status.summary;
   const advice = problems
     .filter(isAlreadyShown)
     .flatMap(({ why = '', next = '' }) => [why, next].filter((text) => text !== ''));

@@ -60,7 +60,7 @@ export function breakCommands(text: string, columns: number, shell: Shell): stri
     if (calls.length === 0) return line;
     const command = printCommand(calls, shell, columns);
     const whole = before + command + printCommands(rest, shell);
-    if (whole.length <= columns && !command.includes('\n')) return whole;
+    if (widthOf(whole) <= columns && !command.includes('\n')) return whole;
     return [before.trimEnd(), command, breakCommands(rest.trim(), columns, shell)].filter(Boolean);
   });
   return rows.join('\n');
@@ -90,7 +90,7 @@ function unitsOf(text: string, shell: Shell): string[] {
 function hangs(line: string, lead: string, columns: number): number {
   const text = withoutColours(line).trimStart();
   const [label = ''] = /^(?:\d+\. |\S+(?: \S+)? {2,})/.exec(text) ?? [];
-  if (label !== '' && label.length < columns / 3) return label.length;
+  if (label !== '' && widthOf(label) < columns / 3) return widthOf(label);
   return beginsWithSign(text) || lead === '' ? 2 : 0;
 }
 

@@ -3,6 +3,9 @@ import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { AtRiskPipelines, Preview } from './preview.ts';
 import type { Target } from './target.ts';
 
+/** A symbol, so that it stays out of JSON. */
+export const isOutdated = Symbol('isOutdated');
+
 export interface PodState {
   readonly name: string;
   readonly state: 'ready' | 'starting' | 'pending' | 'failing' | 'terminating';
@@ -11,6 +14,8 @@ export interface PodState {
   readonly node?: string;
   readonly restarts: number;
   readonly ageSeconds: number;
+  /** Set if it runs an earlier revision, and is not stopping yet. */
+  readonly [isOutdated]?: true;
 }
 
 export interface ClaimState {

@@ -30,14 +30,14 @@ export function Rollout({
         </Box>
       )}
       <Lines
-        lines={pods.map(({ name, state, reason, node = '', restarts }) => ({
-          sign: podSigns[state],
+        lines={pods.map((pod) => ({
+          sign: podSigns[pod.state],
           text: [
-            name.padEnd(width),
-            state.padEnd(11),
-            node,
-            describeReason({ state, reason }),
-            restarts > 0 && countRestarts(restarts),
+            pod.name.padEnd(width),
+            pod.state.padEnd(11),
+            pod.node,
+            describeReason(pod),
+            pod.restarts > 0 && countRestarts(pod.restarts),
           ]
             .filter(Boolean)
             .join('  '),

@@ -42,10 +42,10 @@ function addedOrRemoved(kind: 'added' | 'removed', path: Path, node: TreeNode): 
 
 /** Changes as lines, such as `~ replicaCount: 3 -> 5`, with secrets masked. */
 export function formatChanges(changes: readonly Difference[]): string[] {
-  return changes.map(describeChange);
+  return changes.map(formatChange);
 }
 
-function describeChange(change: Difference): string {
+export function formatChange(change: Difference): string {
   const name = printPath(change.path);
   switch (change.kind) {
     case 'added':

@@ -46,14 +46,15 @@ export async function adviseUrlSecret(
     return { next: `${another} (such as ${example}). ${how}\n${text}\n${use}` };
   }
 
-  const host = await findHost(api, target, server, metadata.labels[instanceLabel]);
+  const knownHost = await findHost(api, target, server, metadata.labels[instanceLabel]);
+  const host = knownHost ?? `HOST:${defaultPort(server)}`;
   // Not an argument of kubectlCommand, which would take the template for a password.
   const template = `redis://:{{index .data "${password}" | base64decode | urlquery}}@${host}`;
   const get = mapCalls(kubectlCommand(target, 'get', 'secret', source), (call) => ({
     ...call,
     args: [...call.args, '-o', `go-template=${template}`],
   }));
-  const where = host.startsWith('HOST') ? `, with the address of your ${product} for HOST` : '';
+  const where = knownHost ? '' : `, with the address of your ${product} for HOST`;
   const isUrl = read(key).includes('://');
   return {
     ...(!isUrl && {
@@ -69,10 +70,10 @@ async function findHost(
   { namespace }: CommandTarget,
   server: ServerName,
   instance: string | undefined,
-): Promise<string> {
+): Promise<string | undefined> {
   const query = instance ? labelQuery({ [instanceLabel]: instance }) : '';
   const services = await api.list(`${paths.services(namespace)}${query}`, service);
   const found = services.ok ? services.value.flatMap(toKnownService) : [];
   const [only, ...others] = found.filter(({ kind }) => kind === server);
-  return only && others.length === 0 ? `${only.name}:${only.port}` : `HOST:${defaultPort(server)}`;
+  return only && others.length === 0 ? `${only.name}:${only.port}` : undefined;
 }

@@ -11,7 +11,7 @@ import { immutableFieldCheck } from '../release/immutable-fields.ts';
 import { foreignObjectCheck } from '../release/ownership.ts';
 import { runCheck } from '../run.ts';
 import { objectShortages, type Quota, shortageText } from '../shared/quotas.ts';
-import type { Check, Verdict } from '../types.ts';
+import { about, type Check, type Verdict } from '../types.ts';
 import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
 import { namespaceCheck } from './namespace.ts';
 import { permissionCheck } from './permissions.ts';
@@ -41,7 +41,7 @@ const checksForReason: Readonly<Record<string, readonly Check[]>> = {
   'namespace-missing': [namespaceCheck],
   'namespace-terminating': [namespaceCheck],
 };
-/** Their problems name each object that they concern; the others concern all. */
+/** Their results are about one object each; the others concern all. */
 const aboutObjects: ReadonlySet<Check> = new Set([immutableFieldCheck, foreignObjectCheck]);
 
 /** The API server's own answers to the rendered objects. */
@@ -88,11 +88,10 @@ async function checkDryRun(
   const { target } = input;
   const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {
     if (reportedElsewhere.has(reason)) return true;
-    const name = object.replace('/', ' ');
     const found = (checksForReason[reason] ?? []).map(async (check) =>
       (await runCheck(check, input, cluster)).some(
-        ({ status, message }) =>
-          status === 'fail' && (!aboutObjects.has(check) || message.includes(name)),
+        ({ status, [about]: objects }) =>
+          status === 'fail' && (!aboutObjects.has(check) || objects?.includes(object)),
       ),
     );
     return (await Promise.all(found)).includes(true);

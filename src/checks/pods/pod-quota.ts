@@ -74,9 +74,7 @@ async function checkPodQuota(
   const unclear = quotas.filter((quota) =>
     workloads.some((one) => countsPods(quota, one) === undefined),
   );
-  const overhead = workloads.filter(({ pod }) =>
-    pod.otherRules.some((rule) => rule.startsWith('runtimeClassName')),
-  );
+  const overhead = workloads.filter(({ pod }) => pod.runtimeClassName);
   if (overhead.length > 0)
     return unknown(
       'The quota has room for the containers, but a RuntimeClass may add to what the pods request.',

@@ -20,7 +20,7 @@ import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { storageClassPath } from '../storage/claims.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
+import { about, type Check, type Remedy, type Verdict } from '../types.ts';
 import { orPass, report, unanswered } from '../verdicts.ts';
 
 /**
@@ -53,9 +53,10 @@ async function findProblems(input: CheckInput, api: ReadApi, cluster: Cluster): 
   const failures = compared
     .flatMap(({ differences }) => differences)
     .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
-    .map(async (difference) =>
-      report('fail', toProblem(difference, target), await fix(difference, input, cluster)),
-    );
+    .map(async (difference) => ({
+      ...report('fail', toProblem(difference, target), await fix(difference, input, cluster)),
+      [about]: [`${difference.kind}/${difference.name}`],
+    }));
   const answers = compared.map(({ live }) => live);
   return [...(await Promise.all(failures)), ...unanswered('the live workload and PVCs', answers)];
 }
@@ -65,22 +66,21 @@ function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
 }
 
 function toProblem(difference: ImmutableDifference, target: CommandTarget): Problem {
-  const { object, field, live, wanted } = difference;
+  const { kind, name, field, live, wanted } = difference;
   return {
-    message: `${object}: ${field} cannot be changed from ${live} to ${wanted}.`,
+    message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
     why: 'This field of an existing object is immutable.',
     next: remedy(difference, target),
   };
 }
 
 function remedy(difference: ImmutableDifference, target: CommandTarget): string {
-  const { object, field, live } = difference;
-  const name = object.split(' ')[1] ?? '';
-  if (object.startsWith('PersistentVolumeClaim'))
+  const { kind, name, field, live } = difference;
+  if (kind === 'PersistentVolumeClaim')
     return 'Set it back to the live value. Smaller or different volumes need a new PVC and a copy of the data.';
   const back = `Set the value back to ${live}`;
   if (field.endsWith('.storage')) return `${back}: volumes cannot shrink.`;
-  if (!object.startsWith('StatefulSet'))
+  if (kind !== 'StatefulSet')
     return `${back}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;
   const orphan = kubectlCommand(target, 'delete', 'statefulset', name, '--cascade=orphan');
   return `${back}. Or replace the StatefulSet while its pods and PVCs stay, then run this again: ${orphan}`;

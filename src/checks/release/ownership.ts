@@ -9,7 +9,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Cluster, unwrap } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
-import type { Check, Verdict } from '../types.ts';
+import { about, type Check, type Verdict } from '../types.ts';
 import { orPass, pass, report, unanswered } from '../verdicts.ts';
 
 /** An object that helm would create, but that exists and does not belong to this release. */
@@ -64,7 +64,7 @@ function isOwn({ labels, annotations }: Metadata, { release, namespace }: Comman
  * Reports objects that belong to someone else. A tool that keeps objects would undo whatever is done to
  * them here, so it gets one problem for all of them, and no command that changes them.
  */
-function ownershipProblems(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
+function ownershipFailures(foreign: readonly ForeignObject[], target: CommandTarget): Verdict[] {
   const refused = foreign.filter(({ existing }) => !mayTakeOver(existing, target));
   const owners = new Map(
     refused.flatMap(({ existing }) => {
@@ -74,24 +74,25 @@ function ownershipProblems(foreign: readonly ForeignObject[], target: CommandTar
   );
   const keptBy = ({ existing }: ForeignObject) => ownerOf(existing)?.name;
   return [
-    ...[...owners.values()].map((owner) =>
-      describeKept(
-        owner,
-        refused.filter((one) => keptBy(one) === owner.name),
-        target,
-      ),
-    ),
+    ...[...owners.values()].map((owner) => {
+      const kept = refused.filter((one) => keptBy(one) === owner.name);
+      return report('fail', describeKept(owner, kept, target));
+    }),
     ...refused
       .filter((one) => keptBy(one) === undefined)
-      .map((one) => describeForeign(one, target)),
+      .map((one) => ({
+        ...report('fail', describeForeign(one, target)),
+        [about]: [keyOf(one.object)],
+      })),
   ];
 }
 
 function describeKept(
-  { name, release }: Owner,
+  owner: Owner,
   objects: readonly ForeignObject[],
   target: CommandTarget,
 ): Problem {
+  const { name, gitTool, release } = owner;
   const list = objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
   const labels = Object.entries(identityLabels(target.release, undefined));
   const isXerv = objects.some(({ existing }) =>
@@ -104,11 +105,11 @@ function describeKept(
       : `${name} manages objects in ${place} that this release needs.`,
     why: `These belong to it: ${list.join(', ')}. It would recreate them, or undo what helm does to them.`,
     next: [
-      ...(isXerv ? [`Change XERV ${whereToEdit(name)}.`] : []),
+      ...(isXerv ? [`Change XERV ${whereToEdit(owner)}.`] : []),
       'Or install alongside it, under another name or in another namespace.',
       ...(isXerv && release
         ? [
-            `To move it to helm, make sure that ${name} manages nothing but XERV. Remove it from ${name.replace(/ \(.*/, '')} without its objects. Then remove the labels and annotations that name ${name.replace(/ \(.*/, '')}, and install again:`,
+            `To move it to helm, make sure that ${name} manages nothing but XERV. Remove it from ${gitTool} without its objects. Then remove the labels and annotations that name ${gitTool}, and install again:`,
             onCluster(target, release),
           ]
         : []),
@@ -185,7 +186,7 @@ export const foreignObjectCheck: Check = {
     const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
       findForeignObjects(input, api),
     );
-    const found = ownershipProblems(foreign, input.target).map((one) => report('fail', one));
+    const found = ownershipFailures(foreign, input.target);
     return orPass([...found, ...unseen], 'No object of the same name has another owner.');
   },
 };

@@ -49,7 +49,7 @@ async function describeDeadApi(
   const read = await api.get(paths.apiService(name), apiService, signal);
   const { metadata, spec, status } = read.ok ? read.value : {};
   const service = spec?.service && `Service ${spec.service.namespace}/${spec.service.name}`;
-  const owner = metadata && ownerOf(metadata)?.name;
+  const owner = metadata && ownerOf(metadata);
   const available = status?.conditions.find(({ type }) => type === 'Available');
   const reason = available?.message;
   // An add-on that is only down would stay broken without its APIService.
@@ -63,7 +63,7 @@ async function describeDeadApi(
     next: [
       `Restore ${service ?? 'the add-on that serves it'}.`,
       owner
-        ? `Or, if it was removed for good, remove the APIService ${whereToEdit(owner)}: ${owner} keeps it.`
+        ? `Or, if it was removed for good, remove the APIService ${whereToEdit(owner)}: ${owner.name} keeps it.`
         : `Or, if it was removed for good, remove its registration as a cluster admin${ending}`,
     ].join(' '),
   };

@@ -6,7 +6,8 @@ import { claimNames } from './stateful-set-claims.ts';
 
 /** An immutable field that differs between the live object and the manifest. */
 export interface ImmutableDifference {
-  readonly object: string;
+  readonly kind: WorkloadKind | 'PersistentVolumeClaim';
+  readonly name: string;
   readonly field: string;
   readonly live: string;
   readonly wanted: string;
@@ -18,8 +19,8 @@ export interface ImmutableDifference {
  * Whether we can change this field by replacing the StatefulSet while its pods and PVCs stay. For a
  * larger size, we grow the PVCs; after a rollback, they stay larger than the template.
  */
-export function isReplaceable({ object, field }: ImmutableDifference): boolean {
-  if (!object.startsWith('StatefulSet ')) return false;
+export function isReplaceable({ kind, field }: ImmutableDifference): boolean {
+  if (kind !== 'StatefulSet') return false;
   if (field === 'spec.podManagementPolicy') return true;
   return field.endsWith(sizeField);
 }
@@ -37,11 +38,11 @@ export function workloadDifferences(
   live: Workload,
   wanted: Workload,
 ): ImmutableDifference[] {
-  const object = `${kind} ${wanted.metadata.name}`;
+  const object = { kind, name: wanted.metadata.name };
   const compare = (field: string, one: unknown, other: unknown): ImmutableDifference[] =>
     isDeepStrictEqual(one, other)
       ? []
-      : [{ object, field, live: describe(one), wanted: describe(other) }];
+      : [{ ...object, field, live: describe(one), wanted: describe(other) }];
   const selector = compare(
     'spec.selector.matchLabels',
     { ...live.spec.selector?.matchLabels },
@@ -61,7 +62,7 @@ export function workloadDifferences(
 }
 
 function templateDifferences(
-  object: string,
+  object: Pick<ImmutableDifference, 'kind' | 'name'>,
   live: Workload,
   wanted: Workload,
 ): ImmutableDifference[] {
@@ -74,7 +75,12 @@ function templateDifferences(
     const field = `spec.volumeClaimTemplates[${name}]`;
     if (!one || !other)
       return [
-        { object, field, live: one ? 'present' : 'absent', wanted: other ? 'present' : 'absent' },
+        {
+          ...object,
+          field,
+          live: one ? 'present' : 'absent',
+          wanted: other ? 'present' : 'absent',
+        },
       ];
     return templateFields.flatMap(({ path, read, isSame }) => {
       const value = read(one);
@@ -82,7 +88,7 @@ function templateDifferences(
       if (isSame?.(value, next) ?? isDeepStrictEqual(value, next)) return [];
       return [
         {
-          object,
+          ...object,
           field: `${field}.${path}`,
           live: describe(value),
           wanted: describe(next),
@@ -118,11 +124,11 @@ export function claimDifferences(
   live: PersistentVolumeClaim,
   wanted: PersistentVolumeClaim,
 ): ImmutableDifference[] {
-  const object = `PersistentVolumeClaim ${wanted.metadata.name}`;
+  const object = { kind: 'PersistentVolumeClaim', name: wanted.metadata.name } as const;
   const [size, next] = [live, wanted].map(({ spec }) => spec.resources.requests.storage ?? 0);
   const shrinks = parseQuantity(next ?? 0) < parseQuantity(size ?? 0);
   const difference = (field: string, one: unknown, other: unknown) => [
-    { object, field, live: describe(one), wanted: describe(other) },
+    { ...object, field, live: describe(one), wanted: describe(other) },
   ];
   const className = wanted.spec.storageClassName ?? undefined;
   const modes = [...wanted.spec.accessModes].sort();

@@ -5,6 +5,8 @@ import type { Workload } from './objects.ts';
 export interface Owner {
   /** Such as `Flux (HelmRelease flows/xerv)`. */
   readonly name: string;
+  /** Such as `Flux`, if it keeps objects as a Git repository has them. */
+  readonly gitTool?: string;
   /** The command that pauses the tool, if it has one. */
   readonly pause?: Command;
   /** The commands that remove the tool's own object, and keep what it manages. */
@@ -26,14 +28,14 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
     const name = application.replace('_', '/');
     return {
       name: `Argo CD (Application ${name})`,
+      gitTool: 'Argo CD',
       pause: cmd`argocd app set ${name} --sync-policy none`,
       release: cmd`argocd app delete ${name} --cascade=false`,
     };
   },
   ({ managedFields }) => {
     const managers = (managedFields ?? []).map(({ manager }) => manager ?? '');
-    const known = managerNames.find(([pattern]) => managers.some((one) => pattern.test(one)));
-    return known && { name: known[1] };
+    return byManager.find(([pattern]) => managers.some((one) => pattern.test(one)))?.[1];
   },
   ({ ownerReferences }) => {
     const [owner] = ownerReferences;
@@ -42,12 +44,12 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
 ];
 
 /** Tools that only leave a field manager name. */
-const managerNames: readonly (readonly [RegExp, string])[] = [
-  [/^argocd/, 'Argo CD'],
-  [/^(?:helm|kustomize)-controller$/, 'Flux'],
-  [/^terraform/i, 'Terraform'],
-  [/^pulumi/, 'Pulumi'],
-  [/^fleet/, 'Rancher Fleet'],
+const byManager: readonly (readonly [RegExp, Owner])[] = [
+  [/^argocd/, { name: 'Argo CD', gitTool: 'Argo CD' }],
+  [/^(?:helm|kustomize)-controller$/, { name: 'Flux', gitTool: 'Flux' }],
+  [/^terraform/i, { name: 'Terraform' }],
+  [/^pulumi/, { name: 'Pulumi' }],
+  [/^fleet/, { name: 'Rancher Fleet', gitTool: 'Rancher Fleet' }],
 ];
 
 function fluxOwner(
@@ -61,6 +63,7 @@ function fluxOwner(
   const object = [kind.toLowerCase(), name, '-n', namespace];
   return {
     name: `Flux (${kind} ${namespace}/${name})`,
+    gitTool: 'Flux',
     pause: cmd`flux suspend ${object}`,
     // Flux leaves the objects of a suspended resource in the cluster when that resource is deleted.
     // A Kustomization often keeps the whole cluster.
@@ -79,17 +82,15 @@ export function ownerOf(marks: Marks): Owner | undefined {
   return undefined;
 }
 
-const usesGit = (name: string) => /^(?:Argo CD|Flux|Rancher Fleet)/.test(name);
-
 /** Where people change what a tool manages. */
-export const whereToEdit = (name: string): string =>
-  usesGit(name) ? 'in its Git repository' : 'there';
+export const whereToEdit = ({ gitTool }: Owner): string =>
+  gitTool ? 'in its Git repository' : 'there';
 
 /**
  * The tool that keeps an object as its Git repository has it. It would restore the object, so nobody
  * should be told to change or delete that with kubectl.
  */
 export function gitOwnerOf(marks: Marks): string | undefined {
-  const name = ownerOf(marks)?.name;
-  return name && usesGit(name) ? name : undefined;
+  const owner = ownerOf(marks);
+  return owner?.gitTool && owner.name;
 }

@@ -45,10 +45,11 @@ export async function findOwner(
 
 /** Explains how the owner affects a change made here. */
 export function describeOwner(
-  { name, pause }: Owner,
+  owner: Owner,
   release: string,
 ): { readonly message: string; readonly next: string } {
-  const change = `Make the change ${whereToEdit(name)}`;
+  const { name, pause } = owner;
+  const change = `Make the change ${whereToEdit(owner)}`;
   return {
     message: `${name} manages release ${release}, and may revert changes made here.`,
     next: pause

@@ -59,6 +59,7 @@ export interface PodSpec {
   readonly tolerations: readonly Toleration[];
   readonly antiAffinity: readonly PodTerm[];
   readonly priorityClassName: string;
+  readonly runtimeClassName: string;
   /** Required rules that `placePods` does not simulate. */
   readonly otherRules: readonly string[];
 }
@@ -149,6 +150,7 @@ function readPodSpec(spec: RawPodSpec): PodSpec {
     tolerations: spec.tolerations,
     antiAffinity: affinity?.podAntiAffinity?.[required] ?? [],
     priorityClassName: spec.priorityClassName,
+    runtimeClassName: spec.runtimeClassName ?? '',
     otherRules: otherRulesOf(spec),
   };
 }

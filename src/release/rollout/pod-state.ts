@@ -1,6 +1,6 @@
 import { counted } from '../../base/text.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
-import type { PodState } from '../events.ts';
+import { isOutdated, type PodState } from '../events.ts';
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
 
@@ -19,7 +19,9 @@ export function describePod(pod: Pod, current: boolean, now: number): PodState {
   return {
     name: metadata.name,
     state,
-    reason: current || state === 'terminating' ? reason : `${reason} ${outdatedMark}`,
+    ...(current || state === 'terminating'
+      ? { reason }
+      : { reason: `${reason} ${outdatedMark}`, [isOutdated]: true }),
     ...(spec.nodeName ? { node: spec.nodeName } : {}),
     restarts: restartsOf(pod),
     ageSeconds: secondsSince(metadata.creationTimestamp, now),
@@ -27,9 +29,9 @@ export function describePod(pod: Pod, current: boolean, now: number): PodState {
 }
 
 /** The reason without what the state says already: nothing, or "(earlier revision)", if it is ready. */
-export function describeReason({ state, reason }: Pick<PodState, 'state' | 'reason'>): string {
-  if (state !== 'ready') return reason;
-  return reason.endsWith(outdatedMark) ? outdatedMark : '';
+export function describeReason(pod: PodState): string {
+  if (pod.state !== 'ready') return pod.reason;
+  return pod[isOutdated] ? outdatedMark : '';
 }
 
 function judgePod(pod: Pod): Pick<PodState, 'state' | 'reason'> {

@@ -72,9 +72,10 @@ export function noticesOf({ edits, status, keptData }: ReleaseOverview): readonl
 }
 
 /** Causes come before the summary: a small screen has rows for only a few. */
-function faultsOf({ health, summary, diagnoses, problems }: ReleaseStatus): readonly Line[] {
-  const isAlreadyShown =
-    health === 'healthy' || problems.some(({ message }) => summary.includes(message));
+function faultsOf(status: ReleaseStatus): readonly Line[] {
+  const { health, release, summary, diagnoses, problems } = status;
+  // Without a release, the summary repeats the first problem.
+  const isAlreadyShown = health === 'healthy' || !release;
   return [
     ...diagnoses.flatMap(({ message, evidence }): Line[] => {
       const error = errorLineOf(evidence);

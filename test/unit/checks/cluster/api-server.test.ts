@@ -45,6 +45,18 @@ test('XV-102 skips what another check reports', async () => {
   ]);
 });
 
+test('XV-102 leaves a foreign object to XV-902, but not one whose name only starts alike', async () => {
+  const metadata = { name: 'xerv-headless', labels: {}, annotations: {} };
+  const said = await runCheck('XV-102', {
+    objects: [{ apiVersion: 'v1', kind: 'Service', metadata }],
+    answers: { '/services/xerv-headless': { metadata } },
+    facts: {
+      dryRun: ['Service/xerv', 'Service/xerv-headless'].map((one) => refused(one, 'conflict')),
+    },
+  });
+  expect(said).toMatchObject([{ status: 'fail', evidence: ['Service/xerv is refused'] }]);
+});
+
 test('XV-102 leaves refused pods to other checks', async () => {
   const dryRun = [refused('Pod/xerv-*', 'pod-security')];
   expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([{ status: 'pass' }]);

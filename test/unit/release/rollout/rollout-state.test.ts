@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { describeReason } from '../../../../src/release/rollout/pod-state.ts';
 import { countPods, rolloutState } from '../../../../src/release/rollout/rollout-state.ts';
 import {
   makeClaim,
@@ -92,6 +93,7 @@ describe('a StatefulSet', () => {
 
     expect(count).toBe(1);
     expect(shown[1]).toMatchObject({ state: 'ready', reason: 'ready (earlier revision)' });
+    expect(shown.map(describeReason)).toEqual(['', '(earlier revision)']);
   });
 });
 

@@ -1,7 +1,7 @@
-import { execa, type Result } from 'execa';
+import { execa, type Result, type Subprocess } from 'execa';
 import type { DebugLog } from '../debug-log.ts';
 import type { Exec, ExecOptions, ExecResult } from '../types.ts';
-import { endGroup, killAsTreeOnWindows, ownProcess } from './process-group.ts';
+import { endGroup, endTreeOnWindows, hasExited, ownProcess } from './process-group.ts';
 
 const defaultMaxOutput = 64 * 1024 * 1024;
 const defaultKillAfterMilliseconds = 10_000;
@@ -15,41 +15,40 @@ const defaultKillAfterMilliseconds = 10_000;
  * @returns a function that never rejects, even if the program cannot start
  */
 export function createExec(debug?: DebugLog): Exec {
-  const running = new Set<Child>();
-  const endAll = (): void => {
-    for (const child of running) child.kill();
-  };
   return async (file, args, options) => {
     if (options.signal?.aborted) return notStarted;
     const logEnd = debug?.start([file, ...args]);
-    const child = start(file, args, options);
-    killAsTreeOnWindows(child);
+    const cancel = new AbortController();
+    const child = start(file, args, options, cancel.signal);
     options.output?.once('close', () => child.stdout?.destroy());
     if (options.output) child.stdout?.pipe(options.output, { end: false });
-    if (running.size === 0) process.once('exit', endAll);
-    running.add(child);
-    const stopWatching = endGroupOnTimeout(child, options);
+    const forget = endOnExit(child);
+    const stopWatching = endOnAbortOrTimeout(child, options, cancel);
     try {
       const [result] = await Promise.all([child, passLines(child, options.onStderrLine)]);
-      logEnd?.(describeEnd(result));
-      return toExecResult(result, child.pid !== undefined);
+      const timedOut = result.isCanceled && cancel.signal.reason === timeLimit;
+      logEnd?.(timedOut ? 'timeout' : describeEnd(result));
+      return toExecResult(result, child.pid !== undefined, timedOut);
     } finally {
       stopWatching();
-      running.delete(child);
-      if (running.size === 0) process.removeListener('exit', endAll);
+      forget();
     }
   };
 }
 
 type Child = ReturnType<typeof start>;
 
-function start(file: string, args: readonly string[], options: ExecOptions) {
+function start(
+  file: string,
+  args: readonly string[],
+  options: ExecOptions,
+  cancelSignal: AbortSignal,
+) {
   return execa(file, args, {
     ...ownProcess,
     env: options.env,
     input: options.input ?? '',
-    ...(options.signal && { cancelSignal: options.signal }),
-    timeout: options.timeoutMilliseconds ?? 0,
+    cancelSignal,
     buffer: { stdout: !options.output },
     forceKillAfterDelay: options.killAfterMilliseconds ?? defaultKillAfterMilliseconds,
     maxBuffer: options.maxOutputBytes ?? defaultMaxOutput,
@@ -57,21 +56,51 @@ function start(file: string, args: readonly string[], options: ExecOptions) {
   });
 }
 
+/** Tells the time limit from the caller's abort. */
+const timeLimit = 'time limit';
+
 /**
  * execa kills only the child itself. A process that the child leaves behind, such as a credential
- * plugin, could hold the output open forever. This ends the whole group on abort and timeout.
+ * plugin, could hold the output open forever. This ends them all on abort and timeout. The timer is
+ * ours, because execa's would kill the child before Windows can find its tree.
  */
-function endGroupOnTimeout(child: Child, { signal, timeoutMilliseconds }: ExecOptions): () => void {
-  const end = (): void => {
-    if (child.exitCode !== null || child.signalCode !== null) endGroup(child.pid);
+function endOnAbortOrTimeout(
+  child: Child,
+  { signal, timeoutMilliseconds }: ExecOptions,
+  cancel: AbortController,
+): () => void {
+  const end = (reason?: typeof timeLimit): void => {
+    endTreeOnWindows(child);
+    cancel.abort(reason);
+    if (hasExited(child)) endGroup(child.pid);
   };
-  child.once('exit', () => child.killed && end());
-  const timer = timeoutMilliseconds ? setTimeout(end, timeoutMilliseconds) : undefined;
-  signal?.addEventListener('abort', end, { once: true });
+  child.once('exit', () => child.killed && endGroup(child.pid));
+  const timer = timeoutMilliseconds ? setTimeout(end, timeoutMilliseconds, timeLimit) : undefined;
+  const onAbort = (): void => end();
+  signal?.addEventListener('abort', onAbort, { once: true });
   return () => {
     clearTimeout(timer);
-    signal?.removeEventListener('abort', end);
+    signal?.removeEventListener('abort', onAbort);
   };
+}
+
+const running = new Set<Subprocess>();
+
+/** Ends the child if we exit first, unless the returned function was called. All share one listener. */
+function endOnExit(child: Subprocess): () => void {
+  if (running.size === 0) process.once('exit', endAll);
+  running.add(child);
+  return () => {
+    running.delete(child);
+    if (running.size === 0) process.removeListener('exit', endAll);
+  };
+}
+
+function endAll(): void {
+  for (const child of running) {
+    endTreeOnWindows(child);
+    child.kill();
+  }
 }
 
 async function passLines(child: Child, onLine: ExecOptions['onStderrLine']): Promise<void> {
@@ -87,15 +116,15 @@ const notStarted: ExecResult = {
   cancelled: true,
 };
 
-function toExecResult(result: Awaited<Child>, isStarted: boolean): ExecResult {
+function toExecResult(result: Awaited<Child>, isStarted: boolean, timedOut: boolean): ExecResult {
   const { code = 'UNKNOWN', originalMessage: message = 'unknown error' } = result;
   return {
     // Truncated output must not count as success.
     exitCode: result.isMaxBuffer ? undefined : result.exitCode,
     stdout: result.stdout ?? '',
     stderr: result.stderr,
-    timedOut: result.timedOut,
-    cancelled: result.isCanceled,
+    timedOut,
+    cancelled: result.isCanceled && !timedOut,
     ...(!isStarted && { startFailure: { code, message } }),
     ...(result.isMaxBuffer && { outputTooLong: true }),
   };
@@ -103,10 +132,9 @@ function toExecResult(result: Awaited<Child>, isStarted: boolean): ExecResult {
 
 /** How a child ended, for the debug log. */
 function describeEnd(
-  end: Pick<Result, 'isCanceled' | 'timedOut' | 'isMaxBuffer' | 'exitCode' | 'signal' | 'code'>,
+  end: Pick<Result, 'isCanceled' | 'isMaxBuffer' | 'exitCode' | 'signal' | 'code'>,
 ): string {
   if (end.isCanceled) return 'cancelled';
-  if (end.timedOut) return 'timeout';
   if (end.isMaxBuffer) return 'too much output';
   if (end.exitCode !== undefined) return `exit ${end.exitCode}`;
   return end.signal ? `killed by ${end.signal}` : `not started: ${end.code}`;
@@ -140,10 +168,11 @@ export async function streamLines(
   { env, debug, signal, onLine, onStderr }: StreamOptions,
 ): Promise<boolean> {
   if (signal.aborted) return false;
+  const cancel = new AbortController();
   const options = {
     ...ownProcess,
     env,
-    cancelSignal: signal,
+    cancelSignal: cancel.signal,
     killSignal: 'SIGKILL',
     buffer: false,
   } as const;
@@ -152,7 +181,16 @@ export async function streamLines(
     process.platform === 'win32'
       ? execa(file, args, options)
       : execa('/bin/sh', ['-c', endWithParent, 'xerv-kubectl', file, ...args], options);
-  killAsTreeOnWindows(child);
+  const end = (): void => {
+    endTreeOnWindows(child);
+    cancel.abort();
+  };
+  signal.addEventListener('abort', end, { once: true });
+  const forget = endOnExit(child);
+  void child.finally(() => {
+    signal.removeEventListener('abort', end);
+    forget();
+  });
   child.stderr.setEncoding('utf8').on('data', onStderr);
   if (child.pid !== undefined) for await (const line of child) await onLine(line);
   const result = await child;

@@ -26,29 +26,25 @@ export function endGroup(pid: number | undefined, signal: NodeJS.Signals = 'SIGT
   }
 }
 
-type Killable = Pick<ChildProcess, 'pid' | 'exitCode' | 'signalCode' | 'stdout' | 'stderr'> & {
-  kill(): boolean;
-};
+type Child = Pick<ChildProcess, 'pid' | 'exitCode' | 'signalCode' | 'stdout' | 'stderr'>;
 
 /**
- * Windows has no process groups, and Node's job object lets grandchildren go. There, this makes `kill`
- * end the child's whole tree, such as a credential plugin that waits for a login. execa calls `kill` on
- * an abort, at the time limit and when we exit.
+ * Windows has no process groups, and Node's job object lets grandchildren go. There, this ends the
+ * child's whole tree, such as a credential plugin that waits for a login. Call it before the child is
+ * killed: taskkill finds the children through their living parent.
  */
-export function killAsTreeOnWindows(child: Killable): void {
+export function endTreeOnWindows(child: Child): void {
   if (process.platform !== 'win32') return;
-  const kill = child.kill.bind(child);
-  child.kill = () => {
-    // First, and synchronously: taskkill finds the children through their living parent.
-    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
-      const taskkill = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'taskkill.exe');
-      const options = { stdio: 'ignore', windowsHide: true, timeout: 10_000 } as const;
-      spawnSync(taskkill, ['/T', '/F', '/PID', String(child.pid)], options);
-    }
-    const isKilled = kill();
-    // A process that escaped would hold the pipes open.
-    child.stdout?.destroy();
-    child.stderr?.destroy();
-    return isKilled;
-  };
+  if (child.pid !== undefined && !hasExited(child)) {
+    const taskkill = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'taskkill.exe');
+    const options = { stdio: 'ignore', windowsHide: true, timeout: 10_000 } as const;
+    // Synchronous, because it also runs while we exit.
+    spawnSync(taskkill, ['/T', '/F', '/PID', String(child.pid)], options);
+  }
+  // A process that escaped would hold the pipes open.
+  child.stdout?.destroy();
+  child.stderr?.destroy();
 }
+
+export const hasExited = (child: Child): boolean =>
+  child.exitCode !== null || child.signalCode !== null;

@@ -155,7 +155,8 @@ describe.skipIf(process.platform === 'win32')('as on Windows', () => {
     root = await mkdtemp(join(tmpdir(), 'exec-test-'));
     await mkdir(join(root, 'System32'));
     // It ends nothing, so the grandchild keeps the pipes open. It finds children only by a living parent.
-    const taskkill = `#!/bin/sh\nkill -0 "$4" && echo "$1 $2 $3" >> '${root}/calls'\n`;
+    const isAlive = 'ps -o stat= -p "$4" | grep -qv Z';
+    const taskkill = `#!/bin/sh\n${isAlive} && echo "$1 $2 $3" >> '${root}/calls'\n`;
     await writeFile(join(root, 'System32/taskkill.exe'), taskkill, { mode: 0o755 });
     vi.stubEnv('SystemRoot', root);
     return async () => {
@@ -178,6 +179,16 @@ describe.skipIf(process.platform === 'win32')('as on Windows', () => {
       'the abort of a stream',
       (signal, onLine) =>
         streamLines('/bin/sh', ['-c', script], { ...base, signal, onLine, onStderr: () => {} }),
+    ],
+    [
+      'our own exit',
+      (signal, onStderrLine) => {
+        const others = process.listeners('exit');
+        const running = shell(script, { onStderrLine });
+        const ours = process.listeners('exit').find((listener) => !others.includes(listener));
+        signal.addEventListener('abort', () => ours?.(0));
+        return running;
+      },
     ],
   ])('%s ends the process tree, and does not wait for its pipes', async (_, run) => {
     pretendWindows();

@@ -38,7 +38,7 @@ export function commandLinePage(): string {
     '',
     'Paste a printed command as it is: it names your cluster, and starts this program as you did. Commands work in',
     'bash, zsh and fish 3.4 or newer. In PowerShell, and on Windows outside Git Bash, they are written for PowerShell.',
-    'On Windows they stay on one line, except where a screen of the wizard is too narrow.',
+    'On Windows they stay on one line. If one is too long for the wizard, widen the window or add `--plain`.',
     'JSON, JUnit and files always have commands for a POSIX shell.',
     '',
     '## A values file of another release',

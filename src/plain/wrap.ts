@@ -1,6 +1,6 @@
 import { widthOf, withoutColours } from '../base/printable.ts';
 import { unpack } from '../shell/command.ts';
-import { dialects, type Shell } from '../shell/dialects.ts';
+import type { Shell } from '../shell/dialects.ts';
 import { printCommand, printCommands } from '../shell/print.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of colours begin with one.
@@ -18,8 +18,7 @@ function wrapCommandRow(line: string, columns: number, shell: Shell): string {
   const whole = printCommand(calls, shell);
   const column = widthOf(before);
   const rows = printCommand(calls, shell, columns - column);
-  const { continuation, keepsOneLine } = dialects[shell];
-  const isIntact = !keepsOneLine && rows.replaceAll(` ${continuation}\n  `, ' ') === whole;
+  const isIntact = rows.replace(/ \S\n {2}/g, ' ') === whole;
   const command = isIntact
     ? before + rows.replaceAll('\n', `\n${' '.repeat(column)}`)
     : `${before.trimEnd()}\n    ${whole}`;
@@ -47,7 +46,7 @@ export function wrap(text: string, columns: number | undefined, shell: Shell = '
 
 /**
  * As `wrap`, for a screen that is drawn row by row: there, long commands continue on the next row as a
- * shell reads it, so that they can be copied.
+ * shell reads it, so that they can be copied. On Windows, a hint takes their place.
  */
 export function wrapRows(text: string, columns: number, shell: Shell): string {
   return wrap(breakCommands(text, columns, shell), columns);

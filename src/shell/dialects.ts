@@ -20,10 +20,8 @@ export interface Dialect {
   /** Programs that go by another name. */
   readonly programs?: Readonly<Record<string, string>>;
   readonly join: (first: Words, operator: NonNullable<Call['after']>, second: Words) => Words;
-  /** Ends a row that continues. */
-  readonly continuation: string;
-  /** Only a screen that is drawn row by row may break a command. */
-  readonly keepsOneLine?: boolean;
+  /** Ends a row that continues. Without it, a command is never broken. */
+  readonly continuation: string | undefined;
 }
 
 const withSemicolon = (words: Words): Words => [...words.slice(0, -1), `${words.at(-1)};`];
@@ -70,7 +68,11 @@ const powershell: Dialect = {
 };
 
 /** The shell may as well be cmd.exe, which knows no backtick. In 5.1, `curl` means Invoke-WebRequest. */
-const onWindows: Dialect = { ...powershell, programs: { curl: 'curl.exe' }, keepsOneLine: true };
+const onWindows: Dialect = {
+  ...powershell,
+  programs: { curl: 'curl.exe' },
+  continuation: undefined,
+};
 
 export const dialects: Readonly<Record<Shell, Dialect>> = {
   posix,

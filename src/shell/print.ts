@@ -12,6 +12,7 @@ export function printCommands(text: string, shell: Shell = 'posix'): string {
 }
 
 const unprintable = 'Add --plain to see this command.';
+const tooWide = 'Widen the window or add --plain to see this command.';
 
 /** The indent of a further row, and the continuation at its end. */
 const margin = '  '.length + ' \\'.length;
@@ -26,6 +27,7 @@ export function printCommand(calls: readonly Call[], shell: Shell, columns = Inf
   const line = words.join(' ');
   if (columns < Infinity && /[\n\t]/.test(line)) return unprintable;
   if (widthOf(line) <= columns) return line;
+  if (dialect.continuation === undefined) return tooWide;
   const room = columns - margin;
   if (words.some((word) => widthOf(word) > room)) return unprintable;
   const rows: string[] = [];

@@ -1,9 +1,10 @@
 import { Box, useWindowSize } from 'ink';
-import { useRef } from 'react';
+import { useContext, useRef } from 'react';
 import type { Line } from '../plain/line.ts';
 import type { Panel } from '../wizard/ui.ts';
 import { fitPanel } from './fit-panel.ts';
 import { Mark } from './Lines.tsx';
+import { Look } from './Look.ts';
 import { frameRows } from './Screen.tsx';
 import { Text } from './Text.tsx';
 
@@ -24,7 +25,7 @@ export function Overview({
   const size = useWindowSize();
   const columns = size.columns - 2;
   const room = Math.max(minRows, size.rows - frameRows - optionRows - 1);
-  const { pods, facts, notes, hasGap } = fitPanel(panel, columns, room);
+  const { pods, facts, notes, hasGap } = fitPanel(panel, columns, room, useContext(Look).shell);
   // It never shrinks, so that the options do not jump while pods come and go.
   const maxHeight = useRef(0);
   const needed = Math.max(pods.length, facts.length) + Number(hasGap) + notes.length;

@@ -1,5 +1,6 @@
 import type { Line } from '../plain/line.ts';
 import { wrap } from '../plain/wrap.ts';
+import type { Shell } from '../shell/dialects.ts';
 import type { Panel, PodRow } from '../wizard/ui.ts';
 
 /** A panel in which each line takes one row. */
@@ -16,9 +17,10 @@ export function fitPanel(
   { pods, facts, notes }: Panel,
   columns: number,
   rows: number,
+  shell: Shell = 'posix',
 ): FittedPanel {
   const wanted = Math.max(pods.length, facts.length);
-  const whole = notes.flatMap((note) => wrapNote(note, columns));
+  const whole = notes.flatMap((note) => wrapNote(note, columns, shell));
   if (wanted + whole.length <= rows)
     return { pods, facts, notes: whole, hasGap: wanted + whole.length < rows };
   const noteRows = Math.min(notes.length, Math.max(1, rows - Math.min(wanted, minPodRows)));
@@ -32,8 +34,8 @@ export function fitPanel(
 }
 
 /** Rows after the first have no sign. */
-function wrapNote({ sign, ...note }: Line, columns: number): Line[] {
-  return wrap(note.text, columns - 2)
+function wrapNote({ sign, ...note }: Line, columns: number, shell: Shell): Line[] {
+  return wrap(note.text, columns - 2, shell)
     .split('\n')
     .map((text, index) => ({ ...note, text: text.trim(), ...(index === 0 && sign && { sign }) }));
 }

@@ -105,7 +105,9 @@ for (const [program, shell, args] of shells)
     for (const name of ['kubectl', 'npm', 'curl', 'curl.exe'])
       await writeFile(join(cwd, name), recorder, { mode: 0o755 });
     const text = forms.map(([command]) => command).join('\n');
-    const screens = [70, 80, 140].map((columns) => {
+    // On Windows, a screen shows only the commands that fit a row.
+    const widths = shell === 'windows-powershell' ? [600] : [70, 80, 140];
+    const screens = widths.map((columns) => {
       const rows = wrapRows(text, columns - 4, shell).replace(/^/gm, '    ');
       expect(rows.split('\n').filter((row) => row.length > columns)).toEqual([]);
       return rows;

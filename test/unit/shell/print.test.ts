@@ -6,7 +6,7 @@ import { toAscii, toTerminal } from '../../../src/base/printable.ts';
 import { maskUrl } from '../../../src/base/url-credentials.ts';
 import { commandTarget, ownCommand, startedAs } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { wrap } from '../../../src/plain/wrap.ts';
+import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
 import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
 import { cmd, pack, unpack } from '../../../src/shell/command.ts';
 import { detectShell } from '../../../src/shell/dialects.ts';
@@ -63,6 +63,18 @@ test.each(['pwsh-on-windows', 'windows-powershell'] as const)(
     const row = `  Try it  ${cmd`curl --silent --show-error --fail http://localhost/api/v1/status`}`;
     expect(wrap(row, 60, shell)).toBe(
       '  Try it\n    curl.exe --silent --show-error --fail http://localhost/api/v1/status',
+    );
+  },
+);
+
+test.each(['pwsh-on-windows', 'windows-powershell'] as const)(
+  'for %s, a drawn screen shows a command on one row or not at all',
+  (shell) => {
+    const line = 'kubectl --context playground -n xerv describe pod xerv-0 --show-events';
+    const text = `See why: ${cmd`kubectl ${line.split(' ').slice(1)}`}`;
+    expect(wrapRows(text, line.length, shell)).toBe(`See why:\n${line}`);
+    expect(wrapRows(text, line.length - 1, shell)).toBe(
+      'See why: Widen the window or add --plain to see this command.',
     );
   },
 );

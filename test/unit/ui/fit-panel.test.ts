@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Line } from '../../../src/plain/line.ts';
+import { cmd } from '../../../src/shell/command.ts';
 import { fitPanel } from '../../../src/ui/fit-panel.ts';
 import type { Panel } from '../../../src/wizard/ui.ts';
 
@@ -42,4 +43,10 @@ test('a large screen shows every pod and every word', () => {
   expect(pods).toEqual(panel.pods);
   expect(notes).toHaveLength(2);
   expect(texts(notes).join(' ')).toBe(panel.notes[0]?.text);
+});
+
+test('a command in a note is written for the user’s shell', () => {
+  const notes = [{ text: `Try it: ${cmd`curl ${'a b'}`}` }];
+  const fitted = fitPanel({ pods: [], facts: [], notes }, 78, 8, 'windows-powershell');
+  expect(texts(fitted.notes)).toEqual(['Try it: curl.exe "a b"']);
 });

@@ -1,5 +1,5 @@
 # title: KEDA autoscaling
-# summary: One to twenty pods, by the work that waits. XERV 0.1.0 reports none, so one pod stays, unless KEDA scales on CPU usage (keda.triggers.cpu.enabled). Works with the preset redis or nats.
+# summary: One to twenty pods, scaled on queued work. XERV 0.1.0 reports none, so one pod stays, unless KEDA scales on CPU usage (keda.triggers.cpu.enabled). Works with the preset redis or nats.
 # needs:
 #   - the preset redis or nats
 #   - KEDA 2.14 or newer, and Redis 7 or newer that KEDA can reach

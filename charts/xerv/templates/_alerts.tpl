@@ -1,7 +1,7 @@
 {{/*
 The alerts by name: expression, duration, severity and summary. Each expression returns nothing if
-its metric is missing, and reads only the series of this release. `or … * 0` stands where a counter
-may be missing until its first event.
+its metric is missing, and reads only the series of this release. `or … * 0` covers counters that
+are missing until their first event.
 */}}
 {{- define "xerv.alerts" -}}
 {{- $alerts := (.Values.monitoring).alerts | default dict -}}

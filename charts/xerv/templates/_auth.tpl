@@ -1,9 +1,9 @@
-{{/* Not empty if HAProxy takes the API's port and asks for the key. */}}
+{{/* Not empty if HAProxy listens on the API port and requires the key. */}}
 {{- define "xerv.auth.isEnabled" -}}
 {{- if (.Values.auth).enabled }}true{{ end -}}
 {{- end -}}
 
-{{/* The chart never makes this Secret: a random key would differ in each rendering. */}}
+{{/* The chart never creates this Secret: a random key would differ in each rendering. */}}
 {{- define "xerv.auth.secretName" -}}
 {{- .Values.auth.existingSecret | default (printf "%s-api-key" .Release.Name) -}}
 {{- end -}}
@@ -12,12 +12,12 @@
 {{- .Values.auth.existingSecretKey | default "api-key" -}}
 {{- end -}}
 
-{{/* Where XERV itself listens. Behind the proxy, only its own pod reaches it. */}}
+{{/* Where XERV itself listens. Behind the proxy, only its own pod can reach it. */}}
 {{- define "xerv.listenHost" -}}
 {{- include "xerv.auth.isEnabled" . | empty | ternary (include "xerv.host" .) "127.0.0.1" -}}
 {{- end -}}
 
-{{/* Behind the proxy: the first port from 18080 on that nothing else has. */}}
+{{/* Behind the proxy: the first free port from 18080 up. */}}
 {{- define "xerv.listenPort" -}}
 {{- if include "xerv.auth.isEnabled" . -}}
 {{- $taken := include "xerv.takenPorts" . -}}
@@ -32,8 +32,9 @@
 {{- end -}}
 
 {{/*
-The proxy. It has no liveness probe: HAProxy ends itself if it hangs. It stops after XERV, whatever
-XERV's own hook does, so that it serves as long as XERV does. In /proc/net/tcp, 0A is a listener.
+The proxy. It has no liveness probe, because HAProxy exits by itself if it hangs. It stops after
+XERV, whatever XERV's own hook does, so it serves as long as XERV does. In /proc/net/tcp, 0A is a
+listener.
 */}}
 {{- define "xerv.auth.container" -}}
 name: auth
@@ -71,7 +72,7 @@ resources:
 {{- end }}
 {{- end -}}
 
-{{/* XERV's. The image names its user, and runAsNonRoot needs a number. OpenShift assigns one itself. */}}
+{{/* XERV's ids: the image's user is a name, but runAsNonRoot needs a number. OpenShift assigns its own. */}}
 {{- define "xerv.auth.securityContext" -}}
 {{- $context := deepCopy (.Values.securityContext | default dict) -}}
 {{- $hasUser := or (hasKey $context "runAsUser") (hasKey (.Values.podSecurityContext | default dict) "runAsUser") -}}
@@ -80,8 +81,8 @@ resources:
 {{- end -}}
 
 {{/*
-XERV's probes behind the proxy. They run inside the container: through the proxy, its failure would
-restart XERV, which would lose its pipelines. Only a refused connection (7) fails the liveness probe.
+XERV's probes behind the proxy. They run inside the container: otherwise a proxy failure would
+restart XERV and clear its pipelines. Only a refused connection (7) fails the liveness probe.
 */}}
 {{- define "xerv.auth.xervProbes" -}}
 {{- $url := printf "http://%s:%s/api/v1/health" (include "xerv.listenHost" .) (include "xerv.listenPort" .) -}}

@@ -25,10 +25,10 @@ cost the quorum.
 {{/* The maximum number of replicas. Kubernetes refuses a maximum below the minimum. */}}
 {{- define "xerv.maxReplicas" -}}
 {{- $scaler := include "xerv.scaler" . -}}
-{{- $least := include "xerv.minReplicas" . | int64 -}}
-{{- if eq $scaler "hpa" }}{{ max $least (.Values.autoscaling.maxReplicas | default 10 | int64) }}
-{{- else if eq $scaler "keda" }}{{ max $least (.Values.keda.maxReplicaCount | default 10 | int64) }}
-{{- else }}{{ $least }}
+{{- $minimum := include "xerv.minReplicas" . | int64 -}}
+{{- if eq $scaler "hpa" }}{{ max $minimum (.Values.autoscaling.maxReplicas | default 10 | int64) }}
+{{- else if eq $scaler "keda" }}{{ max $minimum (.Values.keda.maxReplicaCount | default 10 | int64) }}
+{{- else }}{{ $minimum }}
 {{- end -}}
 {{- end -}}
 

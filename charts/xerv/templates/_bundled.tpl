@@ -8,7 +8,7 @@
 {{- include "xerv.cut" (list (include "xerv.fullname" .) 49) }}-bundled-{{ include "xerv.bundled" . -}}
 {{- end -}}
 
-{{/* The chart never makes this Secret: a random password would differ in each rendering. */}}
+{{/* The chart never creates this Secret: a random password would differ in each rendering. */}}
 {{- define "xerv.bundled.secretName" -}}
 {{- $name := include "xerv.bundled" . -}}
 {{- (get .Values.dispatch $name).bundled.existingSecret | default (printf "%s-bundled-%s" .Release.Name $name) -}}
@@ -51,7 +51,7 @@ xerv.io/bundled: {{ $name }}
 {{- toYaml $all -}}
 {{- end -}}
 
-{{/* The server stays out of every mesh: KEDA, and XERV on its way to NATS, connect without a proxy. */}}
+{{/* The server stays out of every mesh, because KEDA, and XERV for NATS, connect without a proxy. */}}
 {{- define "xerv.bundled.pod" -}}
 {{- $unmeshed := dict "sidecar.istio.io/inject" "false" "istio.io/dataplane-mode" "none" -}}
 metadata:
@@ -118,7 +118,7 @@ volumeMounts:
     mountPath: /data
 {{- end -}}
 
-{{/* Ports by name. Istio reads the protocol from the name. KEDA asks the monitoring port of NATS. */}}
+{{/* Ports by name. Istio reads the protocol from the name. KEDA queries the NATS monitoring port. */}}
 {{- define "xerv.bundled.ports" -}}
 {{- $server := include "xerv.server" . | fromYaml -}}
 tcp-client: {{ get $server.schemes $server.name }}
@@ -127,7 +127,7 @@ http-monitor: 8222
 {{- end }}
 {{- end -}}
 
-{{/* Who may connect, as rules of a NetworkPolicy: XERV, and KEDA if it scales XERV. */}}
+{{/* The NetworkPolicy rules for its clients: XERV, and KEDA if it scales XERV. */}}
 {{- define "xerv.bundled.ingress" -}}
 {{- $ports := include "xerv.bundled.ports" . | fromYaml -}}
 {{- $client := get $ports "tcp-client" -}}

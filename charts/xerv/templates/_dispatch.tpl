@@ -60,8 +60,8 @@ server lacks its password.
 {{- end -}}
 
 {{/*
-Encodes the characters of passwords at which clients stop reading, in one URL or several. What is encoded
-already stays as it is.
+Percent-encodes the password characters that would end a URL early, in one URL or a list. Leaves
+existing encoding unchanged.
 */}}
 {{- define "xerv.encodePasswords" -}}
 {{- $schemes := regexFindAll "(?i)[a-z]+://" . -1 -}}
@@ -102,7 +102,7 @@ already stays as it is.
 {{- include "xerv.fullname" . }}-dispatch
 {{- end -}}
 
-{{/* A URL from the values that contains a password, so must not appear in the pod spec. */}}
+{{/* A URL from the values that contains a password, and so must not appear in the pod spec. */}}
 {{- define "xerv.dispatchSecretUrl" -}}
 {{- with include "xerv.server" . | fromYaml -}}
 {{- if and (not .existingSecret) (include "xerv.hasCredentials" .) }}{{ .url }}{{ end -}}

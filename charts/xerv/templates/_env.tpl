@@ -18,7 +18,7 @@
 {{ include "xerv.podNameEnv" . }}
 {{- end -}}
 
-{{/* On a claim that several pods share, it names the directory of each. */}}
+{{/* On a shared claim, this names each pod's directory. */}}
 {{- define "xerv.podNameEnv" -}}
 {{- if eq (include "xerv.dataVolume" .) "shared" -}}
 - name: POD_NAME

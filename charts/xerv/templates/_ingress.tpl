@@ -13,7 +13,7 @@
   {{- end }}
 {{- end -}}
 
-{{/* One path, (list $ path): a text, or a map with path, pathType and port (number or name). */}}
+{{/* One path, (list $ path): a string, or a map with path, pathType and port (number or name). */}}
 {{- define "xerv.ingressPath" -}}
 {{- $root := index . 0 -}}
 {{- $given := index . 1 -}}

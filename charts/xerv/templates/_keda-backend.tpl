@@ -1,4 +1,4 @@
-{{/* The trigger on queued work in the backend. Nothing if KEDA could not read it. */}}
+{{/* The trigger for queued work in the backend. Nothing if KEDA cannot read the queue. */}}
 {{- define "xerv.keda.backendTrigger" -}}
 {{- $triggers := (.Values.keda).triggers | default dict -}}
 {{- $backend := include "xerv.backend" . -}}

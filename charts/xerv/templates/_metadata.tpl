@@ -37,7 +37,7 @@ labels:
   {{- include "xerv.stringMap" (list (include "xerv.selectorLabels" . | fromYaml) .Values.podLabels (include "xerv.mesh.podLabels" . | fromYaml) .Values.commonLabels) | nindent 2 }}
 {{- $checksum := dict -}}
 {{- with include "xerv.dispatchSecretUrl" . }}
-{{- /* Readers of pods could test passwords against a plain hash. derivePassword is scrypt with a salt. */}}
+{{- /* Anyone who can read pods could test passwords against a plain hash. derivePassword is salted scrypt. */}}
 {{- $salt := printf "%s/%s" $.Release.Namespace $.Release.Name }}
 {{- $_ := set $checksum "checksum/dispatch-url" (derivePassword 1 "maximum" . $salt "dispatch-url" | sha256sum) }}
 {{- end }}

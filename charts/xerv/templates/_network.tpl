@@ -11,7 +11,7 @@ Host and port of a URL, (list $ url), as JSON. Avoids urlParse, whose errors wou
 {{/*
 Where a host may be, (list $ host), as a JSON map: peers of a NetworkPolicy, any address, or nothing
 for the pod itself. A name with two parts may be Service.namespace, or pod.Service of a headless
-Service in this namespace. Any other name may lead anywhere.
+Service in this namespace. Any other name may resolve to any address.
 */}}
 {{- define "xerv.network.whereabouts" -}}
 {{- $root := index . 0 -}}

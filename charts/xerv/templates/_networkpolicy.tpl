@@ -1,7 +1,7 @@
 {{/*
-The rules as a JSON list: (list $ "from" rules). Mesh members connect to another port than they
-request: Linkerd's proxies to 4143 (since 2.18 for all ports), ambient ones to 15008. Every rule
-with ports therefore includes that one.
+The rules as a JSON list: (list $ "from" rules). Mesh members connect to a different port than the
+one they request: Linkerd's proxies to 4143 (since 2.18 for all ports), ambient ones to 15008. Every
+rule with ports therefore includes that one.
 */}}
 {{- define "xerv.networkPolicy.throughMesh" -}}
 {{- $direction := index . 1 -}}

@@ -6,9 +6,9 @@
 {{- end }}
 {{- $scaler := include "xerv.scaler" . -}}
 {{- $path := eq $scaler "keda" | ternary "keda.maxReplicaCount" "autoscaling.maxReplicas" -}}
-{{- $most := eq $scaler "keda" | ternary $keda.maxReplicaCount $hpa.maxReplicas | default 10 | int64 -}}
-{{- if and $scaler (lt $most (include "xerv.minReplicas" . | int64)) }}
-{{ $path }} ({{ $most }}) is below the minimum, so there are always {{ include "xerv.minReplicas" . }} replicas.
+{{- $maximum := eq $scaler "keda" | ternary $keda.maxReplicaCount $hpa.maxReplicas | default 10 | int64 -}}
+{{- if and $scaler (lt $maximum (include "xerv.minReplicas" . | int64)) }}
+{{ $path }} ({{ $maximum }}) is below the minimum, so there are always {{ include "xerv.minReplicas" . }} replicas.
 {{- end }}
 {{- if and (eq $scaler "hpa") (contains "type: Pods" (include "xerv.hpa.metrics" .)) }}
 autoscaling.metrics needs an adapter that serves custom.metrics.k8s.io; keda scales on the same metrics without one.

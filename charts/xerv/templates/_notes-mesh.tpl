@@ -19,7 +19,7 @@ Behind the proxy all clients of a pod share one address, and a build of XERV's r
 Ambient: DestinationRule and VirtualService apply only with a waypoint (label istio.io/use-waypoint in service.labels).
 {{- end }}
 {{- if and $peers.enabled (eq ($peers.mtls | default "STRICT") "STRICT") }}
-STRICT: callers outside the mesh are refused{{ with include "xerv.notes.ways" . }}, those of {{ . }} too unless they come through a mesh gateway{{ end }}.
+STRICT: callers outside the mesh are refused{{ with include "xerv.notes.ways" . }}, including those that use {{ . }}, unless they come through a mesh gateway{{ end }}.
 {{- end }}
 {{- end -}}
 
@@ -27,7 +27,7 @@ STRICT: callers outside the mesh are refused{{ with include "xerv.notes.ways" . 
 {{- $split := (.Values.serviceMesh.linkerd).trafficSplit | default dict -}}
 {{- if and $split.enabled (not (include "xerv.isRaft" .)) }}
 {{- $all := add (include "xerv.linkerd.stableWeight" .) (include "xerv.linkerd.canaryWeight" .) }}
-Canary {{ include "xerv.canaryName" . }}: {{ include "xerv.linkerd.canaryWeight" . }} of {{ $all }} requests of callers in the mesh.
+Canary {{ include "xerv.canaryName" . }}: {{ include "xerv.linkerd.canaryWeight" . }} of {{ $all }} requests from callers in the mesh.
 {{- end }}
 {{- end -}}
 

@@ -88,7 +88,7 @@ the namespace of the ingress controller of class {{ .Values.ingress.className }}
 {{- $server := include "xerv.server" . | fromYaml -}}
 {{- $own := $policy.backendServers | default dict }}
 
-NetworkPolicy: only what networkPolicy names gets in or out, if the cluster's network plugin enforces policies.
+NetworkPolicy: only the traffic listed in networkPolicy is allowed, if the cluster's network plugin enforces policies.
 {{- if include "xerv.isOutside" . }}
 The {{ .Values.service.type }} Service lets everyone in on its ports: the nodes hide the caller.
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* What to try first, from the file that the installer reads, too. */}}
+{{/* The first steps, from a file that the installer also reads. */}}
 {{- define "xerv.notes.next" -}}
 {{- $service := include "xerv.fullname" . -}}
 {{- $names := dict "SERVICE" $service "PORT" (include "xerv.apiPort" .) "NAMESPACE" .Release.Namespace "RELEASE" .Release.Name -}}
@@ -77,10 +77,10 @@ kubectl -n {{ (index . 0).Release.Namespace }} exec {{ index . 1 }} -c xerv -- t
 {{- define "xerv.notes.removeData" -}}
 {{- $data := include "xerv.dataVolume" . -}}
 {{- if and (eq $data "template") (eq (include "xerv.retention" .) "Retain") }}
-and then, which cannot be undone, its data:
+Then delete its data (this cannot be undone):
   kubectl -n {{ .Release.Namespace }} delete pvc -l {{ include "xerv.notes.select" . }}
 {{- else if and (has $data (list "claim" "shared")) (not .Values.persistence.existingClaim) }}
-and then, which cannot be undone, its data:
+Then delete its data (this cannot be undone):
   kubectl -n {{ .Release.Namespace }} delete pvc {{ include "xerv.claimName" . }}
 {{- end }}
 {{- end -}}

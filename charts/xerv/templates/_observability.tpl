@@ -21,7 +21,7 @@ its repository, XERV_LOG_FORMAT.
 {{ include "xerv.observability.tracingEnv" . }}
 {{- end -}}
 
-{{/* Sets the level for XERV's own modules only: logs of its libraries would drown them. */}}
+{{/* Sets the level for XERV's own modules only: library logs would drown them out. */}}
 {{- define "xerv.observability.level" -}}
 {{- with .level }}xerv={{ . }}{{ end -}}
 {{- end -}}

@@ -1,9 +1,9 @@
 {{/*
 Where /data is:
   template  raft: a claim for each pod, from the StatefulSet
-  claim     one pod alone has the claim
-  shared    several pods have a directory each on a claim that many may write to
-  scratch   gone with the pod
+  claim     a claim for a single pod
+  shared    a directory for each pod on a ReadWriteMany claim
+  scratch   lost with the pod
 XERV locks its log, so two pods never get the same directory.
 */}}
 {{- define "xerv.dataVolume" -}}
@@ -51,7 +51,7 @@ XERV locks its log, so two pods never get the same directory.
 The server of the crate xerv-cli ignores XERV_DATA_DIR and writes to /tmp/xerv. So what is at /data is
 there too, and both servers keep their files in the same place on the volume. Nothing is mounted:
   - if /data is scratch space, as /tmp is: the pods would restart for nothing;
-  - if the user mounts /tmp/xerv, or a lasting volume at /tmp: ours would hide that data;
+  - if the user mounts /tmp/xerv, or a persistent volume at /tmp: ours would hide that data;
   - if /tmp is read-only: the container would not start.
 */}}
 {{- define "xerv.crateDataMount" -}}
@@ -70,7 +70,7 @@ there too, and both servers keep their files in the same place on the volume. No
 
 {{/*
 The init container that makes XERV the owner of its volume. It mounts the volume as XERV does, since
-Kubernetes makes the directory of a subPath for root.
+Kubernetes creates a subPath's directory as root.
 */}}
 {{- define "xerv.volumePermissions" -}}
 {{- if and (.Values.volumePermissions).enabled (ne (include "xerv.dataVolume" .) "scratch") -}}

@@ -1,8 +1,7 @@
 {{- if include "xerv.isRaft" . }}
 {{- /*
-Containers read the members from this ConfigMap at start (files/raft-start.sh). In the pods'
-environment, a new replicaCount would restart every pod, including the leader; here it only adds or
-removes pods.
+Containers read the members from this ConfigMap at start (files/raft-start.sh). If the list were in
+the pods' environment, a new replicaCount would restart every pod, including the leader.
 */}}
 apiVersion: v1
 kind: ConfigMap

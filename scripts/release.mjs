@@ -1,5 +1,5 @@
 // `npm run release -- npm|chart|github`: publishes the tagged version. The release workflow runs it.
-// With `--dry-run`, it only prints what stands in the way and the commands, for all three by default.
+// With `--dry-run`, it only prints any blockers and the commands, for all three by default.
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -31,7 +31,7 @@ const oldestHelmLayer = {
  * The helms and the kubectl of the tests. The first call installs them into the cache folder.
  * @param {{log?: (line: string) => void, cache?: string}} [options]
  * @returns {Promise<Tools>}
- * @throws where a download fails, or the user has to install something first
+ * @throws if a download fails, or the user has to install something first
  */
 export async function ensureTools({ log = () => {}, cache = cacheDirectory() } = {}) {
   const options = { cacheDirectory: cache, log };

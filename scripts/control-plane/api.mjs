@@ -38,7 +38,7 @@ export function createClient({ server, certificateAuthority, token }) {
           ...headers,
           ...more,
           'content-type': contentType,
-          // Node.js leaves it out of a DELETE, whose body would then pass for the next request.
+          // Node.js leaves it out of a DELETE, whose body would then be read as the next request.
           'content-length': Buffer.byteLength(sent),
         },
       });
@@ -127,7 +127,7 @@ function parse(text, headers) {
  * @param {{timeout: number, interval?: number, failure?: () => string | undefined}} options
  *   milliseconds; failure tells why waiting has become pointless
  * @returns {Promise<T>}
- * @throws where it takes too long or failure gives a reason
+ * @throws if it takes too long or failure gives a reason
  */
 export async function waitFor(what, ask, { timeout, interval = 30, failure }) {
   const end = Date.now() + timeout;

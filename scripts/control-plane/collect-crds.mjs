@@ -18,7 +18,7 @@ const SOURCE = join(import.meta.dirname, 'crds');
  * fetches them into the cache folder.
  * @param {{cacheDirectory: string, log: (line: string) => void}} options
  * @returns {Promise<string>} a folder with a folder for each add-on, for startControlPlane
- * @throws where a module cannot be had or is another than the pinned one, or Go is missing
+ * @throws if a module is unavailable or differs from the pinned one, or Go is missing
  */
 export async function ensureCrds({ cacheDirectory, log }) {
   return ensureFolder(join(cacheDirectory, 'crds'), await hashFiles(SOURCE), async (folder) => {

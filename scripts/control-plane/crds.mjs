@@ -31,7 +31,7 @@ async function readDocuments(folder) {
     .flatMap((text) => text.split(/^---$/m))
     .filter((text) => /^kind: CustomResourceDefinition$/m.test(text))
     .map((text) => {
-      // The name is the only key `name` of two spaces' depth in each of these files.
+      // In each of these files, only the CRD's own `name` is indented by two spaces.
       const name = /^ {2}name: (\S+)$/m.exec(text)?.[1];
       if (!name) throw new Error(`a CRD without a name in ${folder}`);
       return { name, text };

@@ -42,7 +42,7 @@ export function makeNodes({ count, zones, capacity }, kubeletPort, version) {
         conditions: makeConditions(),
         addresses: [
           { type: 'InternalIP', address: `10.0.${Math.floor(index / 250)}.${(index % 250) + 1}` },
-          // The one that the apiserver is told to ask for logs.
+          // The API server is configured to fetch logs from this one.
           { type: 'ExternalIP', address: '127.0.0.1' },
           { type: 'Hostname', address: name },
         ],

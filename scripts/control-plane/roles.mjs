@@ -74,7 +74,7 @@ export const ROLES = {
     // Those that are off by default. PodSecurity and LimitRanger are listed to be safe.
     '--enable-admission-plugins=NodeRestriction,ResourceQuota,LimitRanger,PodSecurity',
     '--kubelet-preferred-address-types=ExternalIP',
-    // No endpoint of the service `kubernetes` to keep up to date: no pod can ask it.
+    // No endpoint of the service `kubernetes` to keep up to date: no pod can call it.
     '--endpoint-reconciler-type=none',
   ],
   'kube-controller-manager': ({ directory }) => [

@@ -85,7 +85,7 @@ async function startOnce({
   detached = false,
   auditPolicy,
 }) {
-  // What is left of one that was killed while it started, or of which a part has died.
+  // Cleans up after a control plane that was killed while starting, or partly died.
   await stopControlPlane(directory);
   const tokens = makeTokens([...new Set(['admin', ...users])]);
   await makeDirectory(directory, tokens);

@@ -1,4 +1,4 @@
-/** The name under which the simulation makes volumes. */
+/** The simulation's provisioner name. */
 export const PROVISIONER = 'volumes.test.xerv.io';
 
 /**
@@ -19,7 +19,7 @@ export const STORAGE_CLASSES = {
     ...PLAYGROUND,
     fixed: { expandable: false, binding: 'Immediate' },
     retain: { expandable: true, binding: 'Immediate', reclaim: 'Retain' },
-    // Nobody makes volumes of this class, so its claims stay Pending.
+    // Nothing provisions volumes of this class, so its claims stay Pending.
     'no-provisioner': {
       provisioner: 'kubernetes.io/no-provisioner',
       expandable: false,

@@ -11,7 +11,7 @@ const UNUSED_AFTER = 7 * 24 * 60 * 60 * 1000;
  * @param {string} parent
  * @param {string} name a hash of what the content is made from
  * @param {(folder: string) => Promise<void>} fill
- * @param {() => void} [onWait] called once, when another process is at it
+ * @param {() => void} [onWait] called once, when another process is filling it
  * @returns {Promise<string>} its path
  */
 export async function ensureFolder(parent, name, fill, onWait) {

@@ -8,19 +8,19 @@ const LOG_EVERY = 60_000;
 
 /**
  * @typedef {object} Progress
- * @property {(line: string) => void} log is told what begins and ends
+ * @property {(line: string) => void} log receives the start and the end
  * @property {(text: string) => void} [showProgress] draws the text in place of the last one; where
  *   it is missing, log gets a line each minute
  */
 
 /**
- * Compiles programs with a Go module, and says how far it is.
+ * Compiles programs with a Go module, and reports progress.
  * @param {{go: string, module: string, packages?: readonly string[], output: string, name: string,
  *   variables?: readonly string[], env?: NodeJS.ProcessEnv} & Progress} options
  *   go: path of the go command; module: folder of the go.mod; packages: of the programs, where they
- *   are not the module's own; output: the program's file, or a folder that exists; name: what the
- *   user is told; variables: NAME=VALUE; env: for Go, such as GOOS
- * @throws with Go's own words
+ *   are not the module's own; output: the program's file, or a folder that exists; name: shown to
+ *   the user; variables: NAME=VALUE; env: for Go, such as GOOS
+ * @throws with Go's error output
  */
 export async function compile(options) {
   const { go, module, packages = ['.'], output, name, variables = [], log, showProgress } = options;
@@ -31,7 +31,7 @@ export async function compile(options) {
     '-mod=readonly',
     `-ldflags=-s -w ${variables.map((variable) => `-X ${variable}`).join(' ')}`,
   ];
-  // Stale is what Go's own cache lacks.
+  // A package is stale if Go's own cache lacks it.
   const format = '-f={{if .Stale}}{{.ImportPath}}{{end}}';
   const list = await runGo(go, module, ['list', '-deps', format, ...flags, ...packages], env);
   const missing = new Set(list.trim().split('\n'));

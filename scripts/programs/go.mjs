@@ -81,7 +81,7 @@ export const goEnvironment = () => ({ ...process.env, CGO_ENABLED: '0' });
  * @param {string[]} args
  * @param {NodeJS.ProcessEnv} [env]
  * @returns {Promise<string>} its output
- * @throws with the end of what it said
+ * @throws with the end of its output
  */
 export async function runGo(go, directory, args, env = goEnvironment()) {
   const { code, stdout, stderr } = await run(go, args, { cwd: directory, env, capture: true });

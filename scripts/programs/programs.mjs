@@ -16,7 +16,7 @@ export const OLDEST_KUBERNETES = '1.25.3';
 const HELM_4 = '4.2.0';
 const HELM_3 = '3.19.0';
 
-/** What the programs say when they are asked for their version. */
+/** The version that the programs report. */
 const VERSIONS = [
   `k8s.io/component-base/version.gitVersion=v${KUBERNETES}`,
   `k8s.io/component-base/version.gitMajor=1`,
@@ -134,7 +134,7 @@ function folderName(packages) {
  * @param {typeof SETS[keyof typeof SETS]} set
  * @param {string} folder
  * @param {Options} options
- * @returns {Promise<readonly Package[]>} what conda-forge could not give
+ * @returns {Promise<readonly Package[]>} the programs that conda-forge lacks
  */
 async function download({ title, megabytes, minutes, packages }, folder, { log }) {
   const client = await findCondaClient();

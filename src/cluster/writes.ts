@@ -107,7 +107,7 @@ export function noteHelmWrites(
     upgradeInstall: tracking(helm.upgradeInstall),
     rollback: tracking(helm.rollback),
     uninstall: (options) => {
-      // It goes on after errors, and may leave no record to ask.
+      // helm continues after errors, and may leave no record to read.
       writes.note(`release ${options.release}`);
       return helm.uninstall(options);
     },

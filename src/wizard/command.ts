@@ -8,8 +8,8 @@ import { setFlag } from '../values/set-flag.ts';
 import { currentValues, targetOf, type WizardState } from './state.ts';
 
 /**
- * The command that does the same without the wizard. A URL
- * with a password stands in a variable, whose value the user adds.
+ * The command that does the same without the wizard. A URL with a password is passed in a
+ * variable, whose value the user adds.
  * @param needsName whether consent needs the release's name
  */
 export function equivalentCommand(state: WizardState, needsName: boolean): string {

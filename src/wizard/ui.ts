@@ -59,7 +59,7 @@ export interface TopicRow {
   readonly answer: string;
 }
 
-/** Where a question stands in the walk. */
+/** A question's position in the sequence. */
 export interface Trail {
   readonly topics: readonly TopicRow[];
   readonly current: number;

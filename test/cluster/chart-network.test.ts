@@ -88,7 +88,7 @@ const releases = {
   'the preset': await readFile(preset, 'utf8'),
 };
 
-describeCluster('the chart with ways in and network policies', (cluster) => {
+describeCluster('the chart with Ingress, routes and network policies', (cluster) => {
   test.each(Object.entries(releases))('is accepted field by field: %s', async (_, values) => {
     const { code, stderr } = await tryChart(cluster, values);
     // Kubernetes 1.36 and newer say that externalIPs is deprecated.

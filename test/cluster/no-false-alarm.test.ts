@@ -37,7 +37,7 @@ const combinations: readonly (readonly string[])[] = [
 /** For all checks: they leave nothing behind. */
 const namespace = 'presets';
 
-describeCluster('no false alarm on a cluster with all that the presets need', (shared) => {
+describeCluster('no false alarm on a cluster with the presets’ prerequisites', (shared) => {
   const addOns = useAddOnCluster(shared);
   beforeAll(async () => {
     await addOns.makeKinds();

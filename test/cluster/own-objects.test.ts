@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
-describeCluster('what arrives later', (cluster) => {
+describeCluster('objects that are created later', (cluster) => {
   test('does not stop an install: its Redis, its PriorityClass, another namespace', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);

@@ -5,7 +5,7 @@ import { describeCluster, eventually, makeNamespace } from '../support/cluster.t
 import { applyObjects } from '../support/facts.ts';
 import { findingsOf, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
-describeCluster('an obstacle for helm', (cluster) => {
+describeCluster('conditions that can stop helm', (cluster) => {
   test('a helm that cannot read temporary files installs all the same', async () => {
     const { run, directory } = await openWorkplace(cluster, await makeNamespace(cluster));
     const confined = join(directory, 'confined-helm');

@@ -120,12 +120,12 @@ const promises: Readonly<Record<number, Rule>> = {
       const hasFailed = (number: number) =>
         revisions.some((one) => one.number === number && isFailingImage(one.image));
       const wayBack = Number(/rollback (\d+)/.exec(run.review?.wayBack ?? '')?.[1]);
-      if (hasFailed(wayBack)) yield `The way back is revision ${wayBack}, which never ran.`;
+      if (hasFailed(wayBack)) yield `The rollback target is revision ${wayBack}, which never ran.`;
       if (rivals.length > 0) return;
       const ran = before.revisions.filter(({ uid }) => model.ran.has(uid));
       const serves = runningRevision(before) ?? ran[0];
       if (serves && wayBack < serves.number)
-        yield `The way back is revision ${wayBack}, but ${serves.number} ran.`;
+        yield `The rollback target is revision ${wayBack}, but ${serves.number} ran.`;
       if (!/^rollback(?! \d)/.test(run.line)) return;
       const last = ran.find((one) => one !== before.revisions[0]);
       const made = after.revisions.find(

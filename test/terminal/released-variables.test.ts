@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 
-describeCluster('released variables still choose', (cluster) => {
+describeCluster('released variables still select', (cluster) => {
   test('the cluster, the user and the files that are written', async () => {
     const { run, directory } = await openWorkplace(cluster, await makeNamespace(cluster));
     const elsewhere = await run(['status'], { env: { XERV_DEPLOY_CONTEXT: 'elsewhere' } });

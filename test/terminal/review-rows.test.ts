@@ -6,7 +6,7 @@ import { newPlace, runWizard } from '../support/wizard.ts';
 const keda = ['--preset', 'redis', '--preset', 'keda', '--redis-url', 'redis://redis.example:6379'];
 const idsIn = (text: string) => text.match(/XV-\d+/g);
 
-describeCluster('what people read before an install', (cluster) => {
+describeCluster('the review of an install', (cluster) => {
   const open = async () => openWorkplace(cluster, await makeNamespace(cluster));
 
   test('has one row for each topic, the totals, and XERV’s limits once', async () => {
@@ -38,7 +38,7 @@ describeCluster('what people read before an install', (cluster) => {
   });
 });
 
-describeCluster('what people read before a change', (cluster) => {
+describeCluster('the review of a change', (cluster) => {
   test('shows the change, and the wizard accepts y only while the risks are visible', async () => {
     const place = await newPlace(cluster);
     const { run } = place;

@@ -11,7 +11,7 @@ const OPEN_PATHS = ['/api/v1/health', '/api/v1/metrics'];
 const MIN_KEY_LENGTH = 16;
 
 /**
- * Where a container gets the API key; nothing unless it is the one that asks for it.
+ * Where a container gets the API key; nothing unless it is the auth proxy.
  * @param {any} spec
  * @returns {{name: string, key: string} | undefined}
  */
@@ -42,7 +42,7 @@ function findMistake(key) {
 /**
  * @param {string} key
  * @param {Request} request
- * @returns {Answer | undefined} nothing if the request may go on to XERV
+ * @returns {Answer | undefined} nothing if the request may continue to XERV
  */
 export function refuseRequest(key, { method, url = '', headers }) {
   const [, bearer] = /^bearer +(.*)/i.exec(headers.authorization ?? '') ?? [];

@@ -13,7 +13,7 @@ export class Container {
   /** The output of the process in `lastState`. @type {string[]} */
   previousLog = [];
   xerv = new Xerv();
-  /** The key that it asks for. It keeps the one that it started with. @type {string | undefined} */
+  /** The key that it requires. It keeps the one that it started with. @type {string | undefined} */
   apiKey;
 
   /**

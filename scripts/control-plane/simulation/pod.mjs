@@ -92,7 +92,7 @@ export class Pod {
     await Promise.all(this.containers.map((container) => this.#run(container)));
   }
 
-  /** @param {any} object what has become of it in the API */
+  /** @param {any} object its current state in the API */
   async change(object) {
     this.object = object;
     if (isFinal(object.status) && !isFinal(this.reported)) this.#takeOver(object.status);
@@ -230,7 +230,7 @@ export class Pod {
 
   /**
    * @param {Container} container
-   * @returns {Promise<boolean>} whether its image can be had
+   * @returns {Promise<boolean>} whether its image can be pulled
    */
   async #pull(container) {
     const { image } = container.spec;
@@ -279,7 +279,7 @@ export class Pod {
     this.record(type, reason, message, `spec.${part}{${spec.name}}`);
   }
 
-  /** What the container shall do. @param {Container} container */
+  /** What the container should do. @param {Container} container */
   #wordFor({ spec }) {
     const { annotations = {}, labels = {} } = this.object.metadata;
     const word = annotations['test.xerv.io/behaviour'] ?? labels['test.xerv.io/behaviour'];

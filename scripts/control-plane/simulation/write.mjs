@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * @param {string} path
  * @param {object} body
  * @returns {Promise<void>}
- * @throws where the API refuses it for another reason: a fault of ours
+ * @throws if the API refuses it for another reason: a bug in the simulation
  */
 export async function write(client, method, path, body) {
   const kind = method === 'PATCH' ? 'strategic-merge-patch+json' : 'json';
@@ -29,7 +29,7 @@ export async function write(client, method, path, body) {
  * Writes events about an object; a repeated one only raises its count.
  * @param {Client} client
  * @param {any} object
- * @param {string} component who says so
+ * @param {string} component the event's source
  */
 export function createRecorder(client, { kind, metadata }, component) {
   const { name, namespace, uid } = metadata;

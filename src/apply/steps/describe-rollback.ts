@@ -2,7 +2,7 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { describeRollback } from '../../release/record/description.ts';
 import type { StepContext } from './step.ts';
 
-/** `helm rollback` takes no description, so we add it to the record. The rollback goes on without it. */
+/** `helm rollback` takes no description, so we add it to the record. The rollback continues without it. */
 export async function* recordDescription(
   { deps, plan: { target }, done }: StepContext,
   text: string,

@@ -51,7 +51,7 @@ export async function keepInRevision(
   const chart = { reference, bundled: false };
   const values = mergeTrees(revision.values as Tree, kept);
   const manifest = await renderDraft({ ...draft, chart, values }, context.signal);
-  // An upgrade goes on as the newest revision was applied.
+  // An upgrade keeps the apply method of the newest revision.
   const { applyMethod: _, ...rest } = revision;
   const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
   return { ...rest, ...method, chart, values, manifest };

@@ -23,7 +23,7 @@ const switches: Readonly<Record<string, string>> = {
 };
 
 /**
- * The command that repairs helm's record and then goes on as typed. Without typed values it is an
+ * The command that repairs helm's record and then continues as typed. Without typed values it is an
  * `upgrade`, which keeps those of the release.
  * @param unserved objects whose kind the cluster no longer serves; the command must not want them again
  */

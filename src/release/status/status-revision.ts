@@ -39,14 +39,14 @@ export function judgeRevision(
     const serves = serving === undefined ? '' : ` Revision ${serving} still serves.`;
     return { rollout, isFailing: false, summary: `${recorded}${serves}`, notices: [] };
   }
-  const wayBack = back === undefined ? [] : [rollBackTo(target, back)];
+  const undoAdvice = back === undefined ? [] : [rollBackTo(target, back)];
   if (isUnfinished || serving !== undefined)
-    return { rollout, isFailing: true, summary: describeFailure(revisions), notices: wayBack };
+    return { rollout, isFailing: true, summary: describeFailure(revisions), notices: undoAdvice };
   // The pods are ready, so someone may have fixed the cause by hand.
   const why = revisions.unwritableRevisions.includes(newest.revision)
     ? ': XERV could not write its data'
     : '';
-  const notice = [`The rollout of revision ${newest.revision} failed${why}.`, ...wayBack].join(
+  const notice = [`The rollout of revision ${newest.revision} failed${why}.`, ...undoAdvice].join(
     '\n',
   );
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };

@@ -20,7 +20,7 @@ const SOURCE = import.meta.dirname;
  * @param {import('./programs.mjs').ProgramName} name
  * @param {{cacheDirectory: string, log: (message: string) => void}} options
  * @returns {Promise<BuiltProgram>}
- * @throws where Go is missing or the build fails
+ * @throws if Go is missing or the build fails
  */
 export async function ensureProgram(name, { cacheDirectory, log }) {
   const source = join(SOURCE, PROGRAMS[name].build);

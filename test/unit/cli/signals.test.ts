@@ -6,7 +6,7 @@ import { finalExitCode, listenForSignals } from '../../../src/cli/signals.ts';
 test.each([
   // returned, signal, message printed, exit code
   ['no signal', exitCodes.unfit, undefined, undefined, 3],
-  ['cut short before anything was told', exitCodes.done, exitCodes.terminated, undefined, 143],
+  ['interrupted before any output', exitCodes.done, exitCodes.terminated, undefined, 143],
   ['done in spite of it', exitCodes.done, exitCodes.terminated, exitCodes.done, 0],
   ['failed before it came', exitCodes.applyFailed, exitCodes.cancelled, exitCodes.applyFailed, 4],
   ['cancelled by it', exitCodes.cancelled, exitCodes.hangup, exitCodes.cancelled, 129],

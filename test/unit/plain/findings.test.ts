@@ -27,8 +27,8 @@ const failed = finding({
   ],
 });
 const warned = finding({ check: 'XV-302', status: 'warn', message: 'Unwise.' });
-const letPass = finding({ check: 'XV-303', status: 'skip', skippedBecause: 'a test' });
-const findings = [finding({ check: 'XV-101', category: 'cluster' }), warned, failed, letPass];
+const skipped = finding({ check: 'XV-303', status: 'skip', skippedBecause: 'a test' });
+const findings = [finding({ check: 'XV-101', category: 'cluster' }), warned, failed, skipped];
 const target = {
   context: 'staging',
   server: 'https://api',

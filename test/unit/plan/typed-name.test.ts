@@ -49,7 +49,7 @@ test('a production-like cluster requires the context’s name', () => {
 
 test.each([
   ['another backend', [change], 'XV-206 says so.'],
-  ['an open way in', [open], 'XV-701 says so.'],
+  ['an exposed API', [open], 'XV-701 says so.'],
   ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
   ['both', [change, open], 'XV-206 says so. XV-701 says so.'],
 ])('%s requires the release’s name', (_, findings, why) => {

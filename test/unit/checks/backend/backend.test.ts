@@ -41,7 +41,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     ['warn'],
   ],
   ['XV-208', 'private authority', { values: nats('tls://nats:4222') }, ['warn']],
-  ['XV-208', 'a scheme that XERV does not speak', { values: nats('wss://nats') }, []],
+  ['XV-208', 'a scheme that XERV does not support', { values: nats('wss://nats') }, []],
   ['XV-208', 'plain', { values: nats('nats://nats:4222') }, []],
   [
     'XV-208',
@@ -64,7 +64,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-210', 'the public image', { values: backend('raft') }, ['warn']],
   [
     'XV-210',
-    'an own image, built from the same source',
+    'a custom image, built from the same source',
     { values: backend('raft', { image: { repository: 'a/b', tag: 'with-raft' } }) },
     ['warn'],
   ],

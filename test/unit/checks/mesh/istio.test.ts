@@ -137,7 +137,7 @@ const table: readonly Row[] = [
     ['unknown'],
   ],
   ['XV-502', 'no sidecar wanted', { values: mesh('istio', { injection: { enabled: false } }) }, []],
-  ['XV-502', 'a label that names nobody', injection({ 'istio.io/rev': '' }), ['fail']],
+  ['XV-502', 'a label that names no revision', injection({ 'istio.io/rev': '' }), ['fail']],
   ['XV-503', 'sidecars', onAmbient(strict, {}), ['pass']],
   [
     'XV-503',
@@ -150,7 +150,7 @@ const table: readonly Row[] = [
   ],
   [
     'XV-503',
-    'a label that nobody follows',
+    'an ambient label that has no effect',
     onAmbient(strict, {}, { 'istio.io/dataplane-mode': 'ambient' }),
     ['pass'],
   ],

@@ -51,7 +51,7 @@ judgeVerdicts([
     { objects: [balancerFor('0.0.0.0/1', '128.0.0.0/1')] },
     ['warn'],
   ],
-  ['XV-701', 'all addresses in other words', { objects: [balancerFor('0::0/0')] }, ['warn']],
+  ['XV-701', 'all addresses in another notation', { objects: [balancerFor('0::0/0')] }, ['warn']],
   ['XV-701', 'an annotation that turns the login off', { objects: [noLogin] }, ['warn']],
   ['XV-719', 'no key', { objects: [plain, ingress] }, []],
   ['XV-719', 'inside the cluster', withKey(), []],
@@ -81,11 +81,17 @@ const office = balancerFor('192.0.2.0/24');
 
 test.each([
   ['a new way', [plain], balancerFor(), podWithoutKey, 'warn'],
-  ['a new way after a failed rollout of the key', [keyed], ingress, podWithoutKey, 'warn'],
-  ['a new way to pods that have the key', [keyed], ingress, podWithKey, 'pass'],
-  ['a way that loses its known addresses', [plain, office], balancerFor(), podWithoutKey, 'warn'],
-  ['a new way for known addresses', [plain], office, podWithoutKey, undefined],
-  ['a way that was open', [plain, ingress], ingress, podWithoutKey, undefined],
+  ['a new exposure after a failed rollout of the key', [keyed], ingress, podWithoutKey, 'warn'],
+  ['a new exposure of pods that have the key', [keyed], ingress, podWithKey, 'pass'],
+  [
+    'an exposure that loses its known addresses',
+    [plain, office],
+    balancerFor(),
+    podWithoutKey,
+    'warn',
+  ],
+  ['a new exposure to known addresses', [plain], office, podWithoutKey, undefined],
+  ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 with %s', async (_, objects, way, spec, status) => {
   const record = { manifest: { objects } } as unknown as Release;
   const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), record };

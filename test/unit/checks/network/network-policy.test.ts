@@ -121,7 +121,7 @@ judgeTable([
   ],
   [
     'XV-712',
-    'a name of nobody',
+    'a name that matches nothing',
     { values: policy({ clients: { namespaces: ['shop'] } }), facts: { namespaces } },
     ['warn'],
   ],

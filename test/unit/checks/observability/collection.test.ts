@@ -150,7 +150,7 @@ const table: readonly Row[] = [
     },
     ['fail'],
   ],
-  ['XV-605', 'the asked Prometheus has only monitors, and none', asked(), ['fail']],
+  ['XV-605', 'the queried Prometheus uses only monitors, and there are none', asked(), ['fail']],
   ['XV-605', 'the same, with nothing rendered yet', { ...asked(), objects: [] }, ['warn']],
   ['XV-605', 'by another Service of it', asked({ address: kpsService, behind: 'kps' }), ['fail']],
   ['XV-605', 'a Service of another one', asked({ address: kpsService, behind: 'other' }), ['warn']],

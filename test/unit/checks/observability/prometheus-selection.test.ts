@@ -127,7 +127,7 @@ test.each<[string, Situation, string[]]>([
   ['no Prometheus', { prometheuses: [] }, ['warn']],
   ['nothing rendered', { objects: [] }, ['skip']],
   [
-    'objects of the user are his affair',
+    'the user’s own objects are not checked',
     { objects: [{ ...monitor, metadata: { ...monitor.metadata, labels: {} } }] },
     ['skip'],
   ],

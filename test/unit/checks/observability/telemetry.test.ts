@@ -104,7 +104,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-613', 'the public image', { values: tracing('http://tempo:4317') }, ['warn']],
   [
     'XV-613',
-    'an own image, built from the same source',
+    'a custom image, built from the same source',
     { values: { ...tracing('http://tempo:4317'), image: { repository: 'a/b' } } },
     ['warn'],
   ],

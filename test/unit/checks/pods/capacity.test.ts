@@ -57,7 +57,7 @@ const fits: readonly (readonly [string, Situation])[] = [
     { nodes: allNodes(makeNode('n1', taint('x', '', 'PreferNoSchedule'))), workload: {} },
   ],
   [
-    'a taint that puts pods out, tolerated for a while',
+    'a NoExecute taint, tolerated for a while',
     {
       nodes: allNodes(makeNode('n1', taint('dedicated', 'xerv', 'NoExecute'))),
       workload: {
@@ -97,7 +97,7 @@ const fits: readonly (readonly [string, Situation])[] = [
     },
   ],
   [
-    'volumes to come in a zone with room',
+    'new volumes in a zone with room',
     { nodes: zones('a', 'b'), workload: disks, classZones: ['b'] },
   ],
   [
@@ -171,7 +171,7 @@ const failures: readonly (readonly [string, Situation, string])[] = [
     '1 Insufficient memory',
   ],
   [
-    'places that the first ones take',
+    'pod slots that the first ones take',
     { nodes: allNodes(makeNode('n1', free(16, 16 * gibibyte, 2))), workload: { replicas: 3 } },
     '1 Too many pods',
   ],
@@ -206,7 +206,7 @@ const failures: readonly (readonly [string, Situation, string])[] = [
     '1 node(s) had volume node affinity conflict',
   ],
   [
-    'a taint that puts pods out',
+    'a NoExecute taint',
     {
       nodes: allNodes(makeNode('n1', taint('dedicated', 'batch', 'NoExecute'))),
       workload: { pod: { tolerations: [{ key: 'dedicated', value: 'xerv' }] } },
@@ -214,7 +214,7 @@ const failures: readonly (readonly [string, Situation, string])[] = [
     '1 node(s) had untolerated taint {dedicated: batch}',
   ],
   [
-    'a node by a name that none has',
+    'a node name that does not exist',
     { nodes: zones('a'), workload: { pod: onNode('n9') } },
     "1 node(s) didn't match Pod's node affinity/selector",
   ],
@@ -228,7 +228,7 @@ const failures: readonly (readonly [string, Situation, string])[] = [
     '1 node(s) had volume node affinity conflict',
   ],
   [
-    'volumes to come in a zone without nodes',
+    'new volumes in a zone without nodes',
     { nodes: zones('a'), workload: disks, classZones: ['b'] },
     '1 node(s) had volume node affinity conflict',
   ],
@@ -263,7 +263,7 @@ const failures: readonly (readonly [string, Situation, string])[] = [
     '1250m CPU and 1Gi of memory with linkerd-proxy',
   ],
   [
-    'a native sidecar runs on beside',
+    'a native sidecar keeps running',
     {
       nodes: allNodes(makeNode('n1', free(1))),
       workload: {

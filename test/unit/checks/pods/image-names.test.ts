@@ -15,13 +15,13 @@ const object = (kind: string, spec: object): ManifestObject => ({
 const wrong = { containers: [{ name: 'extra', image: 'r.io/xerv:1:2' }] };
 
 const table: readonly Row[] = [
-  ['XV-811', 'one that can be', { objects: [withImage('r.io/team/xerv:1')] }, ['pass']],
+  ['XV-811', 'a valid name', { objects: [withImage('r.io/team/xerv:1')] }, ['pass']],
   ['XV-811', 'capital letters', { objects: [withImage('r.io/Team/xerv:1')] }, ['fail']],
   ['XV-811', 'nothing rendered', {}, []],
   ['XV-811', 'no pods', { objects: [object('Service', {})] }, []],
   [
     'XV-811',
-    'a container of the initialisation',
+    'an init container',
     {
       objects: [
         makeWorkload({
@@ -35,7 +35,7 @@ const table: readonly Row[] = [
   ['XV-811', 'a job', { objects: [object('Job', { template: { spec: wrong } })] }, ['fail']],
   [
     'XV-811',
-    'a job of a timetable',
+    'a CronJob',
     { objects: [object('CronJob', { jobTemplate: { spec: { template: { spec: wrong } } } })] },
     ['fail'],
   ],

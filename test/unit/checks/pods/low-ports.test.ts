@@ -65,7 +65,12 @@ const table: readonly Row[] = [
 
   // The runtime gives root default capabilities, and the chart drops them all.
   ['XV-808', 'as root, with all dropped', on({ ...low, ...asRoot }), ['fail']],
-  ['XV-808', 'as root, and given back', { values: { ...low, ...asRoot, ...added } }, ['pass']],
+  [
+    'XV-808',
+    'as root, with the capability added back',
+    { values: { ...low, ...asRoot, ...added } },
+    ['pass'],
+  ],
   [
     'XV-808',
     'as root, with nothing dropped',
@@ -74,7 +79,7 @@ const table: readonly Row[] = [
   ],
   [
     'XV-808',
-    'as a root with privileges',
+    'as privileged root',
     {
       values: {
         ...low,
@@ -86,7 +91,7 @@ const table: readonly Row[] = [
   ],
   [
     'XV-808',
-    'as a root that is not let start',
+    'as root, which is not allowed to start',
     on({ ...low, securityContext: { runAsUser: 0, runAsNonRoot: true } }),
     ['fail'],
   ],

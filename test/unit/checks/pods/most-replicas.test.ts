@@ -72,7 +72,7 @@ const table: readonly Row[] = [
   ['XV-801', 'KEDA, more', onNodes(keda(20)), ['pass', 'warn']],
   [
     'XV-801',
-    'no room for the fewest',
+    'no room for the minimum',
     onNodes(hpa(5), allNodes(makeNode('n1', { free: { cpu: 1, memory: gibibyte, pods: 9 } }))),
     ['fail'],
   ],
@@ -92,8 +92,8 @@ const table: readonly Row[] = [
   ['XV-802', 'more than the quota has room for', inQuota(hpa(5), { pods: '4' }), ['warn']],
   ['XV-802', 'KEDA, more', inQuota(keda(9), { 'requests.cpu': '4' }), ['warn']],
 
-  ['XV-801', 'scratch space that there is', scratch('2Gi', 2 * gibibyte), ['pass']],
-  ['XV-801', 'scratch space that there is not', scratch('2Gi', gibibyte), ['fail']],
+  ['XV-801', 'enough scratch space', scratch('2Gi', 2 * gibibyte), ['pass']],
+  ['XV-801', 'too little scratch space', scratch('2Gi', gibibyte), ['fail']],
   ['XV-801', 'scratch space, seen by an older version', scratch('2Gi'), ['pass']],
 ];
 

@@ -15,7 +15,7 @@ test.each([
   ['every node', onAll(host), 'fail'],
   ['every node, but pods of a canary only', onAll(host, ['xerv-canary']), 'pass'],
   ['their zone', allNodes(makeNode('n1', repelling(zone)), makeNode('n2')), 'fail'],
-  ['places that no node is in', onAll('rack'), 'pass'],
+  ['a topology key that no node has', onAll('rack'), 'pass'],
 ])('other pods keep ours away from %s', async (_, nodes, status) => {
   expect((await judge({ nodes, workload: {} }))?.status).toBe(status);
 });
@@ -34,7 +34,7 @@ const own = { matchLabels: { 'app.kubernetes.io/name': 'xerv' } };
 test.each([
   ['a zone for each', 2, { labelSelector: own, topologyKey: zone }, 'pass'],
   ['too few zones', 3, { labelSelector: own, topologyKey: zone }, 'fail'],
-  ['places that no node is in', 3, { labelSelector: own, topologyKey: 'rack' }, 'pass'],
+  ['a topology key that no node has', 3, { labelSelector: own, topologyKey: 'rack' }, 'pass'],
   ['other pods', 9, { labelSelector: { matchLabels: { app: 'noisy' } } }, 'pass'],
   ['no pods', 9, { topologyKey: zone }, 'pass'],
 ])('replicas must be apart: %s', async (_, replicas, rule, status) => {

@@ -60,7 +60,7 @@ describe('XV-802: the quota', () => {
       status,
     ]),
     [
-      'of best effort only, and the pods are',
+      'a BestEffort quota with BestEffort pods',
       {
         quotas: [quota({ pods: '0' }, {}, scope('BestEffort'))],
         workload: { requests: {}, limits: {} },
@@ -68,12 +68,12 @@ describe('XV-802: the quota', () => {
       'fail',
     ],
     [
-      'a container that does not say',
+      'a container without the resource',
       { quotas: [quota({ 'limits.cpu': '9' })], workload: { requests: { cpu: '1' } } },
       'fail',
     ],
     [
-      'a LimitRange says it',
+      'a LimitRange sets the default',
       {
         quotas: [quota({ 'limits.cpu': '9' })],
         ranges: [range('Container', { default: { cpu: '1' } })],
@@ -82,7 +82,7 @@ describe('XV-802: the quota', () => {
       'pass',
     ],
     [
-      'no room for the one more of an upgrade',
+      'no room for an upgrade’s extra pod',
       { quotas: [quota({ pods: '1' })], workload: { ...half, spec: { strategy: {} } } },
       'warn',
     ],

@@ -114,7 +114,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-404', 'what is limited is requested', requesting({}, { limits: { cpu: '1' } }), ['pass']],
   [
     'XV-404',
-    'a LimitRange says it',
+    'a LimitRange sets the default',
     requesting({}, { range: { defaultRequest: { cpu: '50m' } } }),
     ['pass'],
   ],

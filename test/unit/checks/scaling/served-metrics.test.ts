@@ -42,7 +42,7 @@ const table: readonly Row[] = [
     ['pass', 'warn'],
   ],
   ['XV-412', 'an adapter that lists nothing', list(own, { custom: [] }), ['unknown']],
-  ['XV-412', 'one with a word for all', list(own, { custom: ['*/metrics'] }), ['unknown']],
+  ['XV-412', 'an adapter with a wildcard', list(own, { custom: ['*/metrics'] }), ['unknown']],
   ['XV-412', 'a list that may not be read', list(own, { custom: null }), ['unknown']],
   [
     'XV-412',
@@ -58,13 +58,13 @@ const table: readonly Row[] = [
   ],
   [
     'XV-412',
-    'of the outside, listed',
+    'external, listed',
     list(further('External', 'queue'), { external: ['queue'] }),
     ['pass', 'pass'],
   ],
   [
     'XV-412',
-    'of the outside, not listed',
+    'external, not listed',
     list(further('External', 'queue'), { external: ['lag'] }),
     ['pass', 'warn'],
   ],

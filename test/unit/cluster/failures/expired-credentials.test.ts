@@ -84,11 +84,11 @@ describe.each(forms)('%s', (_, what, user) => {
 
 test.each<[string, object, string?]>([
   ['a token of another form', { token: 'abcdef.0123456789abcdef' }],
-  ['a token that only looks like one that tells', { token: 'a.b.c' }],
-  ['a token without an end', { token: tokenOf({ sub: 'me' }) }],
-  ['an end that is no time', { token: tokenOf({ exp: 'soon' }) }],
-  ['a certificate that is none', { 'client-certificate-data': 'QQ==' }],
-  ['a certificate that is not there', { 'client-certificate': 'nowhere.pem' }],
+  ['a token that only looks like a JWT', { token: 'a.b.c' }],
+  ['a token without an expiry', { token: tokenOf({ sub: 'me' }) }],
+  ['an expiry that is not a time', { token: tokenOf({ exp: 'soon' }) }],
+  ['an invalid certificate', { 'client-certificate-data': 'QQ==' }],
+  ['a missing certificate', { 'client-certificate': 'nowhere.pem' }],
   ['a login program, which gives another', { token, exec: { command: 'login' } }],
   ['nothing', {}],
   ['somebody else', { token }, 'other'],

@@ -10,7 +10,7 @@ const user = { identity: 'ca:1' };
 
 test.each([
   ['an admin and a user of one namespace', admin, user, true],
-  ['a cluster that was made anew', admin, { identity: 'ca:2', uid: '63d6' }, false],
+  ['a recreated cluster', admin, { identity: 'ca:2', uid: '63d6' }, false],
   ['clusters that share a certificate', admin, { identity: 'ca:1', uid: '63d6' }, false],
   ['a renewed certificate', admin, { identity: 'ca:2', uid: '0a86' }, true],
   ['what an admin saved with 0.2.0', admin, { identity: '0a86' }, true],

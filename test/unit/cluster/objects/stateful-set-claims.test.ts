@@ -9,7 +9,7 @@ it('names the claims of each pod, and reads the pod from the name', () => {
 
 it.each([
   ['of another StatefulSet', 'data-other-0'],
-  ['of one whose name goes on', 'data-xerv-canary-0'],
+  ['of a StatefulSet with a longer name', 'data-xerv-canary-0'],
   ['of another template', 'log-xerv-0'],
   ['without an ordinal', 'data-xerv-'],
   ['with more than an ordinal', 'data-xerv-0-old'],

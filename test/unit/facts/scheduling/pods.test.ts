@@ -104,7 +104,7 @@ describe('pods may use a node', () => {
       false,
     ],
     [
-      'for who tolerates everything',
+      'if they tolerate everything',
       { ...node, taints: [dedicated] },
       tolerate({ operator: 'Exists' }),
       true,

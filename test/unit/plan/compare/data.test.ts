@@ -21,13 +21,13 @@ spec:
       spec: { resources: { requests: { storage: 1Gi } } }
 `);
 
-const ledger = [0, 1, 2, 3, 4].map((ordinal) => ({
+const releaseClaims = [0, 1, 2, 3, 4].map((ordinal) => ({
   name: `data-xerv-${ordinal}`,
   size: '1Gi',
   owner: 'stateful-set' as const,
   volume: { kind: 'none' } as const,
 }));
-const plan = (former: SetOptions, wanted: SetOptions | undefined, claims?: typeof ledger) =>
+const plan = (former: SetOptions, wanted: SetOptions | undefined, claims?: typeof releaseClaims) =>
   planData({
     former: raft(former),
     wanted: wanted ? raft(wanted) : [],
@@ -35,7 +35,7 @@ const plan = (former: SetOptions, wanted: SetOptions | undefined, claims?: typeo
     claimsToKeep: [],
   });
 const deleted = (...[former, wanted]: [SetOptions, SetOptions?]) =>
-  plan(former, wanted, ledger)
+  plan(former, wanted, releaseClaims)
     .filter(({ fate }) => fate === 'deleted')
     .map((one) => one.claim);
 
@@ -45,14 +45,14 @@ test.each([
   ['the policy stays Delete', { whenScaled: 'Delete' }, { whenScaled: 'Delete' }, lost],
   ['the same change makes it Delete', {}, { whenScaled: 'Delete' }, lost],
   ['the same change makes it Retain', { whenScaled: 'Delete' }, {}, []],
-  ['the policy for a set that goes is not asked', { whenDeleted: 'Delete' }, {}, []],
+  ['the whenDeleted policy does not apply', { whenDeleted: 'Delete' }, {}, []],
 ] as const)('claims of removed replicas: %s', (_, before, after, expected) => {
   expect(deleted(before, { ...after, replicas: 3 })).toEqual(expected);
 });
 
 test('claims of a removed StatefulSet', () => {
   expect(deleted({ whenScaled: 'Delete' })).toEqual([]);
-  expect(deleted({ whenDeleted: 'Delete' })).toEqual(ledger.map(({ name }) => name));
+  expect(deleted({ whenDeleted: 'Delete' })).toEqual(releaseClaims.map(({ name }) => name));
 });
 
 test('if claims cannot be read, the expected ones are reported', () => {
@@ -69,7 +69,7 @@ test('if claims cannot be read, the expected ones are reported', () => {
 
 test.each<[string, SetOptions, SetOptions, string, string]>([
   ['in use', {}, {}, '1Gi', 'stays in use, with its data'],
-  ['left by a replica that went', { replicas: 3 }, {}, '1Gi', 'is used again, with its old data'],
+  ['left by a removed replica', { replicas: 3 }, {}, '1Gi', 'is used again, with its old data'],
   [
     'in use, and smaller',
     {},
@@ -85,7 +85,7 @@ test.each<[string, SetOptions, SetOptions, string, string]>([
     'stays in use, with its data; keeps its 3Gi, as volumes cannot shrink',
   ],
 ])('a claim that is %s', (_, former, wanted, size, message) => {
-  const claims = ledger.map((entry) => ({ ...entry, size }));
+  const claims = releaseClaims.map((entry) => ({ ...entry, size }));
   const found = plan(former, wanted, claims).find(({ claim }) => claim === 'data-xerv-4');
   expect(found).toMatchObject({ fate: 'used', message });
 });

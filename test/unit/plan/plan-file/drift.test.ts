@@ -51,24 +51,24 @@ test.each<[string, Partial<PlanBinding>, RegExp]>([
   ['another Kubernetes', { kubernetes: 'v1.37.0' }, /ran Kubernetes v1.36.3, now it runs v1.37.0/],
   ['a new revision', { release: { revision: 3, status: 'deployed' } }, /revision 2 .* revision 3/],
   ['other objects', { manifest: digest('d') }, /renders different objects/],
-  ['a namespace that went', { namespace: 'absent' }, /was present, now it is absent/],
+  ['a deleted namespace', { namespace: 'absent' }, /was present, now it is absent/],
   [
     'an object that was changed',
     { objects: { ...binding.objects, 'ConfigMap/xerv': { uid: 'u', resourceVersion: '8' } } },
     /^ConfigMap\/xerv was changed since/,
   ],
   [
-    'an object that was made anew',
+    'a recreated object',
     { objects: { ...binding.objects, 'ConfigMap/xerv': { uid: 'v', resourceVersion: '8' } } },
     /deleted and recreated/,
   ],
   [
-    'an object that went',
+    'a deleted object',
     { objects: { ...binding.objects, 'ConfigMap/xerv': null } },
     /it is gone now/,
   ],
   [
-    'an object that somebody made',
+    'an object that somebody created',
     { objects: { ...binding.objects, 'Service/new': { uid: 'u', resourceVersion: '1' } } },
     /did not exist; now it does/,
   ],

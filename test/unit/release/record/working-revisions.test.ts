@@ -23,10 +23,10 @@ function history(
 test.each([
   ['the live revision if it ran', ['superseded', 'deployed'], [2, 1], 2],
   ['an earlier revision if the live one never ran', ['superseded', 'deployed'], [1], 1],
-  ['nowhere if helm only says superseded', ['superseded', 'deployed'], [], undefined],
+  ['none if helm only says superseded', ['superseded', 'deployed'], [], undefined],
   ['an earlier revision if helm failed', ['superseded', 'failed'], [1], 1],
   ['the live revision after an interrupted uninstall', ['superseded', 'failed'], [2, 1], 2],
-  ['nowhere if the first install failed', ['failed'], [], undefined],
+  ['none if the first install failed', ['failed'], [], undefined],
 ])('the rollback target is %s', (_, statuses, ran, revision) => {
   expect(lastWorkingRevision(history(statuses, ran))).toBe(revision);
 });

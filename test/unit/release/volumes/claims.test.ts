@@ -39,7 +39,7 @@ const madeByHelm = (release: string) => ({
   annotations: { 'meta.helm.sh/release-name': release },
 });
 
-const ledger = (
+const releaseClaimsOf = (
   claims: ReturnType<typeof makeClaim>[],
   { release = 'xerv', text }: { release?: string; text?: string | undefined } = {
     text: manifest(),
@@ -65,9 +65,9 @@ describe('who owns a claim', () => {
       makeClaim('xerv-2-data', { metadata: { ...owned('xerv-2'), ...madeByHelm('xerv-2') } }),
     ];
 
-    expect(ledger(claims).map(({ name }) => name)).toEqual(['data-xerv-0']);
+    expect(releaseClaimsOf(claims).map(({ name }) => name)).toEqual(['data-xerv-0']);
     expect(
-      ledger(claims, { release: 'xerv-2', text: manifest({ release: 'xerv-2' }) }).map(
+      releaseClaimsOf(claims, { release: 'xerv-2', text: manifest({ release: 'xerv-2' }) }).map(
         ({ name }) => name,
       ),
     ).toEqual(['data-xerv-2-0', 'xerv-2-data']);
@@ -79,9 +79,9 @@ describe('who owns a claim', () => {
       makeClaim('data-xerv-1', { metadata: owned('xerv', 'xerv') }),
     ];
 
-    expect(ledger(claims, { text: manifest({ name: 'flow' }) }).map(({ name }) => name)).toEqual([
-      'data-xerv-0',
-    ]);
+    expect(
+      releaseClaimsOf(claims, { text: manifest({ name: 'flow' }) }).map(({ name }) => name),
+    ).toEqual(['data-xerv-0']);
   });
 
   test('claims left by a larger replica count or another backend are still ours', () => {
@@ -90,7 +90,7 @@ describe('who owns a claim', () => {
       .replace('kind: StatefulSet', 'kind: Deployment')
       .replace(/ {2}volumeClaimTemplates:\n.*\n.*\n/, '');
 
-    expect(ledger(claims, { text: deployment })).toMatchObject([
+    expect(releaseClaimsOf(claims, { text: deployment })).toMatchObject([
       { name: 'data-xerv-6', owner: 'stateful-set' },
     ]);
   });
@@ -98,17 +98,17 @@ describe('who owns a claim', () => {
   test('a claim that the user named is the user’s, whatever its labels', () => {
     const claims = [makeClaim('data-xerv-0', { metadata: owned('xerv') })];
 
-    expect(ledger(claims, { text: manifest({ existingClaim: 'data-xerv-0' }) })).toMatchObject([
-      { owner: 'user', onDelete: 'not part of the release' },
-    ]);
+    expect(
+      releaseClaimsOf(claims, { text: manifest({ existingClaim: 'data-xerv-0' }) }),
+    ).toMatchObject([{ owner: 'user', onDelete: 'not part of the release' }]);
   });
 
   test('a claim created by hand under the pods’ name is the user’s, too', () => {
     const claims = [makeClaim('data-xerv-0', { metadata: { labels: {} } })];
 
-    expect(ledger(claims)).toMatchObject([{ name: 'data-xerv-0', owner: 'user' }]);
+    expect(releaseClaimsOf(claims)).toMatchObject([{ name: 'data-xerv-0', owner: 'user' }]);
     // Without a release nothing even connects it with us.
-    expect(ledger(claims, { text: undefined })).toEqual([]);
+    expect(releaseClaimsOf(claims, { text: undefined })).toEqual([]);
   });
 
   test('without a release, the labels of the chart decide', () => {
@@ -118,7 +118,7 @@ describe('who owns a claim', () => {
       makeClaim('redis-data-xerv-0', { metadata: owned('xerv', 'redis') }),
     ];
 
-    expect(ledger(claims, { text: undefined })).toMatchObject([
+    expect(releaseClaimsOf(claims, { text: undefined })).toMatchObject([
       { name: 'data-xerv-0', owner: 'stateful-set' },
       { name: 'xerv-data', owner: 'chart', deletedByHelm: false },
     ]);
@@ -131,8 +131,8 @@ describe('what happens to it', () => {
   ];
 
   test('helm deletes a chart-owned claim unless the stored manifest says keep', () => {
-    expect(ledger(chartClaim)).toMatchObject([{ owner: 'chart', deletedByHelm: true }]);
-    expect(ledger(chartClaim, { text: manifest({ keep: true }) })).toMatchObject([
+    expect(releaseClaimsOf(chartClaim)).toMatchObject([{ owner: 'chart', deletedByHelm: true }]);
+    expect(releaseClaimsOf(chartClaim, { text: manifest({ keep: true }) })).toMatchObject([
       { owner: 'chart', deletedByHelm: false },
     ]);
   });
@@ -141,14 +141,14 @@ describe('what happens to it', () => {
     const annotations = { ...madeByHelm('xerv').annotations, 'helm.sh/resource-policy': 'keep' };
     const claims = [makeClaim('xerv-data', { metadata: { ...owned('xerv'), annotations } })];
 
-    expect(ledger(claims)).toMatchObject([{ deletedByHelm: true }]);
+    expect(releaseClaimsOf(claims)).toMatchObject([{ deletedByHelm: true }]);
   });
 
   test('a StatefulSet with a retention policy deletes it', () => {
     const ownerReferences = [{ kind: 'StatefulSet', name: 'xerv', uid: 'u' }];
     const claims = [makeClaim('data-xerv-0', { metadata: { ...owned('xerv'), ownerReferences } })];
 
-    expect(ledger(claims)).toMatchObject([{ deletedWithStatefulSet: true }]);
+    expect(releaseClaimsOf(claims)).toMatchObject([{ deletedWithStatefulSet: true }]);
   });
 
   test.each([
@@ -167,7 +167,7 @@ describe('what happens to it', () => {
     });
     const volumes = new Map(policy ? [[name, volume]] : []);
 
-    expect(ledger(claims, undefined, { volumes })[0]?.onDelete).toBe(expected);
+    expect(releaseClaimsOf(claims, undefined, { volumes })[0]?.onDelete).toBe(expected);
   });
 
   test('which pods mount it', () => {
@@ -175,7 +175,7 @@ describe('what happens to it', () => {
     const pods = [makePod('backup', { spec: { volumes } }), makePod('other')];
     const claims = [makeClaim('data-xerv-0', { metadata: owned('xerv') })];
 
-    expect(ledger(claims, undefined, { pods })[0]?.mountedBy).toEqual(['backup']);
+    expect(releaseClaimsOf(claims, undefined, { pods })[0]?.mountedBy).toEqual(['backup']);
   });
 });
 

@@ -8,7 +8,13 @@ import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
 import type { ChangePlan } from '../release/types.ts';
-import { concludeReplaced, findReplacement, guardRevision, ownRevision } from './own-revision.ts';
+import {
+  concludeReplaced,
+  findReplacement,
+  guardRevision,
+  noRollback,
+  ownRevision,
+} from './own-revision.ts';
 import { probeVolume } from './probe-volume.ts';
 import type { StepContext, StepEnd } from './steps/step.ts';
 
@@ -69,7 +75,7 @@ export async function* watchPods(
       await markRevision(change, watched.kind === 'ready' ? 'unwritable' : 'failed');
       return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, plan),
-        state: `${describeServing(result.state)} Nothing was rolled back.`,
+        state: `${describeServing(result.state)}${noRollback(plan)}`,
         diagnoses: result.diagnoses,
         next: [status, ...rollbackSteps(change)],
       });

@@ -85,6 +85,10 @@ export function guardRevision(
   };
 }
 
+/** Says that a failed change stays. After a failed rollback, these words would be wrong. */
+export const noRollback = ({ action }: Pick<StepContext['plan'], 'action'>): string =>
+  action === 'rollback' ? '' : ' Nothing was rolled back.';
+
 /** Offers no rollback: that would undo the other change. */
 export function concludeReplaced(
   change: StepContext,
@@ -94,7 +98,7 @@ export function concludeReplaced(
   done.hasRival = true;
   return concludeFailed(deps.writes.any(), {
     message: `The ${plan.action} did not finish. ${how}`,
-    state: 'The cluster may no longer have this change. Nothing was rolled back.',
+    state: `The cluster may no longer have this change.${noRollback(plan)}`,
     next: [`See the state: ${ownCommand(plan.target, 'status')}`],
   });
 }

@@ -88,7 +88,7 @@ export function rollBackOnFailure(
     const undone = yield* holdOutcome(undo.start());
     // The rollback has taken over the pipelines that wait in the Secret.
     if (done.pipelines?.isStashed && undone.event.saved) delete done.pipelines;
-    return afterUndo(ended, undone, onFailure);
+    return afterUndo(ended, undone, onFailure, plan.target);
   };
 }
 

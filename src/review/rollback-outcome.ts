@@ -6,10 +6,12 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { OnFailure } from '../plan/rollback/on-failure.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 type UndoAction = Exclude<OnFailure, { action: 'none' }>;
 
 const sentences = (...texts: string[]) => texts.filter(Boolean).join(' ');
+const seeState = (target: CommandTarget) => `See the state: ${ownCommand(target, 'status')}`;
 const revisionOf = (undoing: UndoAction) =>
   undoing.action === 'rollback' && { revision: undoing.revision };
 
@@ -50,7 +52,7 @@ export function refusedUndo(
   problems: readonly Problem[],
 ): HeldOutcome {
   const { event, exitCode } = notUndone(ended, 'it needs your decision', { isShown: true });
-  const status = `See the state: ${ownCommand(target, 'status')}`;
+  const status = seeState(target);
   const command =
     undoing.action === 'uninstall'
       ? `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`
@@ -73,6 +75,7 @@ export function afterUndo(
   { event: failure }: HeldOutcome,
   { event }: HeldOutcome,
   undoing: UndoAction,
+  target: CommandTarget,
 ): HeldOutcome {
   const isCancelled = event.outcome === 'cancelled';
   const isRemoval = undoing.action === 'uninstall';
@@ -98,7 +101,8 @@ export function afterUndo(
       state: sentences(headline, summary, event.state),
       diagnoses: [...failure.diagnoses, ...event.diagnoses],
       problems: [...failure.problems, ...event.problems],
-      next: advice,
+      // An undo that stopped before helm has no advice, but the failed change is still there.
+      next: event.outcome !== 'done' && advice.length === 0 ? [seeState(target)] : advice,
       rollback: { result, ...revisionOf(undoing) },
       brief: {
         message: headline,

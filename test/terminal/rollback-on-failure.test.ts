@@ -210,6 +210,29 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await statusOf(place)).toMatchObject({ release: { revision: 2 } });
   });
 
+  test('says so if the rollback fails, too', async () => {
+    const asRoot = (isAllowed: boolean) => [
+      '--set',
+      `podSecurityContext.runAsNonRoot=${!isAllowed}`,
+    ];
+    // With a volume, the old pod stops first. The namespace then refuses to start it again.
+    const place = await installed(['--persistence', ...asRoot(true)]);
+    const { run, kubectl, namespace } = place;
+    const level = 'pod-security.kubernetes.io/enforce';
+    await kubectl('label', 'namespace', namespace, `${level}=restricted`);
+
+    const failed = await run(['upgrade', ...asRoot(false), ...neverReady, ...soon, ...inCi]);
+    expectFailure(failed, { result: 'failed', revision: 1 });
+    expect(outcomeOf(failed)).toMatchObject({
+      message: expect.stringContaining('did not finish within 2 s'),
+      state: expect.stringMatching(
+        /^The change failed, and so did the rollback\. .*refuses pods.* 0 of 1 pods are ready\.$/,
+      ),
+      next: [expect.stringContaining('create-xerv-deploy status')],
+    });
+    expect(await statusOf(place)).toMatchObject({ release: { revision: 3 } });
+  });
+
   test('removes a failed first install and keeps its volume, unless it took over objects', async () => {
     const place = await installed(['--persistence']);
     const { run, kubectl, directory } = place;

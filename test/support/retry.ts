@@ -1,25 +1,25 @@
-/** A fault of the test machinery, and how the message of a failed test shows it. */
+/**
+ * A fault of the test machinery, in the words of its source. A test that runs out of time or gets a
+ * wrong result names no cause: that is also how a bug in the program shows.
+ */
 type Causes = Readonly<Record<string, RegExp>>;
 
 const ofAnyCluster: Causes = {
-  'a new role is not enforced yet': /is forbidden: User|cannot \w+ resource/,
+  'a new role is not enforced yet': /is forbidden: User .* cannot \w+ resource/,
   'a new quota is not enforced yet': /status unknown for quota/,
   'a new namespace has no service account yet': /serviceaccount \S*default\S* not found/,
   'a controller wrote the same object': /the object has been modified/,
   'the control plane stalled':
     /etcdserver: |context deadline exceeded|TLS handshake timeout|no answer within/,
-  'another test took the port': /address already in use|EADDRINUSE/,
 };
 
 const ofRealNodes: Causes = {
   ...ofAnyCluster,
-  'containers started too slowly':
-    /Test timed out|Timed out in waitFor|nothing within \d+ ms|^no \/.* on the screen:|timed out waiting/,
+  'containers started too slowly for kubectl wait': /timed out waiting for the condition/,
   'a Service or a tunnel does not reach the new pod yet':
     /[Cc]onnection (refused|reset)|Could(n't| not) connect|no endpoints available|error dialing backend/,
   'the container runtime lost a container':
     /FailedCreatePodSandBox|unable to retrieve container logs|container not found/,
-  'the kubelet has not reported the event or the log yet': /to match object \{ diagnoses:/,
 };
 
 const causes = { cluster: ofAnyCluster, nodes: ofRealNodes };

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { render, renderNotes } from '../support/render.ts';
+import { expectNoSecret } from '../support/secrets.ts';
 import { readUpstreamReadme, readValuesFile } from './support/upstream-readme.ts';
 
 const istio = (values: object = {}) => ({
@@ -332,7 +333,7 @@ test.concurrent('a backend and a collector outside of the cluster are registered
     { hosts: ['otlp.example.com'], ...tcp(4317) },
     { hosts: ['xerv-outside-2.team.internal'], addresses: ['10.0.0.3'], ...tcp(6379) },
   ]);
-  expect(JSON.stringify(entries)).not.toContain('p%zz');
+  expectNoSecret(entries, 'p%zz');
 });
 
 test.concurrent.each([

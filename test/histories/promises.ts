@@ -168,9 +168,12 @@ const promises: Readonly<Record<number, Rule>> = {
       if (hasPassword(world, run.output)) yield 'It is in the output.';
       for (const { number, text } of after.revisions)
         if (hasPassword(world, text)) yield `It is in revision ${number}.`;
-      for (const object of after.objects)
-        if (hasPassword(world, JSON.stringify(object)))
+      for (const object of after.objects) {
+        // A Secret's data is where passwords belong; its annotations are not.
+        const rest = object.kind === 'Secret' ? { ...object, data: undefined } : object;
+        if (hasPassword(world, JSON.stringify(rest)))
           yield `It is in ${object.kind} ${object.name}.`;
+      }
       // Home, temporary files and the log of arguments are all in this folder.
       for (const file of await readdir(world.directory, { recursive: true, withFileTypes: true })) {
         const path = join(file.parentPath, file.name);

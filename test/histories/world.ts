@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HelmName } from '../support/on-cluster.ts';
 import { type CommandResult, runCommand } from '../support/run-command.ts';
+import { showsSecret } from '../support/secrets.ts';
 import type { AuditedCluster } from './audited-cluster.ts';
 import { settings } from './settings.ts';
 
@@ -32,7 +33,7 @@ export interface World {
 
 /** Whether a text has a password of the user's, or a generated key. */
 export const hasPassword = ({ apiKeys }: World, text: string): boolean =>
-  [password, ...apiKeys].some((one) => text.includes(one));
+  showsSecret(text, password, ...apiKeys);
 
 /** Makes a namespace with the neighbour, and with the objects that answers refer to. */
 export async function openWorld(cluster: AuditedCluster, helm: HelmName): Promise<World> {

@@ -14,11 +14,11 @@ export function expectNoSecret(shown: unknown, ...secrets: readonly string[]): v
 }
 
 /** Also finds a secret that is sealed in a command, wrapped, colored or encoded. */
-export function showsSecret(text: string, secret: string): boolean {
+export function showsSecret(text: string, ...secrets: readonly string[]): boolean {
   const written = printed(text);
   // An escape sequence can hold text, too: a link or the clipboard.
   const views = [written, unwrap(stripVTControlCharacters(written))];
-  return formsOf(secret).some((form) => views.some((view) => view.includes(unwrap(form))));
+  return secrets.flatMap(formsOf).some((form) => views.some((view) => view.includes(unwrap(form))));
 }
 
 /** Drops white space, the continuation marks of shells and the bar of the wizard's trail. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
+import { expectNoSecret } from '../support/secrets.ts';
 
 describeCluster('what changes outside the release', (cluster) => {
   test('a rotated password shows until the pods restart', { tags: 'journey' }, async () => {
@@ -28,7 +29,8 @@ describeCluster('what changes outside the release', (cluster) => {
     const [upgrade, status] = await Promise.all([run(['upgrade']), run(['status'])]);
     for (const result of [upgrade, status]) {
       expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining(said) });
-      expect(result.stdout).not.toMatch(/Already up to date|-word/);
+      expect(result.stdout).not.toContain('Already up to date');
+      expectNoSecret(result, 'first-word', 'second-word');
     }
     expect(status.stdout).toMatch(/Restart the pods: create-xerv-deploy restart/);
     expect(await run(['restart', '--yes'])).toMatchObject({ code: 0 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
+import { expectNoSecret } from '../support/secrets.ts';
 
 const image = (tag: string) => `registry.example/xerv:${tag}`;
 
@@ -96,6 +97,6 @@ describeCluster('revisions', (cluster) => {
     await run(['upgrade', '--yes'], { env: env('second-word') });
     const { stdout } = await run(['rollback', '--dry-run']);
     expect(stdout).toContain('This returns to the previous Redis password');
-    expect(stdout).not.toContain('-word');
+    expectNoSecret(stdout, 'first-word', 'second-word');
   });
 });

@@ -2,6 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
+import { expectNoSecret } from '../support/secrets.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('a text field of the wizard', (cluster) => {
@@ -25,7 +26,7 @@ describeCluster('a text field of the wizard', (cluster) => {
     await wizard.on(/❯ redis:\/\/•{9}@cache:6379 *$/m, 'enter');
     await wizard.on(/How many replicas\?/, 'ctrl-c');
     await wizard.exit;
-    expect(wizard.raw()).not.toMatch(/hunt|er2/);
+    expectNoSecret(wizard.raw(), 'hunt', 'er2');
   });
 
   it('explains the terms on a screen, and ignores that screen’s keys meanwhile', async () => {

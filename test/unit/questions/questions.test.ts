@@ -3,6 +3,7 @@ import { questions } from '../../../src/questions/catalogue.ts';
 import { answerOf } from '../../../src/questions/describe.ts';
 import { addAnswers } from '../../../src/questions/image.ts';
 import { contextOf } from '../../support/questions.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
 
 const answer = (flag: string, text: string) =>
   questions.find((question) => question.flag === flag)?.write(text);
@@ -126,7 +127,7 @@ describe('questions', () => {
       '-Tr0ub4dor',
     ]) {
       const written = write(text);
-      if (!written.ok) expect(JSON.stringify(written.problem)).not.toContain('Tr0ub4dor');
+      if (!written.ok) expectNoSecret(written.problem, 'Tr0ub4dor');
     }
   });
 });

@@ -5,6 +5,7 @@ import type { Tree } from '../../../src/values/tree.ts';
 import { validateValues } from '../../../src/values/validate.ts';
 import { parseValuesFile } from '../../../src/values/values-file.ts';
 import { printed } from '../../support/printed.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
 
 function read(text: string) {
   const parsed = parseValuesFile(text, 'mine.yaml', true);
@@ -79,6 +80,7 @@ test('an edit keeps the anchors, and a copy has none of their passwords', () => 
   expect(document.with(values).toString()).toBe(text.replace('Count: 1', 'Count: 2'));
   const copy = fileText(document, values);
   expect(copy).not.toContain('x-');
+  expectNoSecret(copy, 'hunter2');
   expect(read(copy).document.toTree()).toEqual(values);
 });
 

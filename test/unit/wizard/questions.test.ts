@@ -6,6 +6,7 @@ import { installFlow } from '../../../src/wizard/install.ts';
 import { changeSetting } from '../../../src/wizard/settings.ts';
 import { richCluster } from '../../support/questions.ts';
 import { followScript } from '../../support/scripted-ui.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
 import { presets, stateWith } from '../../support/wizard-state.ts';
 
 type Steps = Parameters<typeof followScript>[0];
@@ -41,7 +42,7 @@ describe('the questions before the review', () => {
       [/Use a service mesh/, 'back'],
     );
     expect(seen[5]?.current).toMatch(/^Type its URL… redis:.*@cache:6379$/);
-    expect(seen[5]?.current).not.toContain('wr0ng');
+    expectNoSecret(seen[5]?.current, 'wr0ng');
     expect(seen[6]?.current).toBe(wrong);
     expect(seen.at(-1)).toMatchObject({ title: 'How many replicas?', current: /^3/ });
   });
@@ -136,7 +137,7 @@ describe('the questions before the review', () => {
     );
     expect(seen.at(-1)?.current).toBe('redis://:p%40ss%2Fword@cache:6380');
     expect(seen.at(-1)?.answers.Backend).toMatch(/^Redis at redis:.*@cache:6380$/);
-    expect(seen.at(-1)?.answers.Backend).not.toContain('word');
+    expectNoSecret(seen.at(-1)?.answers.Backend, 'p@ss', 'word');
   });
 
   it('find the KEDA preset, on a backend that can scale', async () => {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { compareObjects } from '../../../../src/plan/compare/fields.ts';
 import { dropRemoved } from '../../../../src/plan/dry-run/helm-3-merge.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { expectNoSecret } from '../../../support/secrets.ts';
 
 const workload = (image: string, env: readonly Tree[] = []) => ({
   kind: 'StatefulSet',
@@ -80,7 +81,7 @@ test.each([
 ])('shows that a secret changes, but not its content', (before, after) => {
   const changes = compareObjects(before as never, after as never);
   expect(changes).not.toEqual([]);
-  expect(JSON.stringify(changes)).not.toMatch(/b25l|dHdv/);
+  expectNoSecret(changes, 'b25l', 'dHdv');
 });
 
 test('removes fields that only the previous manifest had, and keeps the server’s defaults', () => {

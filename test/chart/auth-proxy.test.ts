@@ -1,11 +1,13 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { get, type Server, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { networkInterfaces } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findApiKeyFault, minApiKeyLength } from '../../src/values/api-key.ts';
 import { getNode } from '../../src/values/tree.ts';
+import { makeTestDirectory } from '../support/raw-chart.ts';
 import { render } from '../support/render.ts';
 import { runCommand } from '../support/run-command.ts';
 import { expectNoSecret } from '../support/secrets.ts';
@@ -185,7 +187,7 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     const { ended, output } = await spawnProxy(key, portOf(xerv));
     expect(await ended).toBe(1);
     expect(output()).toContain(`The API key ${findApiKeyFault(key ?? '')}.`);
-    expect(output()).not.toMatch(/kkk|0123/);
+    expectNoSecret(output(), 'kkk', '0123');
   });
 
   test.each([`${KEY}\n`, ` ${KEY}\r\n`, 'k'.repeat(minApiKeyLength), `a,b"c'$(d)\`e\\%[f]#*=`])(
@@ -211,12 +213,14 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
   test('serves until XERV has stopped, and then stops', async () => {
     const stopping = await listen((_, response) => response.end());
     const { port, child, ended } = await ownProxy(KEY, portOf(stopping));
+    const waiting = join(await makeTestDirectory(), 'waiting');
     const script = await scriptAt('1.lifecycle.preStop', {
+      '; done;': `; touch '${waiting}'; done;`,
       ':46A0 ': `:${portOf(stopping).toString(16).toUpperCase().padStart(4, '0')} `,
       '-USR1 1': `-USR1 ${child.pid}`,
     });
     const hook = runCommand('sh', ['-c', script]);
-    await sleep(500);
+    await expect.poll(() => existsSync(waiting), { timeout: 30_000 }).toBe(true);
     expect((await send(port, 'GET /', withKey)).status).toBe(200);
     await close(stopping);
     expect([(await hook).code, await ended]).toEqual([0, 0]);

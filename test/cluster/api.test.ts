@@ -175,10 +175,9 @@ describeCluster('the API client', (cluster) => {
     test('an unreachable server', async () => {
       const path = await writeKubeconfig('https://127.0.0.1:1', { token: 'x' });
       const dead = await connect(cluster, { temporaryDirectory, kubeconfig: path });
-      const startedAt = Date.now();
       const answer = await dead.get('/version', versionInfo);
+      // A request that waited for its time limit would end as a timeout.
       expect(answer).toMatchObject({ ok: false, failure: { kind: 'unreachable' } });
-      expect(Date.now() - startedAt).toBeLessThan(5_000);
     });
 
     /** A connection whose credentials come from a program, and the lines that people are shown. */
@@ -239,10 +238,12 @@ describeCluster('the API client', (cluster) => {
         status: { token },
       };
       const plugin = await writePlugin(
-        `echo "Open https://example.com and enter ABC" >&2\nsleep 0.2\necho '${JSON.stringify(credential)}'`,
+        `echo "Open https://example.com and enter ABC" >&2\nuntil [ -e "$0.token" ]; do sleep 0.05; done\necho '${JSON.stringify(credential)}'`,
       );
       const { api, shown } = await connectWith(plugin);
-      expect((await value(api.get('/version', versionInfo))).major).toBe('1');
+      const answer = api.get('/version', versionInfo);
+      await eventually(async () => shown[0]).finally(() => writeFile(`${plugin}.token`, ''));
+      expect((await value(answer)).major).toBe('1');
       expect(shown).toEqual(['Open https://example.com and enter ABC']);
     });
   });

@@ -16,7 +16,7 @@ import {
   makeNamespace,
   type SharedCluster,
 } from '../support/cluster.ts';
-import { podManifest } from '../support/pods.ts';
+import { waitingHook } from '../support/hooks.ts';
 import { makeRawChart, makeTestDirectory, rawChart } from '../support/raw-chart.ts';
 import { helms } from '../support/release.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -285,7 +285,7 @@ describeCluster('helm', (cluster) => {
       test('that another operation is in progress', async () => {
         await value(upgrade({}));
         const controller = new AbortController();
-        const running = upgrade({ objects: [hook()] }, controller.signal);
+        const running = upgrade({ objects: [waitingHook('pre-upgrade')] }, controller.signal);
         await eventually(async () => {
           const read = await history();
           return read?.newest.status === 'pending-upgrade' || undefined;
@@ -396,7 +396,7 @@ describeCluster('helm', (cluster) => {
     test('a cancelled upgrade is failed, not pending', async () => {
       await value(upgrade({}));
       const controller = new AbortController();
-      const running = upgrade({ objects: [hook()] }, controller.signal);
+      const running = upgrade({ objects: [waitingHook('pre-upgrade')] }, controller.signal);
       await eventually(async () => {
         const { items } = await kubectlJson<{ items: object[] }>(cluster, [
           ...['get', 'pods', '-n', namespace],
@@ -414,11 +414,6 @@ describeCluster('helm', (cluster) => {
     });
   });
 });
-
-/** A hook that never succeeds, since its pod runs forever: helm waits for it. */
-function hook(): object {
-  return podManifest('hook', { annotations: { 'helm.sh/hook': 'pre-upgrade' } });
-}
 
 function statefulSet(spec: object): object {
   return {

@@ -11,6 +11,7 @@ import {
   kubectlJson,
   makeNamespace,
 } from '../support/cluster.ts';
+import { untilHookRuns, waitingHook } from '../support/hooks.ts';
 import { apply } from '../support/pods.ts';
 import {
   install,
@@ -235,23 +236,18 @@ describeCluster('install', (cluster) => {
   test('cancels helm, too, and reports what is left', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
-    const plan = await makePlan(deps, target);
+    const values = { extraObjects: [waitingHook('pre-install')] };
+    const plan = await makePlan(deps, target, { values });
     const controller = new AbortController();
 
-    const { events, result } = await run(applyRelease(deps, plan, controller.signal), (event) => {
-      if (event.type === 'step' && event.state === 'started')
-        setTimeout(() => controller.abort(), 250);
-    });
+    const ending = run(applyRelease(deps, plan, controller.signal));
+    await untilHookRuns(cluster, target.namespace).finally(() => controller.abort());
 
+    const { events, result } = await ending;
     expect(result).toEqual({ outcome: 'cancelled', exitCode: 130 });
-    const { state } = outcomeOf(events);
+    expect(outcomeOf(events).state).toContain('marked failed');
     const read = await deps.releases.history({ namespace: target.namespace, name: 'xerv' });
-    const status = read.ok ? read.value?.newest.status : 'unread';
-    // Whenever the signal arrived, the report matches the cluster and nothing is pending.
-    expect(status).toBeOneOf([undefined, 'failed', 'deployed']);
-    expect(state).toContain(
-      status === undefined ? 'No release xerv' : status === 'failed' ? 'marked failed' : 'deployed',
-    );
+    expect(read).toMatchObject({ value: { newest: { status: 'failed' } } });
   });
 
   test('leaves only the values file if it is cancelled before helm starts', async () => {

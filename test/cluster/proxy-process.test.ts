@@ -1,20 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { versionInfo } from '../../src/cluster/objects/objects.ts';
-import { describeCluster, eventually, kubectl, type SharedCluster } from '../support/cluster.ts';
+import { describeCluster, eventually, type SharedCluster } from '../support/cluster.ts';
 import { connect, makeDirectory, value } from '../support/cluster-connection.ts';
 import { findProcesses } from '../support/processes.ts';
-
-/** How many milliseconds it takes. */
-async function timed(work: () => Promise<void>): Promise<number> {
-  const startedAt = Date.now();
-  await work();
-  return Date.now() - startedAt;
-}
 
 /** A separate process that connects, prints "connected", and then waits or exits. */
 async function startParent(
@@ -67,15 +61,12 @@ describeCluster('the proxy process', (cluster) => {
     const mine = findProcesses(temporaryDirectory);
     // The shell, its watcher and kubectl.
     expect(mine).toHaveLength(3);
-    const ofRequests = await timed(async () => {
-      for (let i = 0; i < 50; i += 1) await value(api.get('/version', versionInfo));
-    });
+    const onSpawn = vi.fn();
+    subscribe('child_process', onSpawn);
+    onTestFinished(() => void unsubscribe('child_process', onSpawn));
+    for (let i = 0; i < 50; i += 1) await value(api.get('/version', versionInfo));
+    expect(onSpawn).not.toHaveBeenCalled();
     expect(findProcesses(temporaryDirectory)).toEqual(mine);
-    const ofProcesses = await timed(async () => {
-      for (let i = 0; i < 5; i += 1) await kubectl(cluster, ['get', '--raw', '/version']);
-    });
-    // A kubectl for each would take ten times as long as these five.
-    expect(ofRequests).toBeLessThan(5 * ofProcesses);
     await api.close();
     await eventually(async () => findProcesses(temporaryDirectory).length === 0 || undefined);
     expect(await readdir(temporaryDirectory)).toEqual([]);

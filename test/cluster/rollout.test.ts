@@ -15,8 +15,8 @@ import {
 } from '../support/release.ts';
 
 const timeoutSeconds = 100;
-/** A permanent failure must end a rollout before its timeout. In seconds, with room for a busy machine. */
-const longBeforeTheEnd = 60;
+/** A permanent failure ends a rollout with these words. At the timeout, it "did not finish". */
+const beforeTheTimeout = /^The rollout failed: /;
 
 describeCluster('rollout', (cluster) => {
   /** Installs a broken release; returns its outcome and the duration in seconds. */
@@ -43,11 +43,11 @@ describeCluster('rollout', (cluster) => {
   const evidence = (diagnosis: Diagnosis | undefined) => diagnosis?.evidence.join('\n') ?? '';
 
   test('ends at once on an image that cannot be pulled', async () => {
-    const { outcome, seconds, target } = await fail({
+    const { outcome, target } = await fail({
       values: raft({ image: { repository: 'registry.example/unpullable/xerv', tag: '0.1.9' } }),
     });
 
-    expect(seconds).toBeLessThan(longBeforeTheEnd);
+    expect(outcome.message).toMatch(beforeTheTimeout);
     expect(outcome.diagnoses).toHaveLength(1);
     const [diagnosis] = outcome.diagnoses;
     expect(diagnosis).toMatchObject({ cause: 'image-pull', object: 'Pod xerv-0' });
@@ -59,11 +59,11 @@ describeCluster('rollout', (cluster) => {
   });
 
   test('quotes the last log lines of a crashing container, and ignores it in the next upgrade', async () => {
-    const { deps, target, outcome, seconds } = await fail({
+    const { deps, target, outcome } = await fail({
       values: { image: { tag: 'crash-loop' } },
     });
 
-    expect(seconds).toBeLessThan(longBeforeTheEnd);
+    expect(outcome.message).toMatch(beforeTheTimeout);
     const [diagnosis] = outcome.diagnoses;
     expect(diagnosis).toMatchObject({ cause: 'crash-loop' });
     expect(evidence(diagnosis)).toMatch(/exit code \d+/);

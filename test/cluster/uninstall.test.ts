@@ -4,7 +4,8 @@ import { uninstallRelease } from '../../src/apply/uninstall/uninstall.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
-import { apply } from '../support/pods.ts';
+import { untilHookRuns, waitingHook } from '../support/hooks.ts';
+import { apply, endPod } from '../support/pods.ts';
 import {
   install,
   names,
@@ -196,22 +197,26 @@ describeCluster('uninstall', (cluster) => {
   test('says what is left after a cancellation, and a second uninstall removes it', async () => {
     const deps = await openDependencies(cluster, { helm: 'helm3' });
     const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target, { values: { ...raft, replicaCount: 2 } });
+    const extraObjects = [waitingHook('pre-delete')];
+    await install(deps, target, { values: { ...raft, replicaCount: 2, extraObjects } });
     const plan = await planUninstall(deps, target);
     const controller = new AbortController();
 
-    const { events, result } = await run(
-      uninstallRelease(deps, plan, { deleteData: true }, controller.signal),
-      (event) => {
-        if (event.type === 'step') setTimeout(() => controller.abort(), 120);
-      },
-    );
+    const ending = run(uninstallRelease(deps, plan, { deleteData: true }, controller.signal));
+    await untilHookRuns(cluster, target.namespace).finally(() => controller.abort());
 
+    const { events, result } = await ending;
     expect(result).toEqual({ outcome: 'cancelled', exitCode: 130 });
-    expect(outcomeOf(events).state).toMatch(/is deployed|partly removed|There is no release/);
+    expect(outcomeOf(events).state).toContain('partly removed');
     expect(await names(cluster, 'pvc', target.namespace)).toEqual(['data-xerv-0', 'data-xerv-1']);
 
-    const again = await uninstall(deps, target, { deleteData: true });
+    await kubectl(cluster, ['delete', 'pod/hook', '-n', target.namespace]);
+    const [again] = await Promise.all([
+      uninstall(deps, target, { deleteData: true }),
+      untilHookRuns(cluster, target.namespace).then(() =>
+        endPod(cluster, target.namespace, 'hook', 'shutDown'),
+      ),
+    ]);
     expect(again.result.outcome).toBe('done');
     expect(await names(cluster, 'pvc', target.namespace)).toEqual([]);
     expect(await names(cluster, 'statefulset', target.namespace)).toEqual([]);

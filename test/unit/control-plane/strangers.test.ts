@@ -38,7 +38,9 @@ describe.skipIf(process.platform === 'win32')('a recorded process id', () => {
       'node /clone/simulation/main.mjs /my cache/play 1234',
     ].map(start);
     await endProcesses([...strangers, ...own], '/my cache/play');
-    await expect.poll(() => [...strangers, ...own].filter(isAlive)).toEqual(strangers);
+    await expect
+      .poll(() => [...strangers, ...own].filter(isAlive), { timeout: 15_000 })
+      .toEqual(strangers);
   });
 
   test('is checked on Windows, too', async () => {

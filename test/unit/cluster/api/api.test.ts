@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { createApi } from '../../../../src/cluster/api/api.ts';
+import { expectNoSecret } from '../../../support/secrets.ts';
 import { fakeTransport } from '../fake-transport.ts';
 
 const named = z.looseObject({ name: z.string() });
@@ -83,7 +84,7 @@ describe('a list', () => {
     const transport = fakeTransport(() => ({ json: { items: [item] } }));
     const listed = await createApi(transport, 1_000).listMetadata('/api/v1/secrets');
     expect(transport.requests[0]?.accept).toContain('as=PartialObjectMetadataList');
-    expect(JSON.stringify(listed)).not.toContain('c2VjcmV0');
+    expectNoSecret(listed, 'c2VjcmV0');
     expect(listed).toMatchObject({ ok: true, value: [{ name: 's', uid: 'u', labels: {} }] });
   });
 });
@@ -137,11 +138,13 @@ describe('a busy server', () => {
   test('an abort ends the pause', async () => {
     const controller = new AbortController();
     const transport = fakeTransport(() => {
-      setTimeout(() => controller.abort(), 20);
+      // The pause begins before the next turn of the event loop.
+      setImmediate(() => controller.abort());
       return { ...busy, retryAfterSeconds: 5 };
     });
     const answer = await createApi(transport, 10_000).get('/version', named, controller.signal);
     expect(answer).toMatchObject({ ok: false, failure: { kind: 'cancelled' } });
+    expect(transport.requests).toHaveLength(1);
   });
 });
 

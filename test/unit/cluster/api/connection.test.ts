@@ -6,18 +6,20 @@ import * as z from 'zod/mini';
 import { type ConnectionDependencies, openApi } from '../../../../src/cluster/api/connection.ts';
 import { createExec } from '../../../../src/cluster/process/exec.ts';
 import type { Api, ClusterAccess } from '../../../../src/cluster/types.ts';
+import { stopTimers } from '../../../support/clock.ts';
 import { eventually } from '../../../support/cluster.ts';
 import { findProcesses } from '../../../support/processes.ts';
 import { writeFakeKubectl, writeFakeProxy } from '../fake-kubectl.ts';
 
 const anything = z.looseObject({});
+const limit = 30_000;
 const access: ClusterAccess = {
   kubeconfig: '/nowhere',
   context: 'work',
   server: 'https://office:6443',
   impersonateUser: undefined,
   impersonateGroups: [],
-  requestTimeoutMilliseconds: 5_000,
+  requestTimeoutMilliseconds: limit,
 };
 
 describe.skipIf(process.platform === 'win32')('the connection', () => {
@@ -30,6 +32,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     await mkdir(temporaryDirectory);
   });
   afterEach(async () => {
+    vi.useRealTimers();
     await Promise.all(open.splice(0).map((api) => api.close()));
     await rm(directory, { recursive: true });
   });
@@ -137,29 +140,44 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
   });
 
   test('a request that times out does not affect the next one', async () => {
-    const kubectl = await writeFakeProxy(directory, 'if (count > 0) answer({})');
-    const api = await connect(kubectl, { requestTimeoutMilliseconds: 400 });
-    expect(await api.get('/a', anything)).toEqual({
+    const pass = stopTimers();
+    const api = await connect(
+      await writeFakeProxy(directory, `if (request.url !== '/a') answer({})`),
+    );
+    const unanswered = api.get('/a', anything);
+    // Once a later request has its answer, the first one is under way.
+    await api.get('/later', anything);
+    pass(limit);
+    expect(await unanswered).toEqual({
       ok: false,
-      failure: { kind: 'timeout', message: expect.stringMatching(/^no answer within 0\.4? s$/) },
+      failure: { kind: 'timeout', message: 'no answer within 30 s' },
     });
     expect(await api.get('/b', anything)).toMatchObject({ ok: true });
   });
 
   test('a login prompt of a plugin extends the time limit', async () => {
-    const body = `if (count === 0) {
+    const body = `if (request.url === '/a') {
       console.error('Open https://example.com and enter ABC');
-      setTimeout(() => answer({}), 900);
-    }`;
+      globalThis.logIn = answer;
+    } else if (request.url === '/log-in') logIn({});
+    if (request.url === '/log-in' || request.url === '/later') answer({});`;
+    const pass = stopTimers();
     const shown: string[] = [];
     const api = await connect(await writeFakeProxy(directory, body), {
-      requestTimeoutMilliseconds: 300,
       onStderrLine: (line: string) => shown.push(line),
     });
-    expect(await api.get('/a', anything)).toMatchObject({ ok: true });
+    const duringLogin = api.get('/a', anything);
+    await eventually(async () => shown[0]);
+    pass(2 * limit);
+    await api.get('/log-in', anything);
+    expect(await duringLogin).toMatchObject({ ok: true });
     expect(shown).toEqual(['Open https://example.com and enter ABC']);
+
     // After the login, the time limit applies again.
-    expect(await api.get('/b', anything)).toMatchObject({ failure: { kind: 'timeout' } });
+    const afterLogin = api.get('/b', anything);
+    await api.get('/later', anything);
+    pass(limit);
+    expect(await afterLogin).toMatchObject({ failure: { kind: 'timeout' } });
   });
 
   test('an abort ends the request, but not the connection', async () => {

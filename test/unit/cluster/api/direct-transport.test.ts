@@ -1,12 +1,14 @@
+import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createDirectTransport } from '../../../../src/cluster/api/direct-transport.ts';
 import { createExec } from '../../../../src/cluster/process/exec.ts';
+import { stopTimers } from '../../../support/clock.ts';
 import { makeTestDirectory } from '../../../support/raw-chart.ts';
 
 /** Sends a request through a kubectl that runs this script. */
-async function send(script: string, timeoutMilliseconds: number) {
+async function send(script: string, timeoutMilliseconds: number, onShown = () => {}) {
   const kubectl = join(await makeTestDirectory(), 'kubectl');
   await writeFile(kubectl, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   const shown: string[] = [];
@@ -22,7 +24,10 @@ async function send(script: string, timeoutMilliseconds: number) {
     },
     environment: { PATH: process.env.PATH ?? '' },
     exec: createExec(),
-    onStderrLine: (line) => shown.push(line),
+    onStderrLine: (line) => {
+      shown.push(line);
+      onShown();
+    },
     pathPrefix: '',
   }).send({ method: 'GET', path: '/version', timeoutMilliseconds });
   return { result, shown };
@@ -36,7 +41,14 @@ describe.skipIf(process.platform === 'win32')('a kubectl for each request', () =
   });
 
   test('waits longer for a login', async () => {
-    expect(await send('echo "Enter ABC" >&2; sleep 3', 2_000)).toMatchObject({
+    const pass = stopTimers();
+    const token = join(await makeTestDirectory(), 'token');
+    const logInLate = () => {
+      pass(3_000);
+      writeFileSync(token, '');
+    };
+    const login = `echo "Enter ABC" >&2; until [ -e '${token}' ]; do sleep 0.05; done`;
+    expect(await send(login, 2_000, logInLate)).toMatchObject({
       result: { answered: true },
       shown: ['Enter ABC'],
     });

@@ -12,7 +12,10 @@ import { writeFakeKubectl, writeFakeProxy } from '../fake-kubectl.ts';
 const limit = 2_000;
 const megabytes = 20;
 
-/** The same answers from both kinds of kubectl. The file `sent` marks the end of the large one. */
+/**
+ * The same answers from both kinds of kubectl. The file `sent` marks the end of the large one, and
+ * the file `cut` breaks the connection.
+ */
 const kubectls = {
   'the proxy': (directory: string) =>
     writeFakeProxy(
@@ -21,7 +24,8 @@ const kubectls = {
       if (request.url === '/large') response.end(require('node:fs').readFileSync('${directory}/log'), sent);
       else if (request.url === '/empty') response.end();
       else if (request.url === '/refused') response.writeHead(403).end('no');
-      else response.write('first\\n', () => request.url === '/cut' && setTimeout(() => response.destroy(), 300));`,
+      else response.write('first\\n');
+      if (request.url === '/cut') setInterval(() => require('node:fs').existsSync('${directory}/cut') && response.destroy(), 50);`,
     ),
   'one kubectl per request': (directory: string) =>
     writeFakeKubectl(
@@ -29,7 +33,7 @@ const kubectls = {
       `case $3 in
         /large) cat '${directory}/log' && touch '${directory}/sent' ;;
         /refused) printf 'I0101 00:00:00.000000 1 a.go:1] "Response"\\nError from server (Forbidden): no\\n' >&2; exit 1 ;;
-        /cut) echo first; sleep 0.3; exit 1 ;;
+        /cut) echo first; until [ -e '${directory}/cut' ]; do sleep 0.05; done; exit 1 ;;
         /open) echo first; exec sleep 60 ;;
       esac`,
     ),
@@ -46,7 +50,7 @@ async function readAll(lines: ReturnType<Api['lines']>) {
 describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
   'lines through %s',
   (name, writeKubectl) => {
-    async function connect() {
+    async function connect(requestTimeoutMilliseconds = 30_000) {
       const directory = await makeTestDirectory();
       const api = openApi(
         {
@@ -55,7 +59,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
           server: undefined,
           impersonateUser: undefined,
           impersonateGroups: [],
-          requestTimeoutMilliseconds: limit,
+          requestTimeoutMilliseconds,
         },
         {
           kubectl: await writeKubectl(directory),
@@ -76,7 +80,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
     }
 
     test('a slow reader applies backpressure, and only a silent sender times out', async () => {
-      const { directory, lines } = await connect();
+      const { directory, lines } = await connect(limit);
       const line = `${'ü'.repeat(499)}.`;
       await writeFile(join(directory, 'log'), `${`${line}\n`.repeat(megabytes * 1000)}last`);
       const large = lines('/large');
@@ -93,11 +97,14 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
     });
 
     test('a refusal and a broken connection are failures, but an empty answer is not', async () => {
-      const { lines } = await connect();
+      const { directory, lines } = await connect();
       expect(await readAll(lines('/empty'))).toEqual({ read: [], failure: undefined });
       expect(await readAll(lines('/refused'))).toMatchObject({ failure: { kind: 'forbidden' } });
-      expect(await readAll(lines('/cut'))).toMatchObject({
-        read: ['first'],
+      const broken = lines('/cut');
+      expect((await broken.next()).value).toBe('first');
+      await writeFile(join(directory, 'cut'), '');
+      expect(await readAll(broken)).toMatchObject({
+        read: [],
         failure: { message: expect.stringContaining('cut off') },
       });
     });

@@ -118,21 +118,31 @@ describe.skipIf(process.platform === 'win32')('exec', () => {
   });
 
   test('ends the processes that the child leaves behind', async () => {
-    const pidFile = join(directory, 'pid');
-    // Without the end of the grandchild, which holds stdout, this would take 30 s.
-    await shell(`sleep 30 & echo $! > ${pidFile}; wait`, { timeoutMilliseconds: 300 });
-    const pid = Number(await readFile(pidFile, 'utf8'));
-    await eventually(async () => !isRunning(pid) || undefined);
+    const controller = new AbortController();
+    // The grandchild holds stdout for longer than the test may take.
+    const { stderr } = await shell('sleep 100 & echo $! >&2; wait', {
+      signal: controller.signal,
+      onStderrLine: () => controller.abort(),
+    });
+    expect(stderr).toMatch(/^\d+\n/);
+    await eventually(async () => !isRunning(Number.parseInt(stderr, 10)) || undefined);
   });
 
   test.each([
-    ['the time limit', () => ({ timeoutMilliseconds: 300 }), { timedOut: true }],
-    ['an abort', () => ({ signal: AbortSignal.timeout(300) }), { cancelled: true }],
-  ])('%s also ends what outlives the child and holds its output open', async (_, options, how) => {
-    const startedAt = Date.now();
-    const result = await shell('sleep 30 & echo done', options());
-    expect(result).toMatchObject({ exitCode: 0, stdout: 'done\n', ...how });
-    expect(Date.now() - startedAt).toBeLessThan(10_000);
+    ['the time limit', 'timedOut'],
+    ['an abort', 'cancelled'],
+  ])('%s also ends what outlives the child and holds its output open', async (_, how) => {
+    const controller = new AbortController();
+    // It speaks once the child has ended, and then stays for longer than the test may take.
+    const orphan =
+      'while kill -0 $$ 2>/dev/null; do sleep 0.05; done; echo alone >&2; exec sleep 100';
+    const result = await shell(`(${orphan}) & echo done`, {
+      // The child must end within the limit, which takes it a few milliseconds.
+      timeoutMilliseconds: how === 'timedOut' ? 3_000 : 600_000,
+      signal: controller.signal,
+      onStderrLine: () => how === 'cancelled' && controller.abort(),
+    });
+    expect(result).toMatchObject({ exitCode: 0, stdout: 'done\n', [how]: true });
   });
 
   test('starts the child in its own process group', async () => {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, inject, test } from 'vitest';
@@ -8,6 +9,7 @@ import { startWine, type Wine } from './wine.ts';
 
 const cluster = inject('cluster');
 if (cluster.kind !== 'running') throw new Error(cluster.reason);
+const { admin } = cluster.kubeconfigs;
 
 let wine: Wine;
 beforeAll(async () => {
@@ -15,17 +17,17 @@ beforeAll(async () => {
   return wine.stop;
 });
 
-test('Ctrl+C ends the program and kubectl while a credential plugin hangs', async () => {
-  // Only our kubectl has it among its arguments.
-  const context = `hanging-login-${process.pid}`;
-  const script = 'console.error("Please log in"); setTimeout(() => {}, 600_000)';
+/** A kubeconfig whose credential plugin runs this script and then hangs, with kubectl's stderr open. */
+async function hangingLogin(script: string) {
+  // Only our kubectl and our plugin have these among their arguments.
+  const [context, plugin] = [randomUUID(), randomUUID()];
   const exec = {
     apiVersion: 'client.authentication.k8s.io/v1',
     command: 'node',
-    args: ['-e', script],
+    args: ['-e', `${script}; setTimeout(() => {}, 600_000)`, plugin],
     interactiveMode: 'Never',
   };
-  const { clusters } = parse(await readFile(cluster.kubeconfigs.admin, 'utf8'));
+  const { clusters } = parse(await readFile(admin, 'utf8'));
   const kubeconfig = join(wine.cwd, '../kubeconfig');
   await writeFile(
     kubeconfig,
@@ -36,10 +38,26 @@ test('Ctrl+C ends the program and kubectl while a credential plugin hangs', asyn
       'current-context': context,
     }),
   );
+  return {
+    kubeconfig,
+    untilStarted: async () => {
+      for (const text of [context, plugin])
+        await expect
+          .poll(() => findProcesses(text), { timeout: 120_000, interval: 500 })
+          .not.toEqual([]);
+    },
+    untilEnded: async () => {
+      await untilNoneRuns(context);
+      if (wine.endsTrees) await untilNoneRuns(plugin);
+    },
+  };
+}
 
-  const terminal = wine.runInTerminal(kubeconfig, ['status']);
+test('Ctrl+C ends the program and kubectl while a credential plugin hangs', async () => {
+  const login = await hangingLogin('console.error("Please log in")');
+  const terminal = wine.runInTerminal(login.kubeconfig, ['status']);
   await terminal.until(/Please\s+log\s+in/, 120_000);
-  expect(findProcesses(context)).not.toEqual([]);
+  await login.untilStarted();
   let code: number | undefined;
   void terminal.exit.then((exit) => {
     code = exit.code;
@@ -47,13 +65,24 @@ test('Ctrl+C ends the program and kubectl while a credential plugin hangs', asyn
   terminal.write('\u0003');
 
   await expect.poll(() => code, { timeout: 20_000 }).toBe(130);
-  // Not the plugin: the taskkill of Wine 8 ignores /T.
-  await untilNoneRuns(context);
+  await login.untilEnded();
+});
+
+// The test's own limit is far below the life of the plugin.
+test('the time limit ends them, too', { timeout: 180_000 }, async () => {
+  const login = await hangingLogin('');
+  const running = wine.run(login.kubeconfig, ['status', '--request-timeout', '10s']);
+  await login.untilStarted();
+
+  const { code, output } = await running;
+  expect(code, output).toBe(3);
+  expect(output).toContain('did not answer in time');
+  await login.untilEnded();
 });
 
 test('installs, upgrades, rolls back and uninstalls', async () => {
   const succeed = async (...args: string[]) => {
-    const { code, output } = await wine.run(cluster.kubeconfigs.admin, args);
+    const { code, output } = await wine.run(admin, args);
     expect(code, output).toBe(0);
     return output;
   };

@@ -22,6 +22,7 @@ export async function startWine() {
       throw new Error(
         `${tool} is missing. On Debian: apt-get install wine wine64 binutils-mingw-w64-x86-64`,
       );
+  const version = await run('wine', ['--version'], { capture: true });
   const options = { cacheDirectory: cacheDirectory(), log: (line: string) => console.error(line) };
   const folders = await Promise.all([ensureNode(options), ensureKubectlAndHelm(options)]);
   const args = [join(folders[0], 'node.exe'), windowsPath(program)];
@@ -71,6 +72,8 @@ export async function startWine() {
   return {
     /** The program's working directory. */
     cwd,
+    /** Whether taskkill ends a process with its children. That of Wine 8 ignores /T. */
+    endsTrees: /^wine-\d\d/.test(version.stdout),
     run: (kubeconfig: string, words: readonly string[]) =>
       wine([...args, ...words], { KUBECONFIG: windowsPath(kubeconfig) }),
     runInTerminal: (kubeconfig: string, words: readonly string[]) =>

@@ -25,7 +25,7 @@ const install = [
   [/◆ Mesh/, 2, enter],
   [/◆ Observability/, 2, enter],
   [/◆ Access/, 2, enter],
-  [/y install/, 5, 'y'],
+  [/\by install/, 5, 'y'],
 ];
 
 /** @type {readonly Scene[]} */
@@ -36,7 +36,7 @@ const upgrade = [
   [/Type a tag/, 1, '0.2.0'],
   [/0\.2\.0/, 1, enter],
   [/Before you upgrade/, 3, enter],
-  [/y upgrade/, 5, 'y'],
+  [/\by upgrade/, 5, 'y'],
 ];
 
 /** The second one upgrades what the first one installs. */

@@ -103,7 +103,7 @@ describeCluster('no false alarm on a cluster with the presets’ prerequisites',
   test('the wizard installs with Enter and y alone', async () => {
     const wizard = runWizard(await newPlace(addOns.cluster()));
     await wizard.on(/How do you want to run XERV\?/, 'enter');
-    await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.pressed()).toBe(2);
   });

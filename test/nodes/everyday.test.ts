@@ -95,31 +95,31 @@ describeCluster('with real containers', (cluster) => {
 
     await upgradeTo('0.1.1');
     await wizard.on(/Before you upgrade/, 'enter');
-    await wizard.on(/0\.1\.0 → 0\.1\.1[\s\S]*y upgrade/, 'y');
+    await wizard.on(/0\.1\.0 → 0\.1\.1[\s\S]*\by upgrade/, 'y');
     await wizard.on(/xerv runs XERV 0\.1\.1[\s\S]*Upgraded to 0\.1\.1/);
 
     await upgradeTo('crash');
-    await wizard.on(/0\.1\.1 → \S*crash[\s\S]*y upgrade/, 'y');
+    await wizard.on(/0\.1\.1 → \S*crash[\s\S]*\by upgrade/, 'y');
     await wizard.on(
       /ERROR Could not open the write-ahead log[\s\S]*❯ Roll back to revision 2/,
       'enter',
     );
-    await wizard.on(/y roll back/, 'y');
+    await wizard.on(/\by roll back/, 'y');
     await wizard.on(/✓ xerv runs XERV 0\.1\.1 .*revision 4/);
 
     await wizard.open('Pipeline');
     await wizard.on(/❯ \.\/hello\.yaml/, 'enter');
-    await wizard.on(/every pod loads hello[\s\S]*y upgrade/, 'y');
+    await wizard.on(/every pod loads hello[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 5[\s\S]*Pipeline +hello/);
     await wizard.open('Pipeline');
     await wizard.on(/❯ \.\/orders\.yaml/, 'enter');
-    await wizard.on(/hello is replaced by orders[\s\S]*y upgrade/, 'y');
+    await wizard.on(/hello is replaced by orders[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 6[\s\S]*Pipeline +orders/);
 
     await appendFile(join(place.directory, 'xerv-values.yaml'), 'podLabels: {team: platform}\n');
     await wizard.on(/has 1 edit/);
     await wizard.open('Apply my edits');
-    await wizard.on(/podLabels\.team[\s\S]*y upgrade/, 'y');
+    await wizard.on(/podLabels\.team[\s\S]*\by upgrade/, 'y');
     await wizard.on(/✓ xerv runs .*revision 7/);
     expect((await place.kubectl('get', 'pods', '-l', 'team=platform')).stdout).toContain('1/1');
 

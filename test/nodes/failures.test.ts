@@ -61,12 +61,12 @@ describeCluster('an install with real containers', (cluster) => {
     const wizard = runWizard(place, [...oneMember, 'owned-by-root']);
 
     await wizard.on(/Where should XERV keep/, 'tab');
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     await wizard.until(/xerv-0 runs, but cannot write to its volume/, 120_000);
     expect(await postPipeline(place)).toContain('Failed to create WAL directory');
 
     await wizard.on(/❯ Make XERV the owner of its volume/, 'enter');
-    await wizard.on(/y upgrade/, 'y');
+    await wizard.on(/\by upgrade/, 'y');
     await wizard.until(/XERV is running: 1 of 1 ready/, 120_000);
     expect(await postPipeline(place)).toContain('"status":"deployed"');
   });

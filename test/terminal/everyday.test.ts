@@ -78,7 +78,7 @@ describeCluster('the week after an install', (cluster) => {
     await wizard.on(/❯ History/, 'up', 'enter');
     await wizard.on(/\[xerv-\S+] [\s\S]*listening/, 'escape');
     await wizard.open('Restart');
-    await wizard.on(/y restart/, 'y');
+    await wizard.on(/\by restart/, 'y');
     expect(await wizard.quit()).toContain('1 of 1 ready');
     expect(await wizard.exit).toMatchObject({ code: 0 });
   });

@@ -33,7 +33,7 @@ describeCluster('an uninstall that keeps data', (cluster) => {
 
     const wizard = runWizard(place);
     await wizard.on(/left 3 volumes[\s\S]*❯ Reinstall[\s\S]*esc quit/, 'enter');
-    await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
     expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('3 of 3 ready');
     expect(await volumes()).toBe(before);

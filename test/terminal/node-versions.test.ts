@@ -33,7 +33,7 @@ describeCluster('on each Node', (cluster) => {
     expect(`${engines.node}.0`).toBe(`>=${oldest}`);
     const wizard = runWizard(await newPlace(cluster), [], { node: await ensureNode(oldest) });
     await wizard.on(/How do you want to run XERV/, 'tab');
-    await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
     expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
     expect(wizard.raw()).not.toMatch(/\(node:\d+\)/);
   });

@@ -115,7 +115,7 @@ describeCluster('--pipeline', (cluster) => {
     await first.on(/Pipeline +every pod loads/, 'ctrl-c');
     await first.exit;
     const wizard = runWizard(place, ['--resume']);
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     await wizard.until(/XERV is running/, 60_000);
     expect(await loaded()).toEqual(['orders@v1']);
   });

@@ -57,7 +57,7 @@ describeCluster('the review of a change', (cluster) => {
     const wizard = runWizard(place, [...flags, '--log-level', 'debug'], { columns: 80, rows: 16 });
     await wizard.on(/❯ Review my changes/, 'enter');
     expect(await wizard.on(/Scroll to the end/, 'y', 'page-down')).not.toContain('y upgrade');
-    const end = await wizard.on(/y upgrade/, 'up');
+    const end = await wizard.on(/\by upgrade/, 'up');
     expect(end).toMatch(/cannot shrink again[\s\S]*may not read the data[\s\S]*XV-205/);
     expect(await wizard.on(/Scroll to the end/, 'ctrl-c')).not.toContain('y upgrade');
     expect(await wizard.exit).toMatchObject({ code: 130 });

@@ -29,7 +29,7 @@ describeCluster('a values file with an edit that is also older than the release'
 
     const wizard = runWizard(place);
     await wizard.on(/1 edit that does not run yet[\s\S]*❯ Apply my edits/, 'enter');
-    await wizard.on(/podLabels\.team[\s\S]*y upgrade/, 'y');
+    await wizard.on(/podLabels\.team[\s\S]*\by upgrade/, 'y');
     expect(await wizard.on(/revision 3[\s\S]*esc quit/, 'escape')).not.toContain('Apply my edits');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({

@@ -63,7 +63,7 @@ describeCluster('the wizard on a cluster without add-ons', (shared) => {
     // Its CRDs are there now, so somebody has installed it.
     expect(review).toContain('Ask whoever installed Istio');
     expect(review).not.toContain('istioctl');
-    expect(review).not.toMatch(/y install|KEDA is not installed/);
+    expect(review).not.toMatch(/\by install|KEDA is not installed/);
 
     await addOns.apply(...istio());
     await eventually(async () => {
@@ -71,7 +71,7 @@ describeCluster('the wizard on a cluster without add-ons', (shared) => {
       return stdout.includes('1/1');
     }, 60_000);
     await wizard.on(/r check again/, 'r');
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({
       serviceMesh: { provider: 'istio' },

@@ -23,14 +23,14 @@ describeCluster('the wizard on an installed release', (cluster) => {
     await wizard.on(/❯ Image/, 'enter');
     await wizard.on(/❯ Which image\?/, 'enter');
     await wizard.on(/Which image\?[\s\S]*❯ ghcr/, 'ctrl-u', 'ghcr.io/unpullable/xerv:1.0', 'enter');
-    await wizard.on(/Upgrade XERV on[\s\S]*→ ghcr.io\/unpullable\/xerv:1.0[\s\S]*y upgrade/, 'y');
+    await wizard.on(/Upgrade XERV on[\s\S]*→ ghcr.io\/unpullable\/xerv:1.0[\s\S]*\by upgrade/, 'y');
     const failure = await wizard.on(
       /Upgrading XERV failed[\s\S]*❯ Roll back to revision 1/,
       'enter',
     );
     expect(failure).toContain('the registry has no image ghcr.io/unpullable/xerv:1.0');
     expect(failure).toMatch(/2 of 3 pods run the previous revision/);
-    await wizard.on(/Roll back to revision 1 on test-cluster\?[\s\S]*y roll back/, 'y');
+    await wizard.on(/Roll back to revision 1 on test-cluster\?[\s\S]*\by roll back/, 'y');
     await wizard.quit();
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('Revision 1 is restored.');
@@ -53,11 +53,11 @@ describeCluster('the wizard on an installed release', (cluster) => {
       '--image',
       'ghcr.io/unpullable/xerv:1.0',
     ]);
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     await wizard.on(/i another image/, 'i');
     await wizard.on(/Which image\?/, 'escape');
     await wizard.on(/Installing XERV failed[\s\S]*❯ Choose another image/, 'down', 'down', 'enter');
-    await wizard.on(/y upgrade/, 'escape');
+    await wizard.on(/\by upgrade/, 'escape');
     expect(await wizard.exit).toMatchObject({ code: 4 });
     expect(wizard.screen()).toContain('The rollout failed');
     expect(wizard.screen()).not.toContain('Nothing was changed');
@@ -70,7 +70,7 @@ describeCluster('the wizard on an installed release', (cluster) => {
     const wizard = runWizard(place, ['--replicas', '7'], { columns: 140, rows: 45 });
     await wizard.open('Review my changes');
     await wizard.on(/Only 6 of 7 replicas of xerv fit[\s\S]*f let replicas share a node/, 'f');
-    await wizard.on(/Replicas +5 → 7[\s\S]*y upgrade/, 'y');
+    await wizard.on(/Replicas +5 → 7[\s\S]*\by upgrade/, 'y');
     await wizard.quit();
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('7 of 7 ready');

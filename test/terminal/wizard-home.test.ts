@@ -22,14 +22,14 @@ describeCluster('the home of a running release', (cluster) => {
 
     await wizard.open('Pipeline');
     expect(await wizard.on(/❯ \.\/hello\.yaml +add hello/, 'enter')).not.toContain('Chart.yaml');
-    await wizard.on(/y upgrade/, 'y');
+    await wizard.on(/\by upgrade/, 'y');
     await wizard.on(/revision 2[\s\S]*Pipeline +hello/);
 
     await write('hello.yaml', pipeline.replace('Hello', 'Good morning'));
     await wizard.on(/! hello\.yaml has been edited/);
     await wizard.open('Pipeline');
     await wizard.on(/❯ \.\/hello\.yaml +deploy your edit/, 'enter');
-    await wizard.on(/y upgrade/, 'y');
+    await wizard.on(/\by upgrade/, 'y');
     expect(await wizard.on(/revision 3[\s\S]*esc quit/)).not.toContain('has been edited');
 
     await write('orders.txt', pipeline.replace('hello', 'orders'));
@@ -37,13 +37,13 @@ describeCluster('the home of a running release', (cluster) => {
     await wizard.on(/❯ Another file/, 'enter');
     await wizard.on(/Which pipeline file\?/, 'missing.yaml', 'enter');
     await wizard.on(/✗ .*missing\.yaml/, 'ctrl-u', 'orders.txt', 'enter');
-    await wizard.on(/hello is replaced by orders[\s\S]*y upgrade/, 'y');
+    await wizard.on(/hello is replaced by orders[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 4[\s\S]*Pipeline +orders/);
 
     await wizard.open('Pipeline');
     await wizard.on(/What should happen to orders\?/, 'up', 'up');
     await wizard.on(/❯ Remove it/, 'enter');
-    await wizard.on(/orders is removed[\s\S]*y upgrade/, 'y');
+    await wizard.on(/orders is removed[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 5[\s\S]*Pipeline +none/);
     await wizard.quit();
     expect(await wizard.exit).toMatchObject({ code: 0 });
@@ -55,26 +55,26 @@ describeCluster('the home of a running release', (cluster) => {
     const error = /ERROR xerv: cannot open the data directory/;
     const wizard = runWizard(place, ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-crash-loop']);
     await wizard.open('Review my changes');
-    await wizard.on(/y upgrade/, 'y');
+    await wizard.on(/\by upgrade/, 'y');
     const failure = await wizard.on(/Upgrading XERV failed[\s\S]*Leave it/, 'down', 'down', 'down');
     expect(failure).toMatch(error);
     await wizard.on(/❯ Logs/, 'enter');
     expect(await wizard.on(/ended with exit code 1/, 'escape')).toMatch(error);
     await wizard.on(/❯ Logs/, 'up', 'enter');
     // The same values get another try, and no tick.
-    await wizard.on(/y upgrade/, 'y');
+    await wizard.on(/\by upgrade/, 'y');
     await wizard.on(/Upgrading XERV failed/, 'escape');
 
     await wizard.on(/✗ xerv runs XERV 0\.1\.0 [\s\S]*ERROR xerv[\s\S]*x discard/, 'x');
     await wizard.until(/d details +esc quit/);
     await wizard.open('Roll back');
     await wizard.on(/❯ Revision 1/, 'enter');
-    await wizard.on(/y roll back/, 'y');
+    await wizard.on(/\by roll back/, 'y');
     await wizard.on(/✓ xerv runs XERV 0\.1\.0 /);
     expect(await liveValues(place)).not.toHaveProperty('image');
 
     await wizard.open('Uninstall');
-    await wizard.on(/y uninstall/, 'y');
+    await wizard.on(/\by uninstall/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('Revision 1 is restored.');
   });

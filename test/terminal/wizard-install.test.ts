@@ -22,7 +22,7 @@ describeCluster('the wizard installs', (cluster) => {
     expect(presets).toMatch(/○ Autoscaling +none: Memory runs in one pod/);
     expect(presets).toMatch(/! XERV 0\.1\.0 does not run pipelines/);
     expect(presets).not.toContain('later XERV');
-    const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*y install/, 'y');
+    const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
     expect(review).toMatch(/Backend +Memory.*\s+Replicas +1\b/);
     expect(review).toMatch(/Creates +ServiceAccount, Service, Deployment/);
     expect(wizard.pressed()).toBe(2);
@@ -52,7 +52,7 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/◆ Observability/, 'enter');
     await wizard.on(/◆ Access/, 'enter');
     await wizard.on(
-      /Install XERV on test-cluster\?[\s\S]*Raft.*\s+Replicas +3\b[\s\S]*y install/,
+      /Install XERV on test-cluster\?[\s\S]*Raft.*\s+Replicas +3\b[\s\S]*\by install/,
       'y',
     );
     expect(await wizard.exit).toMatchObject({ code: 0 });
@@ -64,7 +64,7 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--preset', 'evaluation', '--expose', 'load-balancer']);
     await wizard.on(/Who may call it\?[\s\S]*❯ Callers with the API key/, 'enter');
-    const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*y install/, 'y');
+    const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
     expect(review).toMatch(/Access +Load balancer, API key required/);
     expect(review).toContain('Without TLS, the API key can be read in transit.');
     expect(review).toMatch(/In total +1 pod, 125m CPU, 288Mi memory/);
@@ -114,7 +114,7 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/e\.g\. redis:/, 'redis://user:s3cret-word@redis.data:6379');
     await wizard.on(/redis:\/\/•{16}@redis\.data:6379/, 'enter');
     await wizard.on(/How many replicas\?/, 'up', 'up', 'tab');
-    await wizard.on(/Install XERV on[\s\S]*Redis.*\s+Replicas +1\b[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*Redis.*\s+Replicas +1\b[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expectNoSecret(wizard.raw(), 's3cret-word');
     const file = await readFile(join(place.directory, 'xerv-values.yaml'), 'utf8');
@@ -132,7 +132,7 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/Where is NATS\?/, 'up', 'up', 'tab');
     await wizard.on(/What is the NATS URL\?/, 'nats://nats.data:4222', 'enter');
-    await wizard.on(/Install XERV on[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({
       replicaCount: 1,
@@ -150,7 +150,7 @@ describeCluster('the wizard installs', (cluster) => {
     // From the end: Services of other tests may come first.
     await wizard.on(/Where is /, 'up', 'up', 'up', 'up');
     await wizard.on(/❯ Run one for me/, 'enter');
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain(`XERV is running: ${replicas} of ${replicas} ready`);
     expect(await liveValues(place)).toMatchObject({
@@ -163,7 +163,7 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/❯ Evaluation/, '6', 'enter');
     for (const topic of ['Backend', 'Replicas', 'Mesh', 'Observability', 'Access'])
       await wizard.on(new RegExp(`◆ ${topic}`), 'enter');
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen()).toContain('XERV is running: 1 of 1 ready');
   });
@@ -171,11 +171,11 @@ describeCluster('the wizard installs', (cluster) => {
   it('after viewing the plan, the command and the manifests', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--preset', 'evaluation'], { rows: 60 });
-    await wizard.on(/y install/, 'd');
+    await wizard.on(/\by install/, 'd');
     const details = await wizard.on(/Details[\s\S]*↓ more/, 'page-down');
     expect(details).toMatch(/Plan: 3 created[\s\S]*create-xerv-deploy install --preset evaluation/);
     await wizard.on(/kind: (Service|Deployment)\n/, 'escape');
-    await wizard.on(/Install XERV on test-cluster\?[\s\S]*y install/, 'y');
+    await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
   });
 
@@ -186,11 +186,11 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*y install/, 'e');
+    await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*\by install/, 'e');
     await wizard.on(/What do you want to change\?/, 'down', 'down');
     await wizard.on(/❯ Replicas +5/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*❯ 5/, 'up', 'enter');
-    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*y install/, 'y');
+    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(await liveValues(place)).toMatchObject({ replicaCount: 3 });
   });

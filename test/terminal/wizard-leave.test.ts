@@ -10,7 +10,7 @@ const restored = { cursor: true, alternate: false, pastes: false };
 describeCluster('leaving the wizard', (cluster) => {
   it.each([
     ['a question', /How many replicas\?/, []],
-    ['the review', /y install/, ['tab']],
+    ['the review', /\by install/, ['tab']],
   ] as const)('with Ctrl+C at %s changes nothing', async (_, screen, keys) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--storage-class', 'standard'], { inShell: true });
@@ -29,7 +29,7 @@ describeCluster('leaving the wizard', (cluster) => {
     const place = await newPlace(cluster);
     const image = ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-never-ready'];
     const wizard = runWizard(place, ['--preset', 'evaluation', ...image], { inShell: true });
-    await wizard.on(/y install/, 'y');
+    await wizard.on(/\by install/, 'y');
     await wizard.on(/0 of 1 pods are ready/, 'ctrl-c');
     const seen = await wizard.untilLeft(130);
     expect(seen).toMatch(/the rollout continues in the cluster/);

@@ -31,9 +31,9 @@ describeCluster('a text field of the wizard', (cluster) => {
 
   it('explains the terms on a screen, and ignores that screen’s keys meanwhile', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'evaluation']);
-    await wizard.on(/y install/, '?');
+    await wizard.on(/\by install/, '?');
     await wizard.on(/Help\n[\s\S]*replica +one copy of XERV/, 'y');
-    await wizard.on(/Install XERV on .*\?[\s\S]*y install/, 'ctrl-c');
+    await wizard.on(/Install XERV on .*\?[\s\S]*\by install/, 'ctrl-c');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 

@@ -13,7 +13,7 @@ describeCluster('the wizard uninstalls', (cluster) => {
 
     const keeping = runWizard(place, ['uninstall']);
     await keeping.on(/What should happen to the data\?[\s\S]*❯ Keep 3 volumes/, 'enter');
-    await keeping.on(/Uninstall XERV from test-cluster\?[\s\S]*y uninstall/, 'y');
+    await keeping.on(/Uninstall XERV from test-cluster\?[\s\S]*\by uninstall/, 'y');
     expect(await keeping.exit).toMatchObject({ code: 0 });
     expect(await volumes()).toHaveLength(3);
 

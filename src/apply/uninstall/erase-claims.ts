@@ -83,6 +83,6 @@ function keptProblem(name: string, statefulSet: string | undefined, target: Targ
   return {
     message,
     why: 'It is not the one you saw, and may hold someone’s data.',
-    next: `To inspect it: ${kubectlCommand(target, 'describe', 'pvc', name)}\n${advise('To delete it, too', ownCommand(target, 'uninstall', '--delete-data'))}`,
+    next: `To inspect it: ${kubectlCommand(target, 'describe', 'pvc', name)}\n${advise('If it can go, uninstall again', ownCommand(target, 'uninstall', '--delete-data'))}`,
   };
 }

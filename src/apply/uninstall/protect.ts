@@ -48,7 +48,7 @@ export async function protect(
           access,
         }),
         next: advise(
-          'The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then',
+          'The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then uninstall',
           ownCommand(target, 'uninstall', '--delete-data'),
         ),
       };

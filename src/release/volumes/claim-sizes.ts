@@ -46,7 +46,7 @@ export function sizeNotices(
   const names = small.map(({ name, size }) => `${name} (${size})`).join(', ');
   return [
     advise(
-      `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. To grow`,
+      `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. An upgrade grows volumes`,
       ownCommand(target, 'upgrade'),
     ),
   ];

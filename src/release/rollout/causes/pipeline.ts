@@ -26,7 +26,7 @@ export function pipelineCause(
   const nextStep = () => {
     if (answer.isRejection)
       return advise(
-        'Correct the definition, then',
+        'Correct the definition, then upgrade',
         ownCommand(target, 'upgrade', '--pipeline', 'FILE'),
       );
     return isUnwritable

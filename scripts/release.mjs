@@ -69,10 +69,23 @@ async function publishChart() {
   const user = `--username=${env.GITHUB_ACTOR ?? 'USER'}`;
   await publish('helm', ['registry', 'login', 'ghcr.io', user, '--password-stdin'], env.GH_TOKEN);
   // Two releases can share a chart version, and a push would replace the published chart.
-  const show = ['show', 'chart', `${registry}/${chart.name}`, `--version=${chart.version}`];
-  if (!isDryRun && (await run('helm', show, { capture: true })).code === 0)
+  if (!isDryRun && (await isPublished(`${registry}/${chart.name}`, chart.version)))
     return console.log(`Chart ${chart.version} is already published.`);
   await publish('helm', ['push', 'charts/xerv.tgz', registry]);
+}
+
+/**
+ * @param {string} reference
+ * @param {string} chartVersion
+ * @throws if the registry does not say
+ */
+async function isPublished(reference, chartVersion) {
+  const args = ['show', 'chart', reference, `--version=${chartVersion}`];
+  const { code, stderr } = await run('helm', args, { capture: true });
+  if (code === 0) return true;
+  // Before the first push, a registry may deny access instead.
+  if (/: not found|status code 40[34]/.test(stderr)) return false;
+  throw new Error(`Cannot tell whether the chart is published. Run this job again.\n${stderr}`);
 }
 
 /**

@@ -2,8 +2,8 @@ import type { CheckInput } from '../facts/check-input.ts';
 import { type Cluster, type Read, ReadError } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
-import type { Check, Finding, Remedy, Verdict } from './types.ts';
-import { unknown, unread } from './verdicts.ts';
+import { unknown, unread } from './results.ts';
+import type { Check, CheckResult, Finding, Remedy } from './types.ts';
 
 /** Runs the applicable checks in parallel. They share their reads. */
 export async function runChecks(
@@ -15,13 +15,13 @@ export async function runChecks(
   const findings = await Promise.all(
     applicable.map(async (check) => {
       const { id, category, title } = check;
-      const verdicts = await runCheck(check, input, cluster);
-      return verdicts.map((verdict) => ({
+      const results = await runCheck(check, input, cluster);
+      return results.map((result) => ({
         check: id,
         category,
         title,
-        ...verdict,
-        ...(verdict.remedies && { remedies: verdict.remedies.map(withClusterFlags) }),
+        ...result,
+        ...(result.remedies && { remedies: result.remedies.map(withClusterFlags) }),
       }));
     }),
   );
@@ -64,8 +64,8 @@ export async function runCheck(
   check: Check,
   input: CheckInput,
   cluster: Cluster,
-): Promise<readonly Verdict[]> {
-  const missed = new Map<string, Verdict>();
+): Promise<readonly CheckResult[]> {
+  const missed = new Map<string, CheckResult>();
   const read = async <T>(what: Read<T>, words?: string): Promise<T> => {
     const value = await cluster.read(what, words);
     return what.withRelease ? what.withRelease(value, input) : value;
@@ -80,8 +80,8 @@ export async function runCheck(
       return undefined;
     });
   try {
-    const verdicts = [await check.run(input, { ...cluster, read, hint, ifKnown })].flat();
-    if (missed.size === 0 || !isPassed(verdicts)) return verdicts;
+    const results = [await check.run(input, { ...cluster, read, hint, ifKnown })].flat();
+    if (missed.size === 0 || !isPassed(results)) return results;
     return [...missed.keys()].sort().flatMap((name) => missed.get(name) ?? []);
   } catch (error) {
     if (error instanceof ReadError) return [unread(error)];
@@ -90,7 +90,7 @@ export async function runCheck(
   }
 }
 
-function isPassed(verdicts: readonly Verdict[]): boolean {
-  const counted = verdicts.filter(({ status }) => status !== 'skip');
+function isPassed(results: readonly CheckResult[]): boolean {
+  const counted = results.filter(({ status }) => status !== 'skip');
   return counted.length > 0 && counted.every(({ status }) => status === 'pass');
 }

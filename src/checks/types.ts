@@ -54,7 +54,7 @@ export const accessPaths = ['Service', 'Ingress', 'HTTPRoute'] as const;
 export type AccessPath = (typeof accessPaths)[number];
 
 /** The result of a check. One check may return several. */
-export interface Verdict {
+export interface CheckResult {
   readonly status: Status;
   /** States the facts, with the names and numbers of this cluster. */
   readonly message: string;
@@ -69,7 +69,7 @@ export interface Verdict {
   readonly [about]?: readonly string[];
 }
 
-type Verdicts = Verdict | readonly Verdict[];
+type CheckResults = CheckResult | readonly CheckResult[];
 
 export interface Check {
   readonly id: CheckId;
@@ -94,10 +94,10 @@ export interface Check {
   readonly needsTypedName?: 'always' | { readonly changing: readonly string[] };
   /** Whether the check applies to these values. */
   readonly applies: (input: CheckInput) => boolean;
-  readonly run: (input: CheckInput, cluster: Cluster) => Verdicts | Promise<Verdicts>;
+  readonly run: (input: CheckInput, cluster: Cluster) => CheckResults | Promise<CheckResults>;
 }
 
-export interface Finding extends Verdict {
+export interface Finding extends CheckResult {
   readonly check: CheckId;
   readonly category: Category;
   readonly title: string;

@@ -1,8 +1,8 @@
 import { setFlagsOf } from '../checks/describe-remedy.ts';
 import { podQuotaCheck } from '../checks/pods/pod-quota.ts';
 import { judgeRestartQuota } from '../checks/pods/restart-quota.ts';
+import { unread } from '../checks/results.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
-import { unread } from '../checks/verdicts.ts';
 import { ownCommand, typedCommand } from '../cli/own-command.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { openCluster } from '../facts/reads.ts';
@@ -23,9 +23,9 @@ export async function checkRestart(
   const objects = restarting.map(({ object }) => object);
   const subject = readScopeOf({ target, objects, effective: {} });
   const cluster = openCluster({ api, subject, signal });
-  const { remedies, ...verdict } = await judgeRestartQuota(restarting, cluster).catch(unread);
+  const { remedies, ...result } = await judgeRestartQuota(restarting, cluster).catch(unread);
   const { id, category, title } = podQuotaCheck;
-  const finding = { check: id, category, title, ...verdict };
+  const finding = { check: id, category, title, ...result };
   if (!remedies) return [finding];
   const skip = {
     text: 'Or restart anyway:',

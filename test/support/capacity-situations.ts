@@ -29,7 +29,7 @@ export interface Situation {
 export const judge = async ({ nodes, workload, values = {}, live, ...more }: Situation) => {
   const { claims = [], classZones = [], classHosts, namespaceLabels, rollouts } = more;
   const makesClaims = JSON.stringify(workload).includes('volumeClaimTemplates');
-  const [verdict] = await runCheck('XV-801', {
+  const [result] = await runCheck('XV-801', {
     values,
     ...(live ? { live } : {}),
     objects: [makeWorkload(workload)],
@@ -63,7 +63,7 @@ export const judge = async ({ nodes, workload, values = {}, live, ...more }: Sit
         : {}),
     },
   });
-  return verdict;
+  return result;
 };
 
 export const free = (cpu: number, memory = 16 * gibibyte, pods = 110) => ({

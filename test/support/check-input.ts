@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { catalogue } from '../../src/checks/catalogue.ts';
 import { applyChanges } from '../../src/checks/fixes.ts';
 import { runCheck as run } from '../../src/checks/run.ts';
-import type { CheckId, Verdict } from '../../src/checks/types.ts';
+import type { CheckId, CheckResult } from '../../src/checks/types.ts';
 import { createApi } from '../../src/cluster/api/api.ts';
 import type { CheckInput } from '../../src/facts/check-input.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
@@ -84,7 +84,7 @@ export function clusterOf(situation: CheckSituation): Cluster {
 export async function runCheck(
   id: CheckId,
   situation: CheckSituation,
-): Promise<readonly Verdict[]> {
+): Promise<readonly CheckResult[]> {
   const check = catalogue.find((candidate) => candidate.id === id);
   if (!check) throw new Error(`no check ${id}`);
   const input = checkInput(situation);
@@ -96,7 +96,7 @@ export const statusesOf = async (id: CheckId, situation: CheckSituation) =>
   (await runCheck(id, situation)).map(({ status }) => status);
 
 /** The values after applying the first fix that changes any. */
-export function fix(verdict: Verdict | undefined, values: Tree): Tree {
-  const changes = verdict?.remedies?.find((remedy) => remedy.changes)?.changes ?? [];
+export function fix(result: CheckResult | undefined, values: Tree): Tree {
+  const changes = result?.remedies?.find((remedy) => remedy.changes)?.changes ?? [];
   return applyChanges(values, changes);
 }

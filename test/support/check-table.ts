@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId, Verdict } from '../../src/checks/types.ts';
+import type { CheckId, CheckResult } from '../../src/checks/types.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from './check-input.ts';
 
 /** A described situation, and the check's expected result. */
 export type Row = readonly [CheckId, string, CheckSituation, string[]];
 
 /** Tests each situation of a table. Every check must have more than one distinct result. */
-export function judgeVerdicts(table: readonly Row[]): void {
+export function expectResults(table: readonly Row[]): void {
   test.each(table)('%s %s', async (id, _, situation, expected) => {
     expect(await statusesOf(id, situation)).toEqual(expected);
   });
@@ -27,7 +27,7 @@ export function judgeVerdicts(table: readonly Row[]): void {
 
 /** Also tests that the suggested values fix it. Objects are not rendered again. */
 export function judgeTable(table: readonly Row[]): void {
-  judgeVerdicts(table);
+  expectResults(table);
   describe('their fixes', async () => {
     const fixable: Row[] = [];
     for (const row of table) if (withChanges(await runCheck(row[0], row[2]))) fixable.push(row);
@@ -42,6 +42,6 @@ export function judgeTable(table: readonly Row[]): void {
   });
 }
 
-/** The first verdict that offers values. */
-export const withChanges = (verdicts: readonly Verdict[]) =>
-  verdicts.find(({ remedies = [] }) => remedies.some(({ changes }) => changes));
+/** The first result that offers values. */
+export const withChanges = (results: readonly CheckResult[]) =>
+  results.find(({ remedies = [] }) => remedies.some(({ changes }) => changes));

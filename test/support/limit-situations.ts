@@ -58,7 +58,7 @@ export async function judge(
   id: CheckId,
   { quotas = [], ranges = [], workload = half, values = {}, live, ...more }: Situation,
 ) {
-  const [verdict] = await runCheck(id, {
+  const [result] = await runCheck(id, {
     values,
     ...(live === undefined ? {} : { live: {} }),
     objects: [makeWorkload(workload)],
@@ -70,15 +70,15 @@ export async function judge(
       ...more,
     },
   });
-  return verdict;
+  return result;
 }
 
 /** The workload with the fix applied. */
 export function fixed(
   workload: WorkloadOptions,
-  verdict: Awaited<ReturnType<typeof judge>>,
+  result: Awaited<ReturnType<typeof judge>>,
 ): WorkloadOptions {
-  const values = fix(verdict, {}) as {
+  const values = fix(result, {}) as {
     replicaCount?: number;
     resources?: { requests?: Amounts; limits?: Amounts };
   };

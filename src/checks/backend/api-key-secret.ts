@@ -3,8 +3,8 @@ import { secret } from '../../cluster/objects/objects.ts';
 import { isInRelease } from '../../facts/own-objects.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
 import { apiKeySecretIn, findApiKeyFault, minApiKeyLength } from '../../values/api-key.ts';
+import { fail, orElse, pass, skip } from '../results.ts';
 import type { Check } from '../types.ts';
-import { fail, orElse, pass, skip } from '../verdicts.ts';
 
 const usable = `at least ${minApiKeyLength} ASCII characters without spaces`;
 

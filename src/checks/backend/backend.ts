@@ -6,8 +6,8 @@ import { findCredentials } from '../../values/credentials.ts';
 import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { about, type Check, type Remedy, type Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import { fail, pass, warn } from '../results.ts';
+import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 
 const oneReplica: Remedy = {
@@ -160,7 +160,7 @@ export const backendChecks: readonly Check[] = [
 ];
 
 /** What the user gets until XERV shares work between replicas. */
-function describeSeparatePods(values: CheckInput['values']): Verdict {
+function describeSeparatePods(values: CheckInput['values']): CheckResult {
   const { dispatch, keda } = values;
   const server = serverOf(dispatch.backend);
   const place = server ? servers[server].product : dispatch.backend;

@@ -4,8 +4,8 @@ import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, unread, warn } from '../verdicts.ts';
+import { fail, orElse, pass, unread, warn } from '../results.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
 
@@ -33,11 +33,11 @@ export const raftChecks: readonly Check[] = [
       const live = await cluster.read(currentWorkload, 'the live StatefulSet');
       if (live?.kind !== 'StatefulSet') return pass('There is no StatefulSet yet.');
       const change: MemberChange = { name: live.name, before: live.replicas, after };
-      const verdict = judgeChange(change, target);
+      const result = judgeChange(change, target);
       // Scaled to 0: the PVCs belong to the members that will come back.
-      if (after <= change.before || change.before === 0) return verdict;
+      if (after <= change.before || change.before === 0) return result;
       const left = await judgeLeftoverClaims(change, target, cluster).catch(unread);
-      return [verdict, left].flat();
+      return [result, left].flat();
     },
   },
 ];
@@ -75,7 +75,10 @@ interface MemberChange {
   readonly after: number;
 }
 
-function judgeChange({ name, before, after }: MemberChange, target: CheckInput['target']): Verdict {
+function judgeChange(
+  { name, before, after }: MemberChange,
+  target: CheckInput['target'],
+): CheckResult {
   if (before === after) return pass('The number does not change.');
   // From 0, all members return at once, with their volumes.
   if (before === 0) return pass(`No member is running; ${after} will come back.`);
@@ -106,7 +109,7 @@ async function judgeLeftoverClaims(
   { name, before, after }: MemberChange,
   target: CheckInput['target'],
   cluster: Cluster,
-): Promise<Verdict | readonly Verdict[]> {
+): Promise<CheckResult | readonly CheckResult[]> {
   const existing = (await cluster.read(claims)).map((claim) => claim.name);
   const left = memberClaims(name, before, after).filter((claim) => existing.includes(claim));
   if (left.length === 0) return [];

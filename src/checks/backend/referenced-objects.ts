@@ -11,9 +11,9 @@ import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
+import { orPass, report } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
-import type { Check, Verdict } from '../types.ts';
-import { orPass, report } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
 /** Keeps only the keys, not the data. */
@@ -34,7 +34,7 @@ export async function referenceProblems(
     plannedSecrets = [],
   }: Pick<CheckInput, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
   api: ReadApi,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   const { namespace } = target;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
@@ -46,7 +46,7 @@ export async function referenceProblems(
     ({ kind, name }) => !own.has(`${kind} ${name}`),
   );
   const problems = await Promise.all(
-    needed.map(async (one): Promise<Verdict[]> => {
+    needed.map(async (one): Promise<CheckResult[]> => {
       const isPipeline =
         one.kind === 'Secret' && one.name === getNode(effective, pipelineSecretPath);
       const gone = (problem: Problem) =>

@@ -14,9 +14,9 @@ import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { hasLogin, urlProblem } from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
+import { fail, orPass, report, skip, unanswered, unknown, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, orPass, report, skip, unanswered, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
@@ -44,7 +44,7 @@ const schemeAdvice: Readonly<Record<ServerName, string>> = {
  * Checks the address of Redis or NATS in the values or in their Secret, as XERV will read it. Never quotes
  * a URL from a Secret.
  */
-export async function serverAddressProblems(input: Input, api: ReadApi): Promise<Verdict[]> {
+export async function serverAddressProblems(input: Input, api: ReadApi): Promise<CheckResult[]> {
   const { target, effective, objects } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   if (server && isBundled(effective, server))
@@ -102,7 +102,7 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
       judgeMissing(input, server, url, service),
     ),
     // The server's answer would quote a part of the URL.
-    ...unseen.map((verdict) => (isSecret ? unknown(verdict.message) : verdict)),
+    ...unseen.map((result) => (isSecret ? unknown(result.message) : result)),
   ];
 }
 
@@ -145,7 +145,7 @@ function judgeMissing(
   server: ServerName,
   { text, name, isSecret }: ServerUrl,
   service: ServiceAddress,
-): Verdict {
+): CheckResult {
   const { product } = servers[server];
   const message = isSecret
     ? `${name} names a Service that does not exist.`
@@ -159,7 +159,7 @@ function judgeMissing(
       flags: `--${server}-url URL, or --${server}-secret NAME`,
     },
     {
-      text: `Or let the release run a ${product}, for trying out.`,
+      text: `Or let the release run a ${product}, for evaluation.`,
       flags: `--${server}-bundled`,
     },
   ];
@@ -210,8 +210,8 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. If you have no server, --redis-bundled or --nats-bundled runs one for trying out.',
-  fix: 'Give the address of your server, or a Secret that holds it. For trying out, use --redis-bundled or --nats-bundled.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation.',
+  fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
   anyChart: true,

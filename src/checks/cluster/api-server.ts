@@ -9,10 +9,10 @@ import { serviceNumbersCheck } from '../network/service-numbers.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
 import { immutableFieldCheck } from '../release/immutable-fields.ts';
 import { foreignObjectCheck } from '../release/ownership.ts';
+import { fail, pass, skip, unknown, warn } from '../results.ts';
 import { runCheck } from '../run.ts';
 import { objectShortages, type Quota, shortageText } from '../shared/quotas.ts';
-import { about, type Check, type Verdict } from '../types.ts';
-import { fail, pass, skip, unknown, warn } from '../verdicts.ts';
+import { about, type Check, type CheckResult } from '../types.ts';
 import { namespaceCheck } from './namespace.ts';
 import { permissionCheck } from './permissions.ts';
 import {
@@ -84,7 +84,7 @@ async function checkDryRun(
   results: readonly DryRunResult[],
   input: CheckInput,
   cluster: Cluster,
-): Promise<readonly Verdict[]> {
+): Promise<readonly CheckResult[]> {
   const { target } = input;
   const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {
     if (reportedElsewhere.has(reason)) return true;
@@ -116,7 +116,7 @@ async function checkDryRun(
   );
   const live = input.live && (await cluster.hint(currentWorkload));
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
-  const verdicts = [
+  const checkResults = [
     ...describeReleaseName(misnamed, input),
     ...refused
       .filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one))
@@ -131,7 +131,7 @@ async function checkDryRun(
       ? [warn('The API server warns about some objects.', { evidence: [...new Set(warned)] })]
       : []),
   ];
-  if (verdicts.length > 0) return verdicts;
+  if (checkResults.length > 0) return checkResults;
   if (reported.length > 0)
     return [
       skip(`The API server refuses ${countOf(reported)}; see the other checks for the cause.`, {
@@ -141,7 +141,7 @@ async function checkDryRun(
   return [summarise(results)];
 }
 
-function summarise(results: readonly DryRunResult[]): Verdict {
+function summarise(results: readonly DryRunResult[]): CheckResult {
   const count = (outcome: DryRunResult['outcome']) =>
     results.filter((one) => one.outcome === outcome).length;
   const elsewhere = results.some((one) => one.elsewhere);
@@ -181,7 +181,7 @@ function judgeQuota(
   quotas: readonly Quota[],
   changes: Rollouts,
   input: CheckInput,
-): Verdict {
+): CheckResult {
   const {
     objects,
     target: { namespace },

@@ -1,8 +1,8 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { domains } from '../../facts/reads/domains.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
+import { fail, pass, skip } from '../results.ts';
 import type { Check } from '../types.ts';
-import { fail, pass, skip } from '../verdicts.ts';
 
 /** API groups whose objects use full Service names. XV-521 covers Linkerd. */
 const byFullName = ['networking.istio.io/', 'keda.sh/'];

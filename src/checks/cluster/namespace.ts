@@ -6,14 +6,14 @@ import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
-import type { Check, Verdict } from '../types.ts';
-import { orPass, report, unanswered } from '../verdicts.ts';
+import { orPass, report, unanswered } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** Reports a namespace that is being deleted, or that is missing and the user may not create. */
 async function findProblems(
   { target, namespaceState, contextNamespace }: CheckInput,
   api: ReadApi,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   const { namespace } = target;
   if (namespaceState === 'terminating') {
     const [held, holders] = await Promise.all([

@@ -8,8 +8,8 @@ import { discoverResources, groupOf, kindKey } from '../../cluster/api/resources
 import { isKeptOnUninstall, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import type { Check, Verdict } from '../types.ts';
-import { orPass, report, skip, unanswered } from '../verdicts.ts';
+import { orPass, report, skip, unanswered } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** Objects that helm handles alike, and the permissions that it needs for them. */
 interface ObjectOperation {
@@ -50,7 +50,7 @@ async function permissionProblems(
   api: ReadApi,
   { namespace, action, work }: PermissionInput,
   signal?: AbortSignal,
-): Promise<{ readonly problems: Problem[]; readonly unseen: Verdict[] }> {
+): Promise<{ readonly problems: Problem[]; readonly unseen: CheckResult[] }> {
   const all = { verb: '*', group: '*', resource: '*', namespace };
   const [everything] = await checkPermissions(api, [all], signal);
   if (everything?.ok && everything.value) return { problems: [], unseen: [] };
@@ -106,7 +106,7 @@ function uniquePermissions(permissions: readonly Permission[]): Permission[] {
 async function judgePermissions(
   { target: { namespace }, objects, record, serverSide = false }: CheckInput,
   api: ReadApi,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   if (objects.length === 0) return [skip('There are no rendered objects to check.')];
   const live = record?.status === 'uninstalled' ? undefined : record;
   const former = live?.manifest.objects ?? [];

@@ -13,8 +13,8 @@ import type { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { correctName } from '../../values/target-names.ts';
-import { about, type Remedy, type Verdict } from '../types.ts';
-import { fail, orElse } from '../verdicts.ts';
+import { fail, orElse } from '../results.ts';
+import { about, type CheckResult, type Remedy } from '../types.ts';
 
 /** The API server's answer to one object of the dry run. */
 export type DryRunResult = ValueOf<typeof dryRun>[number];
@@ -40,11 +40,11 @@ const namespaceReasons = {
 };
 export const isNamespaceReason = (reason: string) => Object.hasOwn(namespaceReasons, reason);
 
-/** One verdict for each reason that concerns the whole namespace. */
+/** One result for each reason that concerns the whole namespace. */
 export function describeNamespaceRefusals(
   refused: readonly DryRunResult[],
   namespace: string,
-): readonly Verdict[] {
+): readonly CheckResult[] {
   return Object.entries(namespaceReasons).flatMap(([reason, say]) => {
     const same = refused.filter((one) => one.reason === reason);
     if (same.length === 0) return [];
@@ -66,7 +66,7 @@ export function describeRefusal(
   result: DryRunResult,
   input: CheckInput,
   live: LiveWorkload,
-): Verdict {
+): CheckResult {
   const { object, reason, message } = result;
   const refusal = readRefusal(message) ?? { reason: reason as RefusalReason, names: [] };
   const { message: why, next: text, ...more } = explainRefusal(refusal, input.target);
@@ -121,11 +121,11 @@ export const isForReleaseName = (
   object.startsWith(`Service/${target.release.slice(0, 40)}`) &&
   message.includes('DNS-1035');
 
-/** One verdict for all Services that are named after the release. */
+/** One result for all Services that are named after the release. */
 export function describeReleaseName(
   refused: readonly DryRunResult[],
   { target, live }: CheckInput,
-): readonly Verdict[] {
+): readonly CheckResult[] {
   if (refused.length === 0) return [];
   const release = correctName('release', target.release);
   const rename: Remedy = {

@@ -2,8 +2,8 @@ import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer, oldestKubernetes } from '../../base/versions.ts';
 import { release } from '../../facts/reads/release.ts';
 import { server } from '../../facts/reads/server.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import type { Check } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
 
 const oldestMinor = Number(oldestKubernetes.split('.')[1]);
 

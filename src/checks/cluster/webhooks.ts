@@ -5,9 +5,9 @@ import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import { pluralOf } from '../shared/rendered.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 type Webhook = ValueOf<typeof webhooks>[number];
 
@@ -30,13 +30,13 @@ export const webhookChecks: readonly Check[] = [
           webhook.matchesNamespace !== false &&
           appliesTo(webhook, objects),
       );
-      const verdicts = required.flatMap((webhook) => judgeWebhook(webhook, target.namespace));
-      return verdicts.length > 0 ? verdicts : pass('No webhook blocks the release.');
+      const results = required.flatMap((webhook) => judgeWebhook(webhook, target.namespace));
+      return results.length > 0 ? results : pass('No webhook blocks the release.');
     },
   },
 ];
 
-function judgeWebhook(webhook: Webhook, namespace: string): Verdict[] {
+function judgeWebhook(webhook: Webhook, namespace: string): CheckResult[] {
   const { configuration, name, mutating, service, reachable, caBundle, matchesNamespace } = webhook;
   const kind = mutating ? 'MutatingWebhookConfiguration' : 'ValidatingWebhookConfiguration';
   const evidence = [`${kind} ${configuration}: webhook ${name}, failurePolicy Fail`];

@@ -3,9 +3,9 @@ import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { isIstioInstalled, notInstalled } from './istio.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 
@@ -31,7 +31,7 @@ function judgeAmbient(
   { values, target: { namespace, release } }: CheckInput,
   { ambient, cni }: ValueOf<typeof istio>,
   labels: Readonly<Record<string, string>>,
-): Verdict | readonly Verdict[] {
+): CheckResult | readonly CheckResult[] {
   const wantsAmbient = isAmbient(values);
   const mode = labels['istio.io/dataplane-mode'];
   const ambientPath = ['serviceMesh', 'istio', 'ambient', 'enabled'];

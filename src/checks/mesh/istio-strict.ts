@@ -6,9 +6,9 @@ import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { type Exposure, findExposures } from '../network/exposures.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 
@@ -161,7 +161,7 @@ async function judgeAmbientScrape(
   values: CheckInput['values'],
   port: number,
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const mode = await strictSetting(values, port, cluster);
   if (mode === undefined)
     return pass('Plaintext connections are accepted, including those of Prometheus.');

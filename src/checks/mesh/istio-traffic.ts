@@ -3,8 +3,8 @@ import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
 import { backendUrlSecret, externalEndpoints } from '../network/endpoints.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, skip, unknown, warn } from '../verdicts.ts';
+import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isIstioInstalled, notInstalled } from './istio.ts';
 import { injectionOf } from './istio-injector.ts';
 import { isIstioInjected, providerOf } from './selected-mesh.ts';
@@ -67,8 +67,10 @@ export const istioTrafficChecks: readonly Check[] = [
 export async function withRevision(
   values: CheckInput['values'],
   cluster: Cluster,
-  judge: (revision: ValueOf<typeof istio>['revisions'][number]) => Verdict | Promise<Verdict>,
-): Promise<Verdict> {
+  judge: (
+    revision: ValueOf<typeof istio>['revisions'][number],
+  ) => CheckResult | Promise<CheckResult>,
+): Promise<CheckResult> {
   const [found, { labels }] = await awaitAll([cluster.read(istio), cluster.read(namespace)]);
   if (!isIstioInstalled(found)) return notInstalled;
   const { revision } = injectionOf(values, labels, found);
@@ -79,7 +81,7 @@ function judgeOutboundTraffic(
   values: CheckInput['values'],
   revision: string,
   outboundPolicy: string,
-): Verdict {
+): CheckResult {
   const outside = externalEndpoints(values);
   const secret = backendUrlSecret(values);
   const { enabled, hosts } = values.serviceMesh.istio.serviceEntry;

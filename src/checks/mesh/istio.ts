@@ -5,9 +5,9 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
+import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import { controllerText, describeUpgrade, inspectCommand, restore } from '../shared/add-ons.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, skip, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { injectionOf, revisionsText } from './istio-injector.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
@@ -69,7 +69,7 @@ function judgeIstio(
   { values, objects }: CheckInput,
   { served, revisions }: Istio,
   kinds: ValueOf<typeof apis> | undefined,
-): Verdict | readonly Verdict[] {
+): CheckResult | readonly CheckResult[] {
   if (!served)
     return fail('Istio is not installed.', {
       evidence: ['CRDs of networking.istio.io: none'],
@@ -122,7 +122,7 @@ function judgeInjection(
   labels: Readonly<Record<string, string>>,
   /** Whether the tags of revisions could be read: webhooks have them. */
   canSeeTags: boolean,
-): Verdict {
+): CheckResult {
   const { source, wanted, revision, byNamespace } = injectionOf(values, labels, istio);
   const own = values.serviceMesh.istio.injection.revision;
   const evidence = [source, `revisions of Istio: ${revisionsText(istio)}`];

@@ -1,9 +1,9 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { replicaRange } from '../../values/scale.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isSplit, providerOf } from './selected-mesh.ts';
 
 const splitPath = (...path: string[]) => ['serviceMesh', 'linkerd', 'trafficSplit', ...path];
@@ -51,7 +51,7 @@ export const linkerdCanaryChecks: readonly Check[] = [
   },
 ];
 
-function judgeCanary({ values }: CheckInput): Verdict {
+function judgeCanary({ values }: CheckInput): CheckResult {
   const { canary } = values.serviceMesh.linkerd.trafficSplit;
   const { stableWeight, canaryWeight, replicas, image } = canary;
   if (values.dispatch.backend === 'raft')

@@ -6,10 +6,10 @@ import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { findExposures } from '../network/exposures.ts';
+import { fail, pass, skip, warn } from '../results.ts';
 import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, skip, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
 type Linkerd = ValueOf<typeof linkerd>;
@@ -105,7 +105,7 @@ export const linkerdChecks: readonly Check[] = [
 function judgeLinkerd(
   { served, controllers }: Linkerd,
   kinds: readonly string[] | undefined,
-): Verdict | readonly Verdict[] {
+): CheckResult | readonly CheckResult[] {
   if (!served)
     return fail('Linkerd is not installed.', {
       evidence: ['CRDs of linkerd.io and policy.linkerd.io: none'],
@@ -157,7 +157,7 @@ function findPolicy({ values, target }: CheckInput, found: Linkerd) {
   };
 }
 
-function judgePolicy(input: CheckInput, found: Linkerd): Verdict {
+function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
   const { policy, source } = findPolicy(input, found);
   const evidence = [source];
   if (policy === 'deny')

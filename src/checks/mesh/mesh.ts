@@ -3,9 +3,9 @@ import { istio } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { fail, orElse, pass, skip, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, skip, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isAmbient, isInjected, isIstioInjected, providerOf } from './selected-mesh.ts';
 
 const enforceLabel = 'pod-security.kubernetes.io/enforce';
@@ -127,7 +127,7 @@ async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: 
   return pass('Istio injects no proxy.');
 }
 
-function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy): Verdict {
+function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy): CheckResult {
   return fail(`${other} would inject the same pods.`, {
     evidence: [evidence],
     remedies: [remedy],
@@ -138,7 +138,7 @@ function judgePodSecurity(
   { values, target }: CheckInput,
   mesh: Pick<ValueOf<typeof istio>, 'served' | 'cni'>,
   level: string,
-): Verdict {
+): CheckResult {
   if (!mesh.served) return skip('The mesh is not installed.');
   const evidence = [`label ${enforceLabel} of namespace ${target.namespace}: ${level}`];
   if (level === 'privileged') return pass('The namespace admits such pods.', { evidence });

@@ -1,6 +1,6 @@
 import type { Values } from '../../values/schema/index.ts';
+import { orElse } from '../results.ts';
 import type { Remedy } from '../types.ts';
-import { orElse } from '../verdicts.ts';
 
 type Provider = 'istio' | 'linkerd';
 

@@ -2,8 +2,8 @@ import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
 import { pod, service } from '../../cluster/objects/objects.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
+import { fail, pass, skip } from '../results.ts';
 import type { Check } from '../types.ts';
-import { fail, pass, skip } from '../verdicts.ts';
 
 /** Whether the kubelet and the Service reach the address that XERV listens on. */
 export const addressFamilyCheck: Check = {

@@ -3,9 +3,9 @@ import { pod } from '../../cluster/objects/objects.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
+import { pass, warn } from '../results.ts';
 import { listAt } from '../shared/rendered.ts';
-import type { Check, Verdict } from '../types.ts';
-import { pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 import { hasApiKey, knownAddresses, loginOf, runsXerv } from './protection.ts';
 
@@ -60,7 +60,7 @@ function newExposures({ action, values, objects, record }: CheckInput): readonly
   return openIn(objects).filter((text) => !before.includes(text));
 }
 
-function judgeAccess({ values, objects }: CheckInput): Verdict {
+function judgeAccess({ values, objects }: CheckInput): CheckResult {
   const exposures = findExposures(objects);
   if (exposures.length === 0) return pass('The API cannot be reached from outside the cluster.');
   if (hasApiKey(objects))

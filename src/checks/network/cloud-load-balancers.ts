@@ -2,8 +2,8 @@ import * as z from 'zod/mini';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
-import type { Verdict } from '../types.ts';
-import { warn } from '../verdicts.ts';
+import { warn } from '../results.ts';
+import type { CheckResult } from '../types.ts';
 import { findExposures } from './exposures.ts';
 
 const targetType = 'alb.ingress.kubernetes.io/target-type';
@@ -20,7 +20,7 @@ const albDefaults: ReadonlyMap<string, string> = new Map([
 export function judgeAlb(
   controller: string,
   { ingress, service }: CheckInput['values'],
-): Verdict | undefined {
+): CheckResult | undefined {
   const byDefault = albDefaults.get(controller);
   if (!byDefault) return undefined;
   // The annotations of the Service win.
@@ -66,7 +66,7 @@ const ownPolicy = ['httpRoute', 'gkeHealthCheck'];
 export async function judgeGkeGateway(
   { values, objects, target, live }: CheckInput,
   cluster: Cluster,
-): Promise<Verdict | undefined> {
+): Promise<CheckResult | undefined> {
   if (values.httpRoute.gkeHealthCheck) return undefined;
   // The route and the Service have the same name.
   const names = findExposures(objects).flatMap(({ kind, name }) =>

@@ -6,9 +6,9 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { installGatewayApi } from '../shared/gateway-api.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { gkeGatewayController, judgeGkeGateway } from './cloud-load-balancers.ts';
 import { listenerText, type Route, rejectionOf } from './listeners.ts';
 
@@ -98,7 +98,7 @@ export const gatewayChecks: readonly Check[] = [
           .flatMap((one) => judgeParent(one, { ...route, ...listener }) ?? []),
       );
       if (refused.length > 0)
-        return refused.map((verdict) => ({ ...verdict, ...closesAll(refused) }));
+        return refused.map((result) => ({ ...result, ...closesAll(refused) }));
       const isOnGke = found.gateways.some(
         (one) => wanted.includes(nameOf(one)) && isOfGke(one, found),
       );
@@ -142,7 +142,7 @@ function attachRemedies(found: Gateways, route: Route): Remedy[] {
 }
 
 /** Explains why a Gateway does not accept the route; undefined if it does. */
-function judgeParent(found: Gateway, route: Route): Verdict | undefined {
+function judgeParent(found: Gateway, route: Route): CheckResult | undefined {
   const { namespace, hostnames, sectionName, port } = route;
   const gateway = nameOf(found);
   const rejection = rejectionOf(found, route);

@@ -5,9 +5,9 @@ import { secrets } from '../../facts/reads/secrets.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
+import { orElse, pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
 import { about, type Check, type Remedy } from '../types.ts';
-import { orElse, pass, warn } from '../verdicts.ts';
 import { judgeAlb } from './cloud-load-balancers.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 

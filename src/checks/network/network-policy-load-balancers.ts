@@ -4,8 +4,8 @@ import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { getNode, type TreeNode } from '../../values/tree.ts';
-import type { Remedy, Verdict } from '../types.ts';
-import { warn } from '../verdicts.ts';
+import { warn } from '../results.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 import { gkeGatewayController } from './cloud-load-balancers.ts';
 import { findExposures } from './exposures.ts';
 import { parentsOf } from './gateway.ts';
@@ -44,7 +44,10 @@ const loadBalancers: ReadonlyMap<string, LoadBalancer> = new Map([
 ]);
 
 /** The chart's policy admits namespaces, and a cloud's load balancer is in none. */
-export async function judgeLoadBalancers(input: CheckInput, cluster: Cluster): Promise<Verdict[]> {
+export async function judgeLoadBalancers(
+  input: CheckInput,
+  cluster: Cluster,
+): Promise<CheckResult[]> {
   const { values, objects } = input;
   // For the other types of Service, the chart admits every address.
   if (values.service.type !== 'ClusterIP' || admitsAddresses(values)) return [];

@@ -4,8 +4,8 @@ import type { namespaces } from '../../facts/reads/namespaces.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { isTree } from '../../values/tree.ts';
-import type { Remedy, ValueChange, Verdict } from '../types.ts';
-import { pass, warn } from '../verdicts.ts';
+import { pass, warn } from '../results.ts';
+import type { CheckResult, Remedy, ValueChange } from '../types.ts';
 
 type Namespaces = ValueOf<typeof namespaces>;
 
@@ -23,7 +23,7 @@ interface Selector {
 export function judgeSelectors(
   values: CheckInput['values'],
   namespaces: Namespaces,
-): Verdict | readonly Verdict[] {
+): CheckResult | readonly CheckResult[] {
   const idle = selectorsOf(values).filter(
     ({ labels }) =>
       !Object.values(namespaces).some((own) =>

@@ -8,8 +8,8 @@ import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, skip, unknown, unread, warn } from '../verdicts.ts';
+import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
 import { judgeLoadBalancers } from './network-policy-load-balancers.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
@@ -106,13 +106,13 @@ export const networkPolicyChecks: readonly Check[] = [
       'networkPolicy.prometheus, keda, ingressController and ingress; the namespaces of Prometheus objects and of KEDA; all namespaces; the class of the Ingress or Gateway',
     applies: isOn,
     run: async (input, cluster) => {
-      const verdicts = await awaitAll([
+      const results = await awaitAll([
         judgePrometheus(input.values, cluster).catch(unread),
         judgeKeda(input.values, cluster).catch(unread),
         judgeLoadBalancers(input, cluster).catch(unread),
         judgeNames(input, cluster).catch(unread),
       ]);
-      return verdicts.flat();
+      return results.flat();
     },
   },
   {
@@ -182,7 +182,7 @@ function judgeClient(
   key: 'prometheus' | 'keda',
   { networkPolicy }: CheckInput['values'],
   found: readonly { readonly namespace: string }[],
-): Verdict | [] {
+): CheckResult | [] {
   const real = namespacesOf(found);
   if (real.length === 0) return [];
   const allowed = networkPolicy[key].namespaces;
@@ -203,7 +203,7 @@ function judgeClient(
 async function judgeNames(
   { values: { networkPolicy }, given }: CheckInput,
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const all = await cluster.read(namespaces);
   const own = given.networkPolicy as Readonly<Record<string, unknown>> | undefined;
   const sections = ['clients', 'ingressController', 'prometheus', 'keda', 'mesh', 'backendServers'];

@@ -6,8 +6,8 @@ import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
-import type { Check, Verdict } from '../types.ts';
-import { pass, warn } from '../verdicts.ts';
+import { pass, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { findExposures } from './exposures.ts';
 
 const interceptionMode = 'sidecar.istio.io/interceptionMode';
@@ -113,7 +113,7 @@ const networkPolicy = z.object({
   }),
 });
 
-function judgeClients(values: CheckInput['values'], objects: CheckInput['objects']): Verdict {
+function judgeClients(values: CheckInput['values'], objects: CheckInput['objects']): CheckResult {
   const isTransparent =
     isIstioInjected(values) && values.podAnnotations[interceptionMode] === 'TPROXY';
   const exposures = findExposures(objects).filter(({ kind }) => kind !== 'Service');

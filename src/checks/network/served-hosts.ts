@@ -5,8 +5,8 @@ import type { ApiResult } from '../../cluster/types.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import { defineRead, type ReadContext, unwrapOptional } from '../../facts/reads.ts';
+import { pass, unknown, warn } from '../results.ts';
 import type { Check } from '../types.ts';
-import { pass, unknown, warn } from '../verdicts.ts';
 
 /** Whether the host names lead to XERV alone. */
 export const servedHostsCheck: Check = {

@@ -3,9 +3,9 @@ import type { services } from '../../facts/reads/services.ts';
 import { type Fact, ReadError, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { servicesOf } from '../../values/addresses.ts';
+import { pass, unknown, unread, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
-import type { Remedy, Verdict } from '../types.ts';
-import { pass, unknown, unread, warn } from '../verdicts.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 
 interface ServiceAddress {
   readonly address: string;
@@ -26,7 +26,7 @@ export function judgeService(
   input: OwnObjects,
   fact: Fact<ValueOf<typeof services>>,
   { address, setting, who, defaultPort, remedies }: ServiceAddress,
-): Verdict {
+): CheckResult {
   const { target } = input;
   const [wanted] = servicesOf(address, target.namespace);
   if (!wanted) return pass(`${who} is outside the cluster.`);

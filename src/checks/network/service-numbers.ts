@@ -4,8 +4,8 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, orPass } from '../verdicts.ts';
+import { fail, orPass } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** A Service's cluster-wide unique numbers: node ports and its IP address. */
 function numbersOf({ spec }: Service): readonly (number | string)[] {
@@ -17,7 +17,7 @@ function numbersOf({ spec }: Service): readonly (number | string)[] {
 async function findTaken(
   { objects, target, effective }: CheckInput,
   api: ReadApi,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   const wanted = objects.flatMap((object) => {
     const parsed = object.kind === 'Service' ? z.safeParse(service, object) : undefined;
     return parsed?.success ? [parsed.data] : [];

@@ -8,9 +8,9 @@ import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
+import { fail, pass, warn } from '../results.ts';
 import { mapAt, textsAt } from '../shared/rendered.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
   isCollected,
   ownMetrics,
@@ -39,7 +39,7 @@ export const collectionChecks: readonly Check[] = [
   },
 ];
 
-async function judgeCollection(input: CheckInput, cluster: Cluster): Promise<Verdict> {
+async function judgeCollection(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
   const { values } = input;
   const scalers = scalersOnMetrics(values);
   if (!values.metrics.enabled)

@@ -2,9 +2,9 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import { describeDown, inSetupOf, restore } from '../shared/add-ons.ts';
 import type { Check, Remedy } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
 import {
   monitorsOf,
   operatorKinds,

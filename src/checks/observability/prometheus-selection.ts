@@ -8,8 +8,8 @@ import { selectorText, selects } from '../../facts/reads/selectors.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import type { Path } from '../../values/tree.ts';
-import type { Remedy, Verdict } from '../types.ts';
-import { pass, skip, unknown, warn } from '../verdicts.ts';
+import { pass, skip, unknown, warn } from '../results.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 
 type Prometheus = ValueOf<typeof prometheusOperator>['prometheuses'][number];
 type Selector = Prometheus['ruleSelector'];
@@ -46,7 +46,7 @@ const isOurs = ({ metadata }: ManifestObject) => 'helm.sh/chart' in metadata.lab
 export async function judgeSelection(
   { objects, target }: CheckInput,
   cluster: Cluster,
-): Promise<Verdict | readonly Verdict[]> {
+): Promise<CheckResult | readonly CheckResult[]> {
   const [{ served, prometheuses, controllers }, ours] = await awaitAll([
     cluster.read(prometheusOperator, 'the Prometheus objects'),
     Promise.all(
@@ -103,7 +103,7 @@ function judgeObject(
   object: ManifestObject,
   home: Home,
   prometheuses: readonly Prometheus[],
-): Verdict {
+): CheckResult {
   const kind = object.kind as Kind;
   const name = `${kind} ${home.name}/${object.metadata.name}`;
   const fields = selected[kind];

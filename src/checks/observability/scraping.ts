@@ -1,7 +1,7 @@
 import { describeMissing, hasFeature, xervFeatures } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import type { Check } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
 import { monitorsOf, operatorKinds, scalersOnMetrics } from './collected-metrics.ts';
 
 const isRead = ({ values }: Pick<CheckInput, 'values'>) =>

@@ -7,10 +7,10 @@ import { services } from '../../facts/reads/services.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { judgeService } from '../network/service-address.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import { managedVariables, withScheme } from '../shared/managed-environment.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Sidecar = ValueOf<typeof grafana>[number];
 
@@ -105,7 +105,7 @@ export const telemetryChecks: readonly Check[] = [
   },
 ];
 
-function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckInput): Verdict {
+function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckInput): CheckResult {
   const { labels, namespace: wanted, folder, folderAnnotation } = values.monitoring.dashboards;
   const namespace = wanted || target.namespace;
   const own = `ConfigMap in ${namespace}: labels ${labelPairs(labels).join(',') || 'none'}`;
@@ -172,7 +172,7 @@ function moveDashboard(sidecar: Sidecar, namespace: string, hasLabel: boolean): 
   };
 }
 
-function judgeEndpoint(endpoint: string): Verdict {
+function judgeEndpoint(endpoint: string): CheckResult {
   const evidence = [`${endpointPath.join('.')}: ${withoutCredentials(endpoint)}`];
   if (endpoint === '')
     return fail('Tracing is on, but no collector is named.', {
@@ -212,7 +212,7 @@ const withoutCredentials = (endpoint: string) =>
     endpoint,
   );
 
-function judgeEnvironment(values: CheckInput['values']): Verdict {
+function judgeEnvironment(values: CheckInput['values']): CheckResult {
   const managed = new Map(managedVariables(values).map((one) => [one.name, one]));
   const taken = values.extraEnv.flatMap((entry) => {
     const ours = managed.get(entry.name);

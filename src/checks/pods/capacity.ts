@@ -10,11 +10,11 @@ import {
 } from '../../facts/scheduling/place.ts';
 import { nodeResources } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
 import { describeLostVolume, hasQuorum, lostVolumeRemedies } from '../storage/lost-volumes.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { capacityFixes } from './capacity-fixes.ts';
 import { findGrowth } from './node-growth.ts';
 import { stopFirst } from './rollouts.ts';
@@ -37,11 +37,11 @@ export const capacityChecks: readonly Check[] = [
         findRoom(input, cluster),
         workloadsIn(input.objects, cluster),
       ]);
-      const verdicts = [checkPlacement(input, workloads, room)].flat();
+      const results = [checkPlacement(input, workloads, room)].flat();
       const lost = judgeLostVolumes(input, workloads, room);
       return lost.length > 0
-        ? [...lost, ...verdicts.filter(({ status }) => status !== 'pass')]
-        : verdicts;
+        ? [...lost, ...results.filter(({ status }) => status !== 'pass')]
+        : results;
     },
   },
 ];
@@ -51,7 +51,7 @@ function judgeLostVolumes(
   { action, target, values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   { lost }: Room,
-): readonly Verdict[] {
+): readonly CheckResult[] {
   return lost.flatMap((volume) => {
     const used = workloads.flatMap((workload) =>
       Array.from({ length: workload.replicas }, (_, ordinal) => ({ workload, ordinal })),
@@ -74,7 +74,7 @@ function checkPlacement(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
-): Verdict | readonly Verdict[] {
+): CheckResult | readonly CheckResult[] {
   if (room.nodes.total === 0) return judgeEmptyCluster(room.nodes);
   const rules = workloads.flatMap(({ name, pod }) =>
     pod.otherRules.map((rule) => `${name}: ${rule}`),
@@ -97,7 +97,7 @@ function checkPlacement(
   return later ? [placed, later] : placed;
 }
 
-const judgeEmptyCluster = ({ source }: Nodes): Verdict =>
+const judgeEmptyCluster = ({ source }: Nodes): CheckResult =>
   source
     ? warn('The cluster has no nodes yet. The first pods will wait a few minutes for one.', {
         evidence: [`nodes: none; ${source} adds them`],
@@ -112,7 +112,7 @@ function describeUnplaced(
   workloads: readonly ScheduledWorkload[],
   room: Room,
   unplaced: Unplaced,
-): Verdict {
+): CheckResult {
   const { nodes } = room;
   const { seen, total, complete } = nodes;
   const evidence = evidenceOf(unplaced, room);
@@ -157,7 +157,7 @@ function judgeUpdate(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
-): Verdict {
+): CheckResult {
   const count = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
   const fitting = pass(`${count} ${count === 1 ? 'pod fits' : 'pods fit'} on the nodes.`, {
     evidence: workloads.map((one) => `${one.name}: ${one.replicas} × ${requestText(one)}`),
@@ -187,7 +187,7 @@ function judgeMaxReplicas(
   { values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
-): Verdict | undefined {
+): CheckResult | undefined {
   if (!room.nodes.complete || findGrowth(room.nodes)) return undefined;
   const atMaxScale = workloads.map((one) => ({ ...one, replicas: one.maxReplicas }));
   const unplaced = tryPlacing(room, atMaxScale);

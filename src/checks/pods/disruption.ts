@@ -7,9 +7,9 @@ import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { replicaRange } from '../../values/scale.ts';
+import { orElse, pass, warn } from '../results.ts';
 import { listAt, mapAt, textAt } from '../shared/rendered.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { orElse, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Budget = CheckInput['values']['podDisruptionBudget'];
 
@@ -179,7 +179,7 @@ const disruptionBudget = z.object({
   spec: z.object({ selector: labelSelector }),
 });
 
-function judgeQuorum(budget: Budget, replicas: number): Verdict {
+function judgeQuorum(budget: Budget, replicas: number): CheckResult {
   const evictable = allowed(budget, replicas);
   const quorum = Math.floor(replicas / 2) + 1;
   if (evictable === undefined || replicas === 0)
@@ -195,7 +195,7 @@ function judgeQuorum(budget: Budget, replicas: number): Verdict {
   return pass(`At least ${replicas - evictable} of ${replicas} stay.`, details);
 }
 
-function judgeBlocked(budget: Budget, replicas: number): Verdict {
+function judgeBlocked(budget: Budget, replicas: number): CheckResult {
   return warn(
     `With ${counted(replicas, 'replica')} the budget allows no disruption: a node with a replica cannot be drained.`,
     { evidence: [describe(budget)], remedies: [leaveToChart] },

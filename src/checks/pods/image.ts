@@ -9,11 +9,11 @@ import { cmd } from '../../shell/command.ts';
 import { mirroredImage, pullSecretsOf } from '../../values/global.ts';
 import { isImageName } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, skip, unknown, unread, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** The image, and the nodes that must run it. */
 export const imageChecks: readonly Check[] = [
@@ -34,14 +34,14 @@ export const imageChecks: readonly Check[] = [
       ]
         .map((image) => mirroredImage(image, values))
         .join(' and ');
-      const verdicts = await Promise.all([
+      const results = await Promise.all([
         judgeWindows(input, cluster).catch(unread),
         pullSecretsOf(values).length > 0 ? judgePullSecrets(input, cluster).catch(unread) : [],
         skip(
           `Whether the nodes can pull ${repository}, and for which architectures it is built, was not checked.`,
         ),
       ]);
-      return verdicts.flat();
+      return results.flat();
     },
   },
   {
@@ -103,7 +103,7 @@ const podSpecsOf = (object: CheckInput['objects'][number]): readonly unknown[] =
 const osLabel = 'kubernetes.io/os';
 
 /** XERV runs on Linux only. Windows nodes often have no taint that keeps pods away. */
-async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<Verdict> {
+async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<CheckResult> {
   const [main] = scheduledWorkloads(objects);
   const { seen, total } = await cluster.read(nodes);
   if (seen.length === 0) return skip('There are no nodes to check yet.');
@@ -135,7 +135,10 @@ function avoidsWindows(pod: PodSpec, seen: readonly NodeFact[]): boolean {
   return usable.length > 0 && !usable.some((node) => mayRunOn(asWindows(node), pod));
 }
 
-async function judgePullSecrets(input: CheckInput, cluster: Cluster): Promise<Verdict | Verdict[]> {
+async function judgePullSecrets(
+  input: CheckInput,
+  cluster: Cluster,
+): Promise<CheckResult | CheckResult[]> {
   const { values, target } = input;
   const found = await cluster.read(secrets, 'the pull secrets');
   const named = pullSecretsOf(values);

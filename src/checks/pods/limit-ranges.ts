@@ -6,6 +6,7 @@ import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
 import {
@@ -17,8 +18,7 @@ import {
   workloadsWithDefaults,
 } from '../shared/workloads.ts';
 import { storageClassPath } from '../storage/claims.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type LimitRanges = ValueOf<typeof limitRanges>;
 
@@ -47,7 +47,7 @@ function checkLimitRanges(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   ranges: LimitRanges,
-): Verdict {
+): CheckResult {
   const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
   const claims = findForbiddenClaims(input, ranges);
   if (breaches.length + claims.length === 0) return pass('The pods are within them.');

@@ -3,9 +3,9 @@ import { nodes } from '../../facts/reads/nodes.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { mayRunOn } from '../../facts/scheduling/nodes.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { fail, orElse, pass, unknown, unread, warn } from '../results.ts';
 import { listAt, mapAt, textAt } from '../shared/rendered.ts';
-import type { Check, Remedy, ValueChange, Verdict } from '../types.ts';
-import { fail, orElse, pass, unknown, unread, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 
 /** Lower ports need root or NET_BIND_SERVICE. */
 const firstUnprivilegedPort = 1024;
@@ -128,7 +128,7 @@ async function judgeRuntimes(
   input: CheckInput,
   evidence: readonly string[],
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const { seen, total } = await cluster.read(nodes, 'the container runtime of the nodes');
   const [main] = scheduledWorkloads(input.objects);
   const runtimes = [
@@ -165,7 +165,7 @@ async function judgeRuntimes(
   return refused(input, details.evidence);
 }
 
-function refused(input: CheckInput, evidence: readonly string[]): Verdict {
+function refused(input: CheckInput, evidence: readonly string[]): CheckResult {
   const { isRoot } = bindingRights(input);
   const who = isRoot ? `without ${capability}` : 'not running as root';
   const ports = lowPorts(input).map(({ port }) => port);

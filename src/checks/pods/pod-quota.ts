@@ -7,6 +7,7 @@ import type { Container } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import {
   amountForPods,
   countsPods,
@@ -26,8 +27,7 @@ import {
   withResources,
   workloadsWithDefaults,
 } from '../shared/workloads.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { needsOneMore, type Rollouts, rolloutsOf, stopFirst } from './rollouts.ts';
 
 /** Quotas on pods and their requests. */
@@ -54,7 +54,7 @@ async function checkPodQuota(
   input: CheckInput,
   quotas: readonly Quota[],
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const [workloads, rollouts] = await Promise.all([
     workloadsWithDefaults(input.objects, cluster),
     rolloutsOf(input, cluster),
@@ -157,7 +157,10 @@ export const findUnsetResources = (
     }),
   );
 
-export function describeUnsetResources(unset: readonly UnsetResource[], hasKey = false): Verdict {
+export function describeUnsetResources(
+  unset: readonly UnsetResource[],
+  hasKey = false,
+): CheckResult {
   const settings = unset.flatMap(({ container, resource }) => {
     const base = resourcesPathOf(container, hasKey);
     const keys = podResource(resource) ?? [];
@@ -191,7 +194,7 @@ function describeShortage(
   workloads: readonly ScheduledWorkload[],
   short: readonly Shortage[],
   shortWith: ShortWith,
-): Verdict {
+): CheckResult {
   const [main, ...others] = workloads;
   const fits = (changed: ScheduledWorkload) => shortWith([changed, ...others]).length === 0;
   const remedies: Remedy[] = [];
@@ -256,7 +259,7 @@ function judgeMaxReplicas(
   { values }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   shortWith: ShortWith,
-): Verdict | undefined {
+): CheckResult | undefined {
   const scaled = workloads.find(({ maxReplicas, replicas }) => maxReplicas > replicas);
   if (!scaled) return undefined;
   const shortAt = (replicas: number) =>

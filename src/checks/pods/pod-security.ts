@@ -2,10 +2,10 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { server } from '../../facts/reads/server.ts';
 import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
+import { fail, pass, unknown, warn } from '../results.ts';
 import { listAt, mapAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
-import type { Check, ValueChange, Verdict } from '../types.ts';
-import { fail, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, ValueChange } from '../types.ts';
 
 /** Pod Security, and the user IDs that OpenShift allows. */
 export const podSecurityChecks: readonly Check[] = [
@@ -52,7 +52,10 @@ export const podSecurityChecks: readonly Check[] = [
 /** The chart's defaults for these values meet the restricted level; the user's may not. */
 const securityPaths = [['podSecurityContext'], ['securityContext']] as const;
 
-function judgePodSecurity(results: readonly DryRunResult[], input: CheckInput): readonly Verdict[] {
+function judgePodSecurity(
+  results: readonly DryRunResult[],
+  input: CheckInput,
+): readonly CheckResult[] {
   const pods = results.filter(isPodResult);
   const refused = results.filter(({ reason }) => reason === 'pod-security');
   const changes = securityPaths.flatMap((path): ValueChange[] =>

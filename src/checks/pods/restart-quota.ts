@@ -6,10 +6,10 @@ import { quotas } from '../../facts/reads/quotas.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { fail, pass } from '../results.ts';
 import { amountForPods, type Quota, shortagesOf, shortageText } from '../shared/quotas.ts';
 import { workloadsWithDefaults } from '../shared/workloads.ts';
-import type { Verdict } from '../types.ts';
-import { fail, pass } from '../verdicts.ts';
+import type { CheckResult } from '../types.ts';
 import { describeUnsetResources, findUnsetResources, raiseQuota } from './pod-quota.ts';
 import { needsOneMore, stopFirst } from './rollouts.ts';
 
@@ -27,7 +27,7 @@ export interface Restarting {
 export async function judgeRestartQuota(
   restarting: readonly Restarting[],
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const found = await cluster.read(quotas);
   if (found.length === 0) return pass('The namespace has no quota.');
   const workloads = (await Promise.all(restarting.map((one) => readPods(one, cluster)))).flat();

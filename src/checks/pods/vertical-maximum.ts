@@ -8,12 +8,12 @@ import { mayRunOn } from '../../facts/scheduling/nodes.ts';
 import { amountsOf } from '../../facts/scheduling/pods.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
+import { pass, unknown, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
 import { withoutScopes } from '../shared/quotas.ts';
 import { mapAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
-import type { Check, Verdict } from '../types.ts';
-import { pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** The maximum that a VerticalPodAutoscaler may set. */
 export const verticalMaximumChecks: readonly Check[] = [
@@ -34,7 +34,7 @@ const resources = ['cpu', 'memory'] as const;
 async function checkVerticalMaximum(
   { values, objects }: CheckInput,
   cluster: Cluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const { bounds, mayLackNode } = await findBounds(objects, cluster);
   const policies = values.vpa.containerPolicies;
   const policy =

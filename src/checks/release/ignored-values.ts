@@ -1,6 +1,6 @@
 import { findIgnoredValues } from '../../values/foreign-values.ts';
+import { pass, warn } from '../results.ts';
 import type { Check } from '../types.ts';
-import { pass, warn } from '../verdicts.ts';
 
 export const ignoredValuesCheck: Check = {
   id: 'XV-908',

@@ -19,15 +19,19 @@ import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
+import { orPass, report, unanswered } from '../results.ts';
 import { storageClassPath } from '../storage/claims.ts';
-import { about, type Check, type Remedy, type Verdict } from '../types.ts';
-import { orPass, report, unanswered } from '../verdicts.ts';
+import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
 
 /**
  * Finds changes of immutable fields. The API server would refuse them in the middle of the upgrade,
  * after helm has recorded a new revision.
  */
-async function findProblems(input: CheckInput, api: ReadApi, cluster: Cluster): Promise<Verdict[]> {
+async function findProblems(
+  input: CheckInput,
+  api: ReadApi,
+  cluster: Cluster,
+): Promise<CheckResult[]> {
   const { target, objects, isRollback } = input;
   const { namespace } = target;
   const [workloads, claims] = await Promise.all([

@@ -4,8 +4,8 @@ import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { isSecretName, maskNode } from '../../values/mask.ts';
 import type { TreeNode } from '../../values/tree.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import { fail, pass, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 export const manualChangesCheck: Check = {
   id: 'XV-907',
@@ -29,7 +29,7 @@ export const manualChangesCheck: Check = {
 function checkManualChanges(
   changes: readonly ManualChange[],
   { target, manualChanges: choice }: CheckInput,
-): Verdict {
+): CheckResult {
   const [one, them] = changes.length === 1 ? [true, 'it'] : [false, 'them'];
   const evidence = changes.map(describeManualChange);
   const choose = (answer: ManualChoice) => typedCommand(target, { 'manual-changes': [answer] });

@@ -9,8 +9,8 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Cluster, unwrap } from '../../facts/reads.ts';
 import { type CommandTarget, kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
-import { about, type Check, type Verdict } from '../types.ts';
-import { orPass, pass, report, unanswered } from '../verdicts.ts';
+import { orPass, pass, report, unanswered } from '../results.ts';
+import { about, type Check, type CheckResult } from '../types.ts';
 
 /** An object that helm would create, but that exists and does not belong to this release. */
 interface ForeignObject {
@@ -25,7 +25,7 @@ interface ForeignObject {
 async function findForeignObjects(
   { target, objects, record }: CheckInput,
   api: ReadApi,
-): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: Verdict[] }> {
+): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: CheckResult[] }> {
   const live = record?.status === 'uninstalled' ? undefined : record;
   const known = new Set((live?.manifest.objects ?? []).map(keyOf));
   const created = objects.filter((object) => !known.has(keyOf(object)));
@@ -64,7 +64,10 @@ function isOwn({ labels, annotations }: Metadata, { release, namespace }: Comman
  * Reports objects that belong to someone else. A tool that keeps objects would undo whatever is done to
  * them here, so it gets one problem for all of them, and no command that changes them.
  */
-function ownershipFailures(foreign: readonly ForeignObject[], target: CommandTarget): Verdict[] {
+function ownershipFailures(
+  foreign: readonly ForeignObject[],
+  target: CommandTarget,
+): CheckResult[] {
   const refused = foreign.filter(({ existing }) => !mayTakeOver(existing, target));
   const owners = new Map(
     refused.flatMap(({ existing }) => {

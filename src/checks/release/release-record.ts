@@ -1,6 +1,6 @@
 import { releaseRecord } from '../../facts/reads/change.ts';
+import { orPass, report } from '../results.ts';
 import type { Check } from '../types.ts';
-import { orPass, report } from '../verdicts.ts';
 
 export const releaseRecordCheck: Check = {
   id: 'XV-901',

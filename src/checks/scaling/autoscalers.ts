@@ -10,9 +10,9 @@ import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { judgeService } from '../network/service-address.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { describeDown, describeUpgrade, inSetupOf, restore } from '../shared/add-ons.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { findMetricsApi, type MetricsApi, usesExternalMetrics } from './find-metrics-api.ts';
 import { givesOneNumber } from './promql.ts';
 
@@ -214,7 +214,7 @@ const useHpa: Remedy = {
 const keepHpa: Remedy = { ...useHpa, ...orElse('keep the HorizontalPodAutoscaler.') };
 
 /** The operator may have other labels. If its metrics API works, it probably runs. */
-function judgeMissingOperator(api: MetricsApi): Verdict {
+function judgeMissingOperator(api: MetricsApi): CheckResult {
   const evidence = ['Deployments with label app.kubernetes.io/name: keda-operator: none'];
   const details = { evidence, addOn: 'KEDA', remedies: [restore('KEDA'), kedaOff] };
   return api.state === 'served' && api.available

@@ -2,9 +2,9 @@ import { isInRange } from '../../base/versions.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { getNode } from '../../values/tree.ts';
+import { pass, unknown, warn } from '../results.ts';
 import { describeUpgrade } from '../shared/add-ons.ts';
 import type { Check } from '../types.ts';
-import { pass, unknown, warn } from '../verdicts.ts';
 
 const key = 'activationLagCount';
 

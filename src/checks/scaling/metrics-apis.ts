@@ -5,9 +5,9 @@ import type { Cluster } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { textAt } from '../shared/rendered.ts';
-import type { Check, Remedy, ValueChange, Verdict } from '../types.ts';
-import { fail, orElse, pass, unknown, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import {
   findMetricsApi,
   type MetricsApi,
@@ -64,10 +64,8 @@ export const metricsApiChecks: readonly Check[] = [
     applies: (input) => isHpa(input) && adapterGroups(input).length > 0,
     run: async (input, cluster) => {
       const groups = adapterGroups(input);
-      const verdicts = await Promise.all(
-        groups.map((group) => judgeAdapter(group, input, cluster)),
-      );
-      return verdicts.flat();
+      const results = await Promise.all(groups.map((group) => judgeAdapter(group, input, cluster)));
+      return results.flat();
     },
   },
 ];
@@ -83,7 +81,7 @@ function judgeApi(
   group: MetricsGroup,
   api: MetricsApi,
   { missing, ...details }: ApiQuestion,
-): Verdict {
+): CheckResult {
   if (api.state === 'absent') return fail(missing, details);
   if (api.state === 'unseen') return unknown(`Could not see who serves ${group}.`);
   if (api.available) return pass(`${api.service} serves ${group}.`);
@@ -154,7 +152,7 @@ async function judgeAdapter(
   group: MetricsGroup,
   input: CheckInput,
   cluster: Cluster,
-): Promise<readonly Verdict[]> {
+): Promise<readonly CheckResult[]> {
   const [api, served, operator] = await Promise.all([
     findMetricsApi(group, cluster),
     cluster.ifKnown(servedMetrics),
@@ -193,7 +191,7 @@ function judgeListed(
   listed: readonly string[],
   input: CheckInput,
   remedies: readonly Remedy[],
-): readonly Verdict[] {
+): readonly CheckResult[] {
   return namedUsers(input, group).map(({ name, type, setting, key: own }) => {
     const path = type === 'Pods' ? `pods/${name}` : name;
     const isListed = listed.some((one) =>

@@ -7,8 +7,8 @@ import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { otherOwner } from '../release/ownership.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, skip, warn } from '../verdicts.ts';
+import { fail, orElse, pass, skip, warn } from '../results.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Autoscaler = ValueOf<typeof autoscalers>[number];
 
@@ -92,7 +92,7 @@ function judgeOther(
   { kind, name, target, owner, keptBy }: Autoscaler,
   values: CheckInput['values'],
   namespace: string,
-): Verdict {
+): CheckResult {
   const isVertical = kind === 'VerticalPodAutoscaler';
   const scaler = scalerOf(values);
   const section = isVertical ? values.vpa.enabled && 'vpa' : sections[scaler ?? 'none'];

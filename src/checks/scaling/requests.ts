@@ -7,10 +7,10 @@ import { chartDefaults } from '../../values/chart-values.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { isLinkerdInjected } from '../mesh/selected-mesh.ts';
+import { fail, pass } from '../results.ts';
 import { mapAt } from '../shared/rendered.ts';
 import { resourcesPathOf, workloadsWithDefaults } from '../shared/workloads.ts';
-import type { Check, Remedy, ValueChange, Verdict } from '../types.ts';
-import { fail, pass } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import { scaledResources } from './scaled-resources.ts';
 
 type Resource = 'cpu' | 'memory';
@@ -85,7 +85,7 @@ interface Missing {
 /** The proxy's requests in Linkerd's high availability values. */
 const proxyRequests = { cpu: '100m', memory: '20Mi' } as const;
 
-function describe(missing: readonly Missing[], hasKey: boolean): Verdict {
+function describe(missing: readonly Missing[], hasKey: boolean): CheckResult {
   const resources = [...new Set(missing.map(({ resource }) => resource))].join(' and ');
   const changes = missing.flatMap(({ container, resource }): ValueChange[] => {
     const base = resourcesPathOf(container, hasKey);

@@ -4,9 +4,9 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { findExposures } from '../network/exposures.ts';
+import { fail, pass, warn } from '../results.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const off = (section: 'keda' | 'autoscaling'): Remedy => ({
   text: `Turn ${section}.enabled off.`,
@@ -172,7 +172,7 @@ function scalesOnResourcesOnly(objects: CheckInput['objects']): boolean {
 }
 
 /** The chart omits the fallback; that is a failure only if the user asked for one. */
-function judgeUnsupportedFallback(given: Tree): Verdict {
+function judgeUnsupportedFallback(given: Tree): CheckResult {
   if (getNode(given, ['keda', 'fallback', 'enabled']) !== true)
     return pass('There is none: KEDA scales on CPU and memory only.');
   return fail('KEDA has no fallback when it scales on CPU and memory only.', {

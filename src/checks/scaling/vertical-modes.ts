@@ -5,9 +5,9 @@ import { vpa } from '../../facts/reads/vpa.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { describeDown, describeUpgrade, restore } from '../shared/add-ons.ts';
-import type { Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass, unknown, warn } from '../verdicts.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 
 type Vpa = ValueOf<typeof vpa>;
 type Mode = CheckInput['values']['vpa']['updateMode'];
@@ -45,7 +45,11 @@ export const use = (mode: Mode, text: string): Remedy => ({
 export const isPassive = (mode: Mode) => mode === 'Off' || mode === 'Initial';
 
 /** Checks that the components that the mode needs are running. */
-export function judgeComponents(found: Vpa, mode: Mode, distribution: string | undefined): Verdict {
+export function judgeComponents(
+  found: Vpa,
+  mode: Mode,
+  distribution: string | undefined,
+): CheckResult {
   const needed = (['recommender', 'admission', 'updater'] as const).filter(
     (part) =>
       part === 'recommender' || (mode !== 'Off' && (part === 'admission' || !isPassive(mode))),
@@ -85,7 +89,10 @@ async function canResize(cluster: Cluster): Promise<boolean> {
 }
 
 /** Checks that the cluster and the autoscaler support the mode. */
-export async function judgeMode({ values, given }: CheckInput, cluster: Cluster): Promise<Verdict> {
+export async function judgeMode(
+  { values, given }: CheckInput,
+  cluster: Cluster,
+): Promise<CheckResult> {
   const mode = values.vpa.updateMode;
   const evidence = [`vpa.updateMode: ${mode}`];
   if (mode === 'Auto') {

@@ -1,8 +1,8 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { sidecars } from '../../facts/reads/controllers.ts';
 import { getNode } from '../../values/tree.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
+import { fail, pass, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { resourcesScaledOn } from './scaled-resources.ts';
 
 const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.vpa.enabled;
@@ -58,7 +58,7 @@ export const verticalPolicyChecks: readonly Check[] = [
   },
 ];
 
-function judgeOverlap({ values, given }: CheckInput): Verdict {
+function judgeOverlap({ values, given }: CheckInput): CheckResult {
   const scaled = resourcesScaledOn(values);
   const words = scaled.join(' and ');
   const evidence = [`scaled horizontally on: ${words}`];

@@ -4,8 +4,8 @@ import { vpa } from '../../facts/reads/vpa.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, orElse, pass, warn } from '../verdicts.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import {
   installVpa,
   isPassive,
@@ -109,7 +109,10 @@ export const verticalScalingChecks: readonly Check[] = [
   },
 ];
 
-async function judgeVolumes({ values, objects }: CheckInput, cluster: Cluster): Promise<Verdict> {
+async function judgeVolumes(
+  { values, objects }: CheckInput,
+  cluster: Cluster,
+): Promise<CheckResult> {
   const evidence = [`vpa.updateMode: ${values.vpa.updateMode}`];
   if (values.dispatch.backend === 'raft') {
     if (values.podDisruptionBudget.enabled && values.replicaCount >= 3)

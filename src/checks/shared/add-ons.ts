@@ -28,7 +28,7 @@ export function inspectCommand({ namespace, name }: Controller): Command {
   );
 }
 
-/** The details of a verdict on controllers without a ready pod. */
+/** The details of a result on controllers without a ready pod. */
 export const describeDown = (down: readonly Controller[]) => ({
   evidence: down.map(
     ({ namespace, name, wanted }) => `Deployment ${namespace}/${name}: 0 of ${wanted} ready`,

@@ -1,8 +1,8 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import { findMaker, type OwnObjects, type Wanted } from '../../facts/own-objects.ts';
 import { cmd } from '../../shell/command.ts';
-import type { CheckId, Remedy, Verdict } from '../types.ts';
-import { warn } from '../verdicts.ts';
+import { warn } from '../results.ts';
+import type { CheckId, CheckResult, Remedy } from '../types.ts';
 
 /**
  * A warning instead of a failure, if an object of the release may create what is missing.
@@ -13,7 +13,7 @@ export function awaited(
   wanted: Wanted,
   message = `${wanted.kind} ${wanted.name} does not exist yet.`,
   verb: 'create' | 'change' = 'create',
-): Verdict | undefined {
+): CheckResult | undefined {
   const maker = findMaker(input, wanted);
   if (!maker) return undefined;
   const { apiVersion, kind, metadata } = maker;

@@ -3,8 +3,8 @@ import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
+import { pass, warn } from '../results.ts';
 import type { Check, Remedy } from '../types.ts';
-import { pass, warn } from '../verdicts.ts';
 import { newClaims } from './claims.ts';
 
 /** Whether XERV starts empty beside the data of an earlier release. */

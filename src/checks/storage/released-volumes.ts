@@ -8,8 +8,8 @@ import {
 import type { ReadApi } from '../../cluster/types.ts';
 import { type Command, cmd } from '../../shell/command.ts';
 import { isSmaller } from '../../values/quantity.ts';
-import type { Remedy, Verdict } from '../types.ts';
-import { unanswered, warn } from '../verdicts.ts';
+import { unanswered, warn } from '../results.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 
 /** A PVC that needs a PersistentVolume which someone has made. */
 export interface StaticClaim {
@@ -83,7 +83,7 @@ export async function releasedProblems(
   api: ReadApi,
   claims: readonly StaticClaim[],
   namespace: string,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   if (claims.length === 0) return [];
   const volumes = await api.list(paths.volumes, persistentVolume);
   if (!volumes.ok) return unanswered('the PersistentVolumes', [volumes]);

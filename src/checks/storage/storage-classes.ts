@@ -16,10 +16,10 @@ import { isInRelease, ownOfKind } from '../../facts/own-objects.ts';
 import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
 import { textAt } from '../shared/rendered.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { orPass, report, unanswered, unread } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { isStatic, releasedProblems, requestedSize, type StaticClaim } from './released-volumes.ts';
 
@@ -38,7 +38,7 @@ interface WantedClaim {
  * driver. PVCs with a volume need no class any more. An old PVC without a volume keeps its own
  * class, whatever the values say.
  */
-export async function storageProblems(input: Input, api: ReadApi): Promise<Verdict[]> {
+export async function storageProblems(input: Input, api: ReadApi): Promise<CheckResult[]> {
   const { target, objects, values } = input;
   // A PVC binds to a volume of its class, whether or not a StorageClass has that name.
   const supplied = objects.flatMap((one) =>
@@ -124,7 +124,11 @@ async function missingDriver(
   return found.value ? undefined : driver;
 }
 
-async function driverProblems(api: ReadApi, used: StorageClass, input: Input): Promise<Verdict[]> {
+async function driverProblems(
+  api: ReadApi,
+  used: StorageClass,
+  input: Input,
+): Promise<CheckResult[]> {
   const driver = await missingDriver(api, used, input);
   if (driver === undefined) return [];
   return [
@@ -159,7 +163,7 @@ async function stuckProblems(
   unbound: readonly PersistentVolumeClaim[],
   classes: readonly StorageClass[],
   input: Input,
-): Promise<Verdict[]> {
+): Promise<CheckResult[]> {
   const reasons = await awaitAll(unbound.map((claim) => stuckReason(api, claim, classes, input)));
   const stuck = reasons.flatMap((reason) => reason ?? []);
   if (stuck.length === 0) return [];

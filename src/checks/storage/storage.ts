@@ -4,10 +4,10 @@ import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, warn } from '../results.ts';
 import { looksLikeProduction } from '../shared/production.ts';
 import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, Remedy } from '../types.ts';
-import { fail, pass, warn } from '../verdicts.ts';
 import { storageClassPath } from './claims.ts';
 
 /** ReadWriteOncePod is stable since 1.29, and was off by default before 1.27. */

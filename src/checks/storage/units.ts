@@ -2,8 +2,8 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { printPath } from '../../values/path.ts';
 import { findMissingUnit } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass } from '../verdicts.ts';
+import { fail, pass } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { dataVolume } from './volume-size.ts';
 
 const resources = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'storage' } as const;
@@ -38,7 +38,7 @@ function judgeAmount(
   { effective, live }: CheckInput,
   path: Path,
   resource: (typeof resources)[keyof typeof resources],
-): Verdict[] {
+): CheckResult[] {
   const amount = String(getNode(effective, path) ?? '');
   const missing = findMissingUnit(resource, amount);
   if (!missing || String(getNode(live, path)) === amount) return [];

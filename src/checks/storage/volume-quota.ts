@@ -3,6 +3,7 @@ import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { awaitAll } from '../../facts/reads.ts';
+import { fail, orElse, pass } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
 import {
   type Quota,
@@ -12,8 +13,7 @@ import {
   withoutScopes,
 } from '../shared/quotas.ts';
 import { fewerReplicas } from '../shared/workloads.ts';
-import type { Check, Remedy, Verdict } from '../types.ts';
-import { fail, orElse, pass } from '../verdicts.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { type NewClaim, newClaims, storageClassPath } from './claims.ts';
 
 /** Do not suggest smaller volumes than this. */
@@ -76,7 +76,7 @@ function describe(
   claims: readonly NewClaim[],
   short: readonly Shortage[],
   fits: (claims: readonly NewClaim[]) => boolean,
-): Verdict {
+): CheckResult {
   const { values } = input;
   const remedies: Remedy[] = [];
   const path = storageClassPath(values)?.slice(0, -1);

@@ -6,9 +6,9 @@ import { cmd } from '../../shell/command.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
+import { fail, pass, skip, warn } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
-import type { Check, Verdict } from '../types.ts';
-import { fail, pass, skip, warn } from '../verdicts.ts';
+import type { Check, CheckResult } from '../types.ts';
 
 /** The size of the volumes. */
 export const volumeSizeChecks: readonly Check[] = [
@@ -95,7 +95,7 @@ function existingClaimOf(values: CheckInput['values']): string {
     : '';
 }
 
-async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<Verdict> {
+async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
   const { values, effective } = input;
   const traces = values.executor.maxConcurrentTraces;
   const needed = traces * bytesOfTrace;

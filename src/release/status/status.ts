@@ -194,8 +194,8 @@ async function readStatusOf(
     (name) => snapshot.workloads.find((one) => one.name === name)?.live,
   );
   const judged = judgeHealth(newest, snapshot, possibleCauses, now);
-  const verdict = judgeRevision(revisions, judged.health, target);
-  const seen = ends || verdict.isFailing || wrong.length > 0 ? 'failing' : judged.health;
+  const latest = judgeRevision(revisions, judged.health, target);
+  const seen = ends || latest.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
   const callers = callersOf(
     states.map(({ live, object }) => live ?? object),
@@ -205,8 +205,8 @@ async function readStatusOf(
     ...known,
     health,
     callers: callers.protection,
-    summary: `${verdict.summary} ${describeRollout(rollout, judged)}.`,
-    rollout: verdict.rollout,
+    summary: `${latest.summary} ${describeRollout(rollout, judged)}.`,
+    rollout: latest.rollout,
     outdated: stale,
     workloads: snapshot.workloads.map(toWorkloadStatus),
     version: runningVersion(snapshot) ?? known.version,
@@ -219,7 +219,7 @@ async function readStatusOf(
     notices: [
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
-      ...verdict.notices,
+      ...latest.notices,
       ...(short && short.state !== 'scaling' ? [short.message] : []),
       ...waiting,
       ...stale,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { byCause } from '../../../src/checks/causes.ts';
+import { orElse } from '../../../src/checks/results.ts';
 import { about, type CheckId, type Finding } from '../../../src/checks/types.ts';
-import { orElse } from '../../../src/checks/verdicts.ts';
 import { actionsFor } from '../../../src/wizard/fixes.ts';
 
 const failure = (check: CheckId, fields: Partial<Finding> = {}): Finding => ({

@@ -216,8 +216,8 @@ test('Linkerd gets the Gateway API that it supports, and only if none is install
 });
 
 test('the waypoint covers XERV’s Service, not the whole namespace', async () => {
-  const [verdict] = await runCheck('XV-503', onAmbient(ambientValues(), works));
-  expect(verdict?.remedies?.[0]).toMatchObject({
+  const [result] = await runCheck('XV-503', onAmbient(ambientValues(), works));
+  expect(result?.remedies?.[0]).toMatchObject({
     command: 'istioctl waypoint apply -n xerv --name xerv-waypoint',
     changes: [{ path: ['service', 'labels', 'istio.io/use-waypoint'], value: 'xerv-waypoint' }],
   });

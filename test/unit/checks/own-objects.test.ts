@@ -164,9 +164,9 @@ test.each<[CheckId, CheckSituation]>([
 ])(
   '%s shows how to continue if the object comes later, also in a rollback',
   async (check, situation) => {
-    const verdict = (await runCheck(check, situation)).find(({ status }) => status === 'fail');
+    const checkResult = (await runCheck(check, situation)).find(({ status }) => status === 'fail');
     const flag = `--skip-check ${check}=later`;
-    expect(verdict?.remedies?.flatMap((one) => describeRemedy(one))).toContain(`  ${flag}`);
-    expect(findingProblems([{ ...verdict, check } as Finding], false)[0]?.next).toContain(flag);
+    expect(checkResult?.remedies?.flatMap((one) => describeRemedy(one))).toContain(`  ${flag}`);
+    expect(findingProblems([{ ...checkResult, check } as Finding], false)[0]?.next).toContain(flag);
   },
 );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { pass, warn } from '../../../src/checks/results.ts';
 import { runChecks } from '../../../src/checks/run.ts';
 import type { Check } from '../../../src/checks/types.ts';
-import { pass, warn } from '../../../src/checks/verdicts.ts';
 import { server } from '../../../src/facts/reads/server.ts';
 import type { Cluster } from '../../../src/facts/reads.ts';
 import { cmd } from '../../../src/shell/command.ts';
@@ -50,7 +50,7 @@ describe('running checks', () => {
     expect(asked).toEqual(['server']);
   });
 
-  test('returns every verdict with its check', async () => {
+  test('returns every result with its check', async () => {
     const findings = await judge([onServer, never], { facts: { server: version(20) } });
     expect(findings.map(({ check, status, message }) => [check, status, message])).toEqual([
       ['XV-1', 'warn', 'old'],

@@ -245,8 +245,8 @@ describe('checks that rule out answers', () => {
     async (id, check, answer, situation) => {
       const { base = {}, facts = {}, live } = situation;
       const values = given(base, [[id, answer]]);
-      const verdicts = await runCheck(check, { values, facts, ...(live && { live }) });
-      expect(verdicts.map(({ status }) => status)).toContain(situation.status ?? 'fail');
+      const results = await runCheck(check, { values, facts, ...(live && { live }) });
+      expect(results.map(({ status }) => status)).toContain(situation.status ?? 'fail');
     },
   );
 

@@ -93,25 +93,25 @@ describe('what several pods offer today', () => {
     [backend('raft', { replicaCount: 5 }), /^Each pod has its own queue and pipelines\. .* raft /],
     [backend('redis', { replicaCount: 1 }), /^The queue is in the pod\. .* Redis /],
   ])('no advice against the choice of %j', async (values, message) => {
-    const [verdict] = await runCheck('XV-210', { values });
-    expect(verdict?.message).toMatch(message);
-    expect(verdict?.remedies).toBeUndefined();
+    const [result] = await runCheck('XV-210', { values });
+    expect(result?.message).toMatch(message);
+    expect(result?.remedies).toBeUndefined();
   });
 
   test('KEDA sees no work, and can scale on CPU usage', async () => {
     const values = { ...backend('redis'), ...keda({ minReplicaCount: 1 }) };
-    const [verdict] = await runCheck('XV-210', { values });
-    expect(verdict?.message).toMatch(/reports no work to KEDA, so one replica stays/);
-    const [fixed] = await runCheck('XV-210', { values: fix(verdict, values as Tree) });
+    const [result] = await runCheck('XV-210', { values });
+    expect(result?.message).toMatch(/reports no work to KEDA, so one replica stays/);
+    const [fixed] = await runCheck('XV-210', { values: fix(result, values as Tree) });
     expect(fixed?.message).not.toMatch(/KEDA/);
   });
 });
 
 test('a password is never quoted', async () => {
   const values = { extraEnv: [{ name: 'API_TOKEN', value: 'canary' }] };
-  const [verdict] = await runCheck('XV-207', { values });
-  expectNoSecret(verdict, 'canary');
-  expect(verdict?.evidence).toEqual(['extraEnv[0].value']);
+  const [result] = await runCheck('XV-207', { values });
+  expectNoSecret(result, 'canary');
+  expect(result?.evidence).toEqual(['extraEnv[0].value']);
 });
 
 test.each([
@@ -125,8 +125,8 @@ test.each([
 });
 
 test('suggests odd numbers', async () => {
-  const [verdict] = await runCheck('XV-205', { values: backend('raft', { replicaCount: 4 }) });
-  expect(verdict).toMatchObject({
+  const [result] = await runCheck('XV-205', { values: backend('raft', { replicaCount: 4 }) });
+  expect(result).toMatchObject({
     message: '4 raft replicas tolerate no more failures than 3 do.',
     remedies: [
       { text: 'Run 5.', changes: [{ path: ['replicaCount'], value: 5 }] },
@@ -169,7 +169,7 @@ describe('XV-209: members of a live raft cluster', () => {
     [3, 2, 'warn'],
     [5, 3, 'warn'],
   ])('%i to %i: %s', async (before, after, status) => {
-    expect((await change(before, after)).map((verdict) => verdict.status)).toEqual([status]);
+    expect((await change(before, after)).map((result) => result.status)).toEqual([status]);
   });
 
   test('suggests deleting leftover PVCs before raft grows', async () => {

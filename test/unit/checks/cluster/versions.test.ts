@@ -18,9 +18,9 @@ test.each([
 });
 
 test('XV-904 names both versions and the latest program', async () => {
-  const [verdict] = await runCheck('XV-904', madeWith('99.0.0'));
+  const [result] = await runCheck('XV-904', madeWith('99.0.0'));
   for (const part of ['99.0.0', bundledChartVersion, 'npx create-xerv-deploy@latest'])
-    expect(verdict?.message).toContain(part);
+    expect(result?.message).toContain(part);
 });
 
 test('XV-904 does not apply to a new release', async () => {

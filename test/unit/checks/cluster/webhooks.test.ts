@@ -1,5 +1,5 @@
 import type { CheckSituation } from '../../../support/check-input.ts';
-import { judgeVerdicts } from '../../../support/check-table.ts';
+import { expectResults } from '../../../support/check-table.ts';
 import { object } from '../../../support/network-situations.ts';
 import type { FactValue } from '../../../support/reads.ts';
 
@@ -27,7 +27,7 @@ const asked = (parts: Partial<FactValue<'webhooks'>[number]> = {}): CheckSituati
   facts: { webhooks: [webhook(parts)] },
 });
 
-judgeVerdicts([
+expectResults([
   ['XV-107', 'none', { facts: { webhooks: [] } }, ['pass']],
   ['XV-107', 'down', asked(), ['fail']],
   ['XV-107', 'down, for other resources', asked({ resources: ['batch/jobs'] }), ['pass']],

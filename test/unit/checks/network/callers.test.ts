@@ -12,7 +12,7 @@ import {
   clusterOf,
   runCheck,
 } from '../../../support/check-input.ts';
-import { judgeVerdicts } from '../../../support/check-table.ts';
+import { expectResults } from '../../../support/check-table.ts';
 import { ingress, mesh, object } from '../../../support/network-situations.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
@@ -37,7 +37,7 @@ const onGateway = (parent: Tree): CheckSituation => ({
 });
 const noLogin = object('Ingress', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' });
 
-judgeVerdicts([
+expectResults([
   ['XV-701', 'the key', withKey(balancerFor(), ingress), ['pass']],
   [
     'XV-701',
@@ -70,11 +70,11 @@ test.each([
   ['NodePort', '192.0.2.0/24', 'Known addresses protect only a load balancer.'],
 ])('XV-701 says why known addresses do not help: %s, %s', async (type, range, why) => {
   const service = { type, loadBalancerSourceRanges: [range] };
-  const [verdict] = await runCheck('XV-701', {
+  const [result] = await runCheck('XV-701', {
     values: { service },
     objects: [object('Service', service)],
   });
-  expect(verdict?.message).toContain(why);
+  expect(result?.message).toContain(why);
 });
 
 const office = balancerFor('192.0.2.0/24');
@@ -118,7 +118,7 @@ const holding = (key: string, name = 'api-key'): CheckSituation => ({
 });
 
 describe('the key in a Secret', () => {
-  judgeVerdicts([
+  expectResults([
     ['XV-211', 'off', {}, []],
     ['XV-211', 'long enough', holding('0123456789abcdef\n'), ['pass']],
     ['XV-211', 'too short', holding('0123456789abcde\n'), ['fail']],

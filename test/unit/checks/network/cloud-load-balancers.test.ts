@@ -45,8 +45,8 @@ const gkeGlobal: CheckSituation = JSON.parse(
 );
 
 test('the fix for a load balancer adds a rule, and keeps the user’s own', async () => {
-  const verdicts = await runCheck('XV-712', withPolicy(alb({}), { from: [{ podSelector: {} }] }));
-  expect(verdicts[0]?.remedies?.[0]?.flags).toBe(
+  const results = await runCheck('XV-712', withPolicy(alb({}), { from: [{ podSelector: {} }] }));
+  expect(results[0]?.remedies?.[0]?.flags).toBe(
     "--set 'networkPolicy.ingress[1].from[0].ipBlock.cidr=CIDR' --set 'networkPolicy.ingress[1].ports[0].port=8080'",
   );
 });

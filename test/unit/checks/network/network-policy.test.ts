@@ -167,8 +167,8 @@ judgeTable([
 
 test('corrects the rule, and leaves the other namespace alone', async () => {
   const values = policy(from({ name: 'monitoring' }));
-  const [verdict] = await runCheck('XV-713', { values, facts: { namespaces } });
-  expect(verdict?.remedies).toMatchObject([
+  const [result] = await runCheck('XV-713', { values, facts: { namespaces } });
+  expect(result?.remedies).toMatchObject([
     { changes: [{ value: { 'kubernetes.io/metadata.name': 'monitoring' } }] },
   ]);
 });

@@ -209,8 +209,8 @@ const table: readonly Row[] = [
 judgeTable(table);
 
 test('without the operator, the fix says how the series are renamed', async () => {
-  const [verdict] = await runCheck('XV-605', { values: alerts, facts: { apis: ['v1'] } });
-  expect(verdict?.remedies?.[0]).toMatchObject({
+  const [result] = await runCheck('XV-605', { values: alerts, facts: { apis: ['v1'] } });
+  expect(result?.remedies?.[0]).toMatchObject({
     text: expect.stringMatching(/xerv_xerv_.*regex xerv_\(xerv_\.\*\)/),
     changes: expect.arrayContaining([{ path: ['metrics', 'scrapeAnnotations'], value: true }]),
   });

@@ -127,9 +127,9 @@ describe('fixes', () => {
   });
 
   test('XV-601 shows how to install the operator', async () => {
-    const [verdict] = await runCheck('XV-601', { values: alerts, facts: { apis: [] } });
-    expect(verdict?.remedies?.[0]?.command).toContain('kube-prometheus-stack -n monitoring');
-    expect(verdict?.remedies?.[1]?.changes).toEqual([
+    const [result] = await runCheck('XV-601', { values: alerts, facts: { apis: [] } });
+    expect(result?.remedies?.[0]?.command).toContain('kube-prometheus-stack -n monitoring');
+    expect(result?.remedies?.[1]?.changes).toEqual([
       { path: ['monitoring', 'alerts', 'enabled'], value: false },
     ]);
   });

@@ -148,12 +148,12 @@ test.each([
 });
 
 test('rules get their own labels', async () => {
-  const [verdict] = await judge({
+  const [result] = await judge({
     prometheuses: [prometheus({ ruleSelector: released })],
     objects: [rule],
   });
-  expect(verdict?.message).toBe('No Prometheus selects PrometheusRule xerv/xerv: it is ignored.');
-  expect(verdict?.remedies?.[0]?.changes).toEqual([
+  expect(result?.message).toBe('No Prometheus selects PrometheusRule xerv/xerv: it is ignored.');
+  expect(result?.remedies?.[0]?.changes).toEqual([
     { path: ['monitoring', 'alerts', 'labels', 'release'], value: 'kps' },
   ]);
 });
@@ -173,9 +173,9 @@ test('says so if no label can help', async () => {
     label('app.kubernetes.io/name', 'grafana'),
     expression('helm.sh/chart', 'DoesNotExist'),
   ]) {
-    const [verdict] = await judge({
+    const [result] = await judge({
       prometheuses: [prometheus({ serviceMonitorSelector: selector })],
     });
-    expect(verdict?.remedies).toEqual([{ text: expect.stringContaining('Prometheus owner') }]);
+    expect(result?.remedies).toEqual([{ text: expect.stringContaining('Prometheus owner') }]);
   }
 });

@@ -31,9 +31,9 @@ describe('room for the extra pod of a rolling update', () => {
   const ours = { ownPods: ['xerv-1'], ownRoom: { cpu: 1, memory: gibibyte, pods: 1 } };
   test('an upgrade fails without it, and the suggested fix works', async () => {
     const nodes = allNodes(makeNode('n1', { ...free(0), ...ours }));
-    const verdict = await judge({ nodes, workload, live: {} });
-    expect(verdict?.status).toBe('fail');
-    const [change] = verdict?.remedies?.[0]?.changes ?? [];
+    const result = await judge({ nodes, workload, live: {} });
+    expect(result?.status).toBe('fail');
+    const [change] = result?.remedies?.[0]?.changes ?? [];
     const fixed = { spec: { strategy: change?.value } };
     expect((await judge({ nodes, workload: fixed, live: {} }))?.status).toBe('pass');
   });
@@ -71,26 +71,26 @@ describe('running pods with required anti-affinity', () => {
   const strategy = { type: 'RollingUpdate' };
 
   test('block an extra pod, whatever its own rules say', async () => {
-    const verdict = await judge({ nodes, workload: { replicas: 3, spec: { strategy } }, live: {} });
-    expect(verdict).toMatchObject({
+    const result = await judge({ nodes, workload: { replicas: 3, spec: { strategy } }, live: {} });
+    expect(result).toMatchObject({
       status: 'fail',
       message: expect.stringContaining('needs room for one more pod'),
       remedies: [{ changes: [{ path: ['updateStrategy'] }] }],
     });
-    expect(verdict?.evidence).toContain(
+    expect(result?.evidence).toContain(
       `pod xerv/xerv-0: must not share a ${apart} with these pods`,
     );
   });
 
   test('count for a suggested change, too', async () => {
-    const verdict = await judge({
+    const result = await judge({
       nodes,
       workload: { replicas: 4, spec: { strategy }, pod: keptApart },
       live: {},
       rollouts: { 'Deployment/xerv': { replicas: 3, restarts: false } },
       values: { podAntiAffinity: { type: 'required' }, replicaCount: 4 },
     });
-    expect(verdict?.remedies?.[0]?.changes).toMatchObject([
+    expect(result?.remedies?.[0]?.changes).toMatchObject([
       { path: ['podAntiAffinity', 'type'], value: 'preferred' },
       { path: ['updateStrategy'], value: { rollingUpdate: { maxSurge: 0 } } },
     ]);
@@ -123,13 +123,13 @@ describe('suggests the smallest change that helps', () => {
   });
   test('smaller requests, as large as they can be', async () => {
     const nodes = allNodes(makeNode('n1', free(0.7, gibibyte / 2)), makeNode('n2', free(0.4)));
-    const verdict = await judge({ nodes, workload: {}, values: { replicaCount: 1 } });
-    const [first] = verdict?.remedies ?? [];
+    const result = await judge({ nodes, workload: {}, values: { replicaCount: 1 } });
+    const [first] = result?.remedies ?? [];
     expect(first?.changes).toContainEqual({
       path: ['resources', 'requests', 'cpu'],
       value: '700m',
     });
-    const fixed = fix(verdict, {}) as { resources: { requests: Record<string, string> } };
+    const fixed = fix(result, {}) as { resources: { requests: Record<string, string> } };
     const requests = { cpu: '1', memory: '1Gi', ...fixed.resources.requests };
     expect((await judge({ nodes, workload: { requests } }))?.status).toBe('pass');
   });

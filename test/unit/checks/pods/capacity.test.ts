@@ -283,10 +283,10 @@ test.each(fits)('fits: %s', async (_, situation) => {
 });
 
 test.each(failures)('does not fit: %s', async (_, situation, words) => {
-  const verdict = await judge(situation);
-  expect(verdict?.status).toBe('fail');
-  expect(verdict?.evidence?.join('\n')).toContain(words);
-  expect(verdict?.remedies?.length).toBeGreaterThan(0);
+  const result = await judge(situation);
+  expect(result?.status).toBe('fail');
+  expect(result?.evidence?.join('\n')).toContain(words);
+  expect(result?.remedies?.length).toBeGreaterThan(0);
 });
 
 describe('unreadable nodes and pods count neither as room nor as a lack of it', () => {
@@ -320,10 +320,10 @@ test.each([
 ])('new volumes that a class provisions only on nodes %j', async (classHosts, status) => {
   const nodes = allNodes(makeNode('n0'), makeNode('n1'), makeNode('n2'));
   const workload = { ...disks, replicas: 2, pod: keptApart };
-  const verdict = await judge({ nodes, workload, classHosts });
-  expect(verdict?.status).toBe(status);
+  const result = await judge({ nodes, workload, classHosts });
+  expect(result?.status).toBe(status);
   if (status === 'fail')
-    expect(verdict?.evidence).toContain('volume of PVC data-xerv-0: can only be used in n1');
+    expect(result?.evidence).toContain('volume of PVC data-xerv-0: can only be used in n1');
 });
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
@@ -344,9 +344,9 @@ test.each<[string, object]>([
   ['schedulerName mine', { schedulerName: 'mine' }],
   ['a request of nvidia.com/gpu', container({ 'nvidia.com/gpu': '1' })],
 ])('an unsupported required rule is unknown, and is quoted: %s', async (rule, pod) => {
-  const verdict = await judge({ nodes: zones('a'), workload: { pod } });
-  expect(verdict?.status).toBe('unknown');
-  expect(verdict?.evidence?.join()).toContain(rule);
+  const result = await judge({ nodes: zones('a'), workload: { pod } });
+  expect(result?.status).toBe('unknown');
+  expect(result?.evidence?.join()).toContain(rule);
 });
 
 test.each<[string, object]>([
@@ -375,7 +375,7 @@ describe('a volume whose zone or node is gone', () => {
     values: raft(3),
     claims: [{ name: 'data-xerv-2', zones: ['c'] }],
   };
-  const remedyOf = (verdict: Awaited<ReturnType<typeof judge>>) => verdict?.remedies?.at(-1);
+  const remedyOf = (result: Awaited<ReturnType<typeof judge>>) => result?.remedies?.at(-1);
 
   test('stops an install, but not an upgrade', async () => {
     const install = await judge(situation);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { runCheck } from '../../../support/check-input.ts';
-import { judgeVerdicts, type Row } from '../../../support/check-table.ts';
+import { expectResults, type Row } from '../../../support/check-table.ts';
 import { makeWorkload } from '../../../support/workloads.ts';
 
 const withImage = (image: string) =>
@@ -41,9 +41,9 @@ const table: readonly Row[] = [
   ],
 ];
 
-judgeVerdicts(table);
+expectResults(table);
 
 test('XV-811 names the container and its image', async () => {
-  const [verdict] = await runCheck('XV-811', { objects: [withImage('r.io/xerv:\u00a01')] });
-  expect(verdict?.evidence).toEqual(['Deployment xerv: container xerv: image "r.io/xerv:\u00a01"']);
+  const [result] = await runCheck('XV-811', { objects: [withImage('r.io/xerv:\u00a01')] });
+  expect(result?.evidence).toEqual(['Deployment xerv: container xerv: image "r.io/xerv:\u00a01"']);
 });

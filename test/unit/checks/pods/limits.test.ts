@@ -17,10 +17,10 @@ describe('XV-803: limit ranges', () => {
     ],
   ];
   test.each(outside)('%s, and the suggested fix works', async (_, one) => {
-    const verdict = await judge('XV-803', { ranges: [one] });
-    expect(verdict?.status).toBe('fail');
-    expect(verdict?.evidence?.[0]).toMatch(/^LimitRange bounds: /);
-    const workload = fixed(half, verdict);
+    const result = await judge('XV-803', { ranges: [one] });
+    expect(result?.status).toBe('fail');
+    expect(result?.evidence?.[0]).toMatch(/^LimitRange bounds: /);
+    const workload = fixed(half, result);
     expect((await judge('XV-803', { ranges: [one], workload }))?.status).toBe('pass');
   });
 
@@ -37,13 +37,13 @@ describe('XV-803: limit ranges', () => {
       metadata: { name: 'data' },
       spec: { resources: { requests: { storage: '10Gi' } } },
     };
-    const verdict = await judge('XV-803', {
+    const result = await judge('XV-803', {
       ranges: [range('PersistentVolumeClaim', { max: { storage: '5Gi' } })],
       values: { dispatch: { backend: 'raft' } },
       workload: { ...half, kind: 'StatefulSet', spec: { volumeClaimTemplates: [claim] } },
     });
-    expect(verdict).toMatchObject({ status: 'fail' });
-    expect(verdict?.remedies?.[0]?.changes).toEqual([{ path: ['storage', 'size'], value: '5Gi' }]);
+    expect(result).toMatchObject({ status: 'fail' });
+    expect(result?.remedies?.[0]?.changes).toEqual([{ path: ['storage', 'size'], value: '5Gi' }]);
   });
 });
 
@@ -107,9 +107,9 @@ describe('XV-804: the maximum of the VerticalPodAutoscaler', () => {
     ['above the LimitRange', { memory: '9Gi' }, []],
   ])('%s, and the suggested fix works', async (_, maxAllowed, quotas) => {
     const values = vpa(maxAllowed);
-    const verdict = await look(values, { quotas });
-    expect(verdict?.status).toBe('warn');
-    expect((await look(fix(verdict, values), { quotas }))?.status).toBe('pass');
+    const result = await look(values, { quotas });
+    expect(result?.status).toBe('warn');
+    expect((await look(fix(result, values), { quotas }))?.status).toBe('pass');
   });
   test('unread nodes may be larger', async () => {
     expect((await look(vpa({ cpu: 8 }), { seen: 9 }))?.status).toBe('unknown');

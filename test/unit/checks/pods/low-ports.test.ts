@@ -167,8 +167,8 @@ const table: readonly Row[] = [
 judgeTable(table);
 
 test('an unknown result includes fixes, too', async () => {
-  const [verdict] = await runCheck('XV-808', { values: low, unknown: ['nodes'] });
-  expect(verdict?.remedies?.flatMap(({ changes = [] }) => changes)).toEqual([
+  const [result] = await runCheck('XV-808', { values: low, unknown: ['nodes'] });
+  expect(result?.remedies?.flatMap(({ changes = [] }) => changes)).toEqual([
     { path: ['server', 'apiPort'], value: 8080 },
     {
       path: ['podSecurityContext', 'sysctls'],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
-import { judgeVerdicts, type Row } from '../../../support/check-table.ts';
+import { expectResults, type Row } from '../../../support/check-table.ts';
 import type { FactValue } from '../../../support/reads.ts';
 import {
   allNodes,
@@ -97,7 +97,7 @@ const table: readonly Row[] = [
   ['XV-801', 'scratch space, seen by an older version', scratch('2Gi'), ['pass']],
 ];
 
-judgeVerdicts(table);
+expectResults(table);
 
 test('reports how many fit, and suggests that number', async () => {
   expect((await runCheck('XV-801', onNodes(keda(20))))[1]).toMatchObject({
@@ -113,10 +113,10 @@ test('reports how many fit, and suggests that number', async () => {
 });
 
 test('lists scratch space among the requests', async () => {
-  const [verdict] = await runCheck('XV-801', scratch('2Gi', gibibyte));
-  expect(verdict?.evidence?.[0]).toContain('2Gi of scratch space');
-  expect(verdict?.evidence?.[0]).toContain('1 Insufficient ephemeral-storage');
-  expect(verdict?.remedies?.[0]?.changes).toEqual([
+  const [result] = await runCheck('XV-801', scratch('2Gi', gibibyte));
+  expect(result?.evidence?.[0]).toContain('2Gi of scratch space');
+  expect(result?.evidence?.[0]).toContain('1 Insufficient ephemeral-storage');
+  expect(result?.remedies?.[0]?.changes).toEqual([
     { path: ['resources', 'requests', 'ephemeral-storage'], value: '1Gi' },
   ]);
 });

@@ -21,8 +21,8 @@ test.each([
 });
 
 test('names the pods whose anti-affinity repels ours', async () => {
-  const verdict = await judge({ nodes: onAll(host), workload: {} });
-  expect(verdict?.evidence).toEqual([
+  const result = await judge({ nodes: onAll(host), workload: {} });
+  expect(result?.evidence).toEqual([
     expect.stringContaining(
       "0/2 nodes are available: 2 node(s) didn't match pod anti-affinity rules",
     ),

@@ -107,7 +107,7 @@ describe('XV-802: the quota', () => {
     const stable = makeWorkload({ kind: 'StatefulSet', replicas: 3 });
     const canary = makeWorkload({ ...half });
     const objects = [stable, { ...canary, metadata: { ...canary.metadata, name: 'xerv-canary' } }];
-    const [verdict] = await runCheck('XV-802', {
+    const [result] = await runCheck('XV-802', {
       live: {},
       objects,
       facts: {
@@ -120,7 +120,7 @@ describe('XV-802: the quota', () => {
         rollouts: { 'Deployment/xerv-canary': { replicas, restarts: false } },
       },
     });
-    expect(verdict?.status).toBe(status);
+    expect(result?.status).toBe(status);
   });
 
   test.each([
@@ -161,9 +161,9 @@ describe('XV-802: the quota', () => {
     ['what nobody said', { 'limits.cpu': '9', 'requests.memory': '9Gi' }, { requests: {} }, {}],
   ])('the suggested fix works: %s', async (_, hard, workload, values) => {
     const quotas = [quota(hard)];
-    const verdict = await judge('XV-802', { quotas, workload, values });
-    expect(verdict?.status).toBe('fail');
-    expect((await judge('XV-802', { quotas, workload: fixed(workload, verdict) }))?.status).toBe(
+    const result = await judge('XV-802', { quotas, workload, values });
+    expect(result?.status).toBe('fail');
+    expect((await judge('XV-802', { quotas, workload: fixed(workload, result) }))?.status).toBe(
       'pass',
     );
   });
@@ -174,12 +174,12 @@ describe('XV-802: the quota', () => {
     ['raft', '4', 3],
     ['raft', '2', 1],
   ])('the most replicas that fit, of %s in %s places: %i', async (backend, pods, replicaCount) => {
-    const verdict = await judge('XV-802', {
+    const result = await judge('XV-802', {
       quotas: [quota({ pods })],
       workload: { ...half, replicas: 5 },
       values: { dispatch: { backend }, replicaCount: 5 },
     });
-    expect(verdict?.remedies?.[0]?.changes).toEqual([
+    expect(result?.remedies?.[0]?.changes).toEqual([
       { path: ['replicaCount'], value: replicaCount },
     ]);
   });
@@ -190,12 +190,12 @@ describe('XV-802: the quota', () => {
       ['0', 5],
       ['4', 1],
     ] as const) {
-      const verdict = await judge('XV-802', {
+      const result = await judge('XV-802', {
         quotas: [quota({ pods })],
         workload,
         values: { replicaCount },
       });
-      expect(verdict?.remedies?.flatMap(({ changes = [] }) => changes)).toEqual([]);
+      expect(result?.remedies?.flatMap(({ changes = [] }) => changes)).toEqual([]);
     }
   });
 });

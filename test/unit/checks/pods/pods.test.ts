@@ -162,8 +162,8 @@ test.each([
     'Whether the nodes can pull r/x, and for which architectures it is built, was not checked.',
   ],
 ])('says which part of %s was not looked up', async (repository, message) => {
-  const verdicts = await runCheck('XV-810', { objects, values: { image: { repository } } });
-  expect(verdicts.at(-1)).toMatchObject({ status: 'skip', message });
+  const results = await runCheck('XV-810', { objects, values: { image: { repository } } });
+  expect(results.at(-1)).toMatchObject({ status: 'skip', message });
 });
 
 describe('fixes', () => {
@@ -184,8 +184,8 @@ describe('fixes', () => {
     ]);
   });
   test('XV-809 removes the IDs that the user set', async () => {
-    const [verdict] = await runCheck('XV-809', withIds({ runAsUser: 2000 }, 'openshift'));
-    expect(verdict?.remedies?.[0]?.changes).toEqual([
+    const [result] = await runCheck('XV-809', withIds({ runAsUser: 2000 }, 'openshift'));
+    expect(result?.remedies?.[0]?.changes).toEqual([
       { path: ['podSecurityContext', 'runAsUser'], value: undefined },
     ]);
   });

@@ -36,6 +36,6 @@ test.each<[string, WorkloadOptions, Pod[], hard: string, used: string, string]>(
     limitRanges: known([]),
     namespace: known(makeNamespaceFact()),
   });
-  const verdict = await judgeRestartQuota([{ object: makeWorkload(workload), pods }], cluster);
-  expect(verdict.message).toContain(said);
+  const result = await judgeRestartQuota([{ object: makeWorkload(workload), pods }], cluster);
+  expect(result.message).toContain(said);
 });

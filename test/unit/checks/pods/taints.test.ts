@@ -22,10 +22,10 @@ describe('taints that do not reserve nodes for workloads are explained, never to
     ['nvidia.com/gpu', 'GPU', undefined],
     ['virtual-kubelet.io/provider', 'are virtual', undefined],
   ])('%s', async (key, words, command) => {
-    const verdict = await onNodesWith(key, 'true', 'NoExecute');
-    expect(verdict?.status).toBe('fail');
-    expect(verdict?.remedies?.filter(({ changes }) => changes)).toEqual([]);
-    const [mark] = verdict?.remedies ?? [];
+    const result = await onNodesWith(key, 'true', 'NoExecute');
+    expect(result?.status).toBe('fail');
+    expect(result?.remedies?.filter(({ changes }) => changes)).toEqual([]);
+    const [mark] = result?.remedies ?? [];
     expect(mark?.text).toContain(words);
     expect(mark?.text).toContain(`Nodes with the taint ${key} `);
     if (command) expect(mark?.command).toContain(command);
@@ -35,8 +35,8 @@ describe('taints that do not reserve nodes for workloads are explained, never to
   test('even if the node also has a workload taint', async () => {
     const { taints } = taint('karpenter.sh/disrupted');
     const both = { taints: [...taints, ...taint('team', 'a').taints], free: null };
-    const verdict = await judge({ nodes: allNodes(makeNode('n1', both)), workload: {} });
-    expect(verdict?.remedies?.filter(({ changes }) => changes)).toEqual([]);
+    const result = await judge({ nodes: allNodes(makeNode('n1', both)), workload: {} });
+    expect(result?.remedies?.filter(({ changes }) => changes)).toEqual([]);
   });
 
   test('a workload taint on another node is still suggested', async () => {
@@ -72,11 +72,11 @@ describe('a cluster without nodes', () => {
     });
   });
   test('says nothing about the processors of its nodes', async () => {
-    const verdicts = await runCheck('XV-810', {
+    const results = await runCheck('XV-810', {
       objects: [makeWorkload()],
       facts: { nodes: none },
     });
-    expect(verdicts.map(({ status }) => status)).toEqual(['skip', 'skip']);
+    expect(results.map(({ status }) => status)).toEqual(['skip', 'skip']);
   });
 });
 
@@ -86,13 +86,13 @@ test('Fargate nodes are full by design: more come if a profile selects the names
     ...free(0),
     labels: { 'eks.amazonaws.com/compute-type': 'fargate' },
   };
-  const verdict = await judge({
+  const result = await judge({
     nodes: allNodes(makeNode('fargate-ip-10-0-0-1', fargate)),
     workload: {},
   });
-  expect(verdict?.status).toBe('warn');
-  expect(verdict?.remedies?.filter(({ changes }) => changes)).toEqual([]);
-  expect(verdict?.remedies?.[0]?.text).toContain('Fargate profile');
+  expect(result?.status).toBe('warn');
+  expect(result?.remedies?.filter(({ changes }) => changes)).toEqual([]);
+  expect(result?.remedies?.[0]?.text).toContain('Fargate profile');
 });
 
 describe('the taint of the control plane', () => {

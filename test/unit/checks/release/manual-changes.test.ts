@@ -25,8 +25,8 @@ const judge = (manualChanges: readonly object[]) =>
   );
 
 test('manual changes are listed without passwords, with a command for each choice', async () => {
-  const [verdict] = await judge(changes);
-  expect(printed(verdict)).toMatchObject({
+  const [result] = await judge(changes);
+  expect(printed(result)).toMatchObject({
     status: 'fail',
     evidence: [
       'Deployment/xerv: replicas is 5 (set by kubectl); the release has 3',

@@ -204,8 +204,8 @@ describe('fixes', () => {
     ['XV-412', { values: externalMetric, facts: { ...none, ...noKeda } }],
     ['XV-414', { values: prometheusTrigger({ query: 'a{b="c"}' }) }],
   ])('%s', async (id, situation) => {
-    const [verdict] = await runCheck(id, situation);
-    const fixed = fix(verdict, situation.values);
+    const [result] = await runCheck(id, situation);
+    const fixed = fix(result, situation.values);
     expect(fixed).not.toEqual(situation.values);
     const rest = await statusesOf(id, { values: fixed, objects: situation.objects ?? [] });
     expect(rest.filter((status) => status !== 'pass')).toEqual([]);
@@ -216,8 +216,8 @@ describe('fixes', () => {
       ...prometheusService(false),
       ...prometheuses('http://prometheus-operated.monitoring.svc:9090'),
     };
-    const [verdict] = await runCheck('XV-413', { values: prometheusTrigger(), facts });
-    expect(verdict?.remedies?.[0]?.changes).toEqual([
+    const [result] = await runCheck('XV-413', { values: prometheusTrigger(), facts });
+    expect(result?.remedies?.[0]?.changes).toEqual([
       {
         path: ['keda', 'triggers', 'pendingTraces', 'serverAddress'],
         value: 'http://prometheus-operated.monitoring.svc:9090',
@@ -235,10 +235,10 @@ describe('fixes', () => {
   });
 
   test('KEDA is offered first where it is installed', async () => {
-    const [verdict] = await runCheck('XV-412', {
+    const [result] = await runCheck('XV-412', {
       values: custom,
       facts: { ...none, ...kedaFact(operator) },
     });
-    expect(verdict?.remedies?.[0]?.text).toContain('Scale with KEDA');
+    expect(result?.remedies?.[0]?.text).toContain('Scale with KEDA');
   });
 });

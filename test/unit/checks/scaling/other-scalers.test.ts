@@ -53,11 +53,11 @@ describe('XV-422', () => {
 
   test('its fixes work', async () => {
     const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [other] } };
-    const [verdict] = await runCheck('XV-422', situation);
-    expect(verdict?.remedies?.[0]?.command).toBe(
+    const [result] = await runCheck('XV-422', situation);
+    expect(result?.remedies?.[0]?.command).toBe(
       'kubectl -n xerv delete horizontalpodautoscaler by-hand',
     );
-    expect(await statuses(fix(verdict, hpa), other)).toEqual(['warn']);
+    expect(await statuses(fix(result, hpa), other)).toEqual(['warn']);
     expect(await statuses(hpa)).toEqual(['pass']);
   });
 
@@ -119,13 +119,13 @@ describe('XV-423', () => {
   });
 
   test('shows how to restore the replicas', async () => {
-    const [verdict] = await runCheck('XV-423', {
+    const [result] = await runCheck('XV-423', {
       values: hpa,
       live: {},
       facts: workload(4),
       answers,
     });
-    expect(verdict?.remedies?.[0]?.command).toBe(
+    expect(result?.remedies?.[0]?.command).toBe(
       'kubectl -n xerv scale deployment/xerv --replicas=4',
     );
   });

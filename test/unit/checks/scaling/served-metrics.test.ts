@@ -79,8 +79,8 @@ const table: readonly Row[] = [
 judgeTable(table);
 
 test('XV-412 names the metric and the API that lacks it', async () => {
-  const [, verdict] = await runCheck('XV-412', list(further('Pods', 'b'), { custom: ['pods/a'] }));
-  expect(verdict).toMatchObject({
+  const [, result] = await runCheck('XV-412', list(further('Pods', 'b'), { custom: ['pods/a'] }));
+  expect(result).toMatchObject({
     message: 'custom.metrics.k8s.io does not list pods/b: the autoscaler could not read it.',
     evidence: ['autoscaling.customMetrics[0]: pods/b', 'custom.metrics.k8s.io lists 1 others'],
   });

@@ -28,8 +28,8 @@ describe('XV-302', () => {
 
   test('its fix works', async () => {
     const values = raft('ReadWriteMany');
-    const [verdict] = await runCheck('XV-302', { values });
-    expect(await statusesOf('XV-302', { values: fix(verdict, values) })).toEqual(['pass']);
+    const [result] = await runCheck('XV-302', { values });
+    expect(await statusesOf('XV-302', { values: fix(result, values) })).toEqual(['pass']);
   });
 
   test('does not apply to other backends', async () => {
@@ -231,8 +231,8 @@ test.each(table)('%s %s', async (id, _, situation, expected) => {
 });
 
 test('names the numbers', async () => {
-  const verdict = (await runCheck('XV-306', { values: kept({ size: '1Gi' }) }))[0];
-  expect(verdict?.evidence).toEqual([
+  const result = (await runCheck('XV-306', { values: kept({ size: '1Gi' }) }))[0];
+  expect(result?.evidence).toEqual([
     'executor.maxConcurrentTraces: 100 × 16Mi = 1600Mi',
     'persistence.size: 1Gi',
   ]);
@@ -243,8 +243,8 @@ test.each([
   ['gone', 'StorageClass gone: not there'],
   ['', 'StorageClass (none): not there'],
 ])('names the class "%s" that does not allow expansion', async (storageClass, words) => {
-  const [verdict] = await runCheck('XV-307', grows(storageClass, '20Gi'));
-  expect(verdict?.evidence).toEqual([`PVC data-xerv-0: 10Gi, ${words}`]);
+  const [result] = await runCheck('XV-307', grows(storageClass, '20Gi'));
+  expect(result?.evidence).toEqual([`PVC data-xerv-0: 10Gi, ${words}`]);
 });
 
 describe('fixes', () => {

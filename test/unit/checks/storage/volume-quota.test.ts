@@ -110,8 +110,8 @@ describe('XV-309: the quota and the volumes', () => {
     ['smaller volumes', { 'requests.storage': '20Gi' }],
     ['fewer replicas', { persistentvolumeclaims: '2' }],
   ])('the suggested fix works: %s', async (_, hard) => {
-    const verdict = await judgeVolumes([quota(hard)]);
-    const values = fix(verdict, { replicaCount: 3 }) as {
+    const result = await judgeVolumes([quota(hard)]);
+    const values = fix(result, { replicaCount: 3 }) as {
       replicaCount: number;
       storage?: { size: string };
     };

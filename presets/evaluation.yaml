@@ -1,5 +1,5 @@
 # title: Evaluation
-# summary: One pod, for trying out XERV.
+# summary: One pod, for evaluating XERV.
 # needs:
 #   - room for one pod of 100m CPU and 256Mi of memory
 # warnings:

@@ -74,7 +74,7 @@ dispatch:
     existingSecret: ""
     # Key of that Secret that holds the URL.
     existingSecretKey: url
-    # A Redis for trying out: one pod without a volume.
+    # A Redis for evaluation: one pod without a volume.
     bundled:
       # Run Redis in the release; replaces url and existingSecret.
       enabled: false
@@ -109,7 +109,7 @@ dispatch:
     existingSecret: ""
     # Key of that Secret that holds the URL.
     existingSecretKey: url
-    # A NATS for trying out: one pod without a volume.
+    # A NATS for evaluation: one pod without a volume.
     bundled:
       # Run NATS in the release; replaces url and existingSecret.
       enabled: false

@@ -16,7 +16,7 @@ export const backendQuestions: readonly Question[] = [
       {
         value: 'memory',
         label: 'Memory',
-        description: 'for trying out: one pod',
+        description: 'for evaluation: one pod',
       },
       {
         value: 'raft',
@@ -92,7 +92,7 @@ function counts({ dispatch }: Values): readonly QuestionOption[] {
       return [plainOption('1', 'each replica would have its own queue')];
     case 'raft':
       return [
-        plainOption('1', 'for trying out: its volume is the only copy'),
+        plainOption('1', 'for evaluation: its volume is the only copy'),
         plainOption('3', 'a majority stays up if one fails'),
         plainOption('5', 'a majority stays up if two fail'),
         plainOption('7', 'a majority stays up if three fail'),

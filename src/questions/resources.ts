@@ -24,7 +24,7 @@ function resourceQuestion(
     section: 'resources',
     placeholder: 'REQUEST[:LIMIT]',
     options: ({ values: { dispatch } }) => [
-      plainOption(amounts.trial, meaning(amounts.trial, 'for trying out')),
+      plainOption(amounts.trial, meaning(amounts.trial, 'for evaluation')),
       // Many small workers can share a queue only if it is outside XERV.
       ...(dispatch.backend === 'redis' || dispatch.backend === 'nats'
         ? [plainOption(amounts.worker, meaning(amounts.worker, 'one worker among many'))]

@@ -40,7 +40,7 @@ export function comparePresets(one: Preset, other: Preset): number {
  *
  * ```
  * # title: Evaluation
- * # summary: One pod, for trying XERV out.
+ * # summary: One pod, for evaluating XERV.
  * # needs:
  * #   - room for one pod
  * # warnings:

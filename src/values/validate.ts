@@ -106,7 +106,7 @@ export function findMissingServer(values: Tree): Problem | undefined {
   const { product, example } = servers[name];
   return {
     message: `The backend ${name} needs the address of ${product}.`,
-    next: `Add --${name}-url ${example}, or --${name}-secret NAME for a Secret that holds the URL. If you have none, --${name}-bundled runs one for trying out.`,
+    next: `Add --${name}-url ${example}, or --${name}-secret NAME for a Secret that holds the URL. If you have none, --${name}-bundled runs one for evaluation.`,
     where: `dispatch.${name}.url`,
   };
 }

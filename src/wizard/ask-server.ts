@@ -33,7 +33,7 @@ export async function askServer(
       options: [
         ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
         ...[
-          { value: 'bundled', label: 'Run one for me', hint: 'for trying out: one pod, no volume' },
+          { value: 'bundled', label: 'Run one for me', hint: 'for evaluation: one pod, no volume' },
           { value: 'host', label: 'Type its host…', hint: 'then its password, if it has one' },
           {
             value: 'url',

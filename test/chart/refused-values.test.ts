@@ -44,7 +44,7 @@ test.concurrent.each([
   ['nats', 'nats://nats:4222'],
 ])('%s without a URL is refused, with an example', async (backend, example) => {
   expect(await renderError({ dispatch: { backend } })).toContain(
-    `  - dispatch.${backend}.url is empty: set it (such as ${example}), or name a Secret that holds it in dispatch.${backend}.existingSecret. For trying out, dispatch.${backend}.bundled.enabled runs one.\n`,
+    `  - dispatch.${backend}.url is empty: set it (such as ${example}), or name a Secret that holds it in dispatch.${backend}.existingSecret. For evaluation, dispatch.${backend}.bundled.enabled runs one.\n`,
   );
 });
 

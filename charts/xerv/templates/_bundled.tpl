@@ -145,7 +145,7 @@ http-monitor: 8222
 {{- if include "xerv.bundled" . }}
 {{- $secret := include "xerv.bundled.secretName" . }}
 
-{{ (include "xerv.server" . | fromYaml).product }} runs as {{ include "xerv.bundled.name" . }}, for trying out: one pod without a volume.
+{{ (include "xerv.server" . | fromYaml).product }} runs as {{ include "xerv.bundled.name" . }}, for evaluation: one pod without a volume.
 The pods wait for its password in Secret {{ $secret }}. If that is missing, create it:
   printf %s "$(openssl rand -hex 24)" | kubectl -n {{ .Release.Namespace }} create secret generic {{ $secret }} --from-file=password=/dev/stdin
 {{- end }}

@@ -28,7 +28,7 @@ allowed.
 {{- $one := printf "(%s)://[^\\s,]+" (join "|" $schemes) -}}
 {{- if .existingSecret -}}
 {{- else if not .url -}}
-dispatch.{{ .name }}.url is empty: set it (such as {{ .example }}), or name a Secret that holds it in dispatch.{{ .name }}.existingSecret. For trying out, dispatch.{{ .name }}.bundled.enabled runs one.
+dispatch.{{ .name }}.url is empty: set it (such as {{ .example }}), or name a Secret that holds it in dispatch.{{ .name }}.existingSecret. For evaluation, dispatch.{{ .name }}.bundled.enabled runs one.
 {{- else if not (regexMatch (printf "^%s(\\s*,\\s*%s)*$" $one $one) .url) -}}
 dispatch.{{ .name }}.url must start with {{ join "://, " (initial $schemes) }}:// or {{ last $schemes }}:// (such as {{ .example }}).
 {{- end -}}

@@ -24,7 +24,7 @@ const addressOf = (name: ServerName) => ({
     `Name of a Secret in the release's namespace that holds the ${servers[name].product} URL; replaces url. Use it if the URL has a password.`,
   ),
   existingSecretKey: value(secretKey, urlKey, 'Key of that Secret that holds the URL.'),
-  bundled: section(`A ${servers[name].product} for trying out: one pod without a volume.`, {
+  bundled: section(`A ${servers[name].product} for evaluation: one pod without a volume.`, {
     enabled: value(
       z.boolean(),
       false,

@@ -30,6 +30,7 @@ import { runHelm } from '../apply/steps/run-helm.ts';
 import { findMemberChange, scaleMembers } from '../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../apply/steps/step.ts';
 import { writeValues } from '../apply/steps/write-values.ts';
+import { counted } from '../base/text.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import { type PlannedObject, tally } from '../release/preview.ts';
@@ -194,7 +195,7 @@ export function chooseSteps(input: StepsInput): Step[] {
       run: removeCopiedRecord,
     },
     first !== undefined && {
-      step: `${helm}, still with ${first} replicas (${tally(objects)})`,
+      step: `${helm}, still with ${counted(first, 'replica')} (${tally(objects)})`,
       why: 'new pods join by the new rules only when the running ones have them, too',
       writes: true,
       stops: podNames(stops.outdated),
@@ -205,9 +206,9 @@ export function chooseSteps(input: StepsInput): Step[] {
     ...(first === undefined ? [] : restarts),
     ...(first === undefined ? [] : unblock),
     first !== undefined && {
-      step: `watch these ${first} pods (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
+      step: `watch ${first === 1 ? 'this pod' : `these ${first} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
       why: 'others join only when all are ready',
-      result: `these ${first} pods are ready`,
+      result: first === 1 ? 'this pod is ready' : `these ${first} pods are ready`,
       writes: false,
       members: { kind: 'wait' },
       run: (change) => watchPods(change, { isLast: false }),

@@ -1,3 +1,4 @@
+import { counted } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
@@ -120,7 +121,9 @@ async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<
           remedies,
         });
   return warn('Pods may land on Windows nodes, which cannot run them.', {
-    evidence: [`${wrong.length} nodes with ${osLabel}: windows, such as ${wrong[0].name}`],
+    evidence: [
+      `${counted(wrong.length, 'node')} with ${osLabel}: windows, such as ${wrong[0].name}`,
+    ],
     remedies,
   });
 }

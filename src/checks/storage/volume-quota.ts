@@ -1,3 +1,4 @@
+import { counted } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
@@ -48,7 +49,7 @@ export const volumeQuotaChecks: readonly Check[] = [
       const shortWith = (changed: readonly NewClaim[]) => shortOf(found, changed, usual);
       const short = shortWith(added);
       return short.length === 0
-        ? pass(`There is room for ${added.length} volumes.`)
+        ? pass(`There is room for ${counted(added.length, 'volume')}.`)
         : describe(input, added, short, (changed) => shortWith(changed).length === 0);
     },
   },

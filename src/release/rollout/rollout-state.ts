@@ -1,4 +1,4 @@
-import { compareNames } from '../../base/text.ts';
+import { compareNames, counted } from '../../base/text.ts';
 import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { ClaimState, PodState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
@@ -99,9 +99,9 @@ function pendingWork(workload: WorkloadSnapshot, now: number): string[] {
   const successors =
     unready <= 0 && surplus > 0 && nameUnready({ ...workload, pods: currentPods(workload) });
   if (successors) missing.push(`${successors} to be ready`);
-  else if (surplus > 0) missing.push(`${surplus} surplus pods of ${name} to stop`);
+  else if (surplus > 0) missing.push(`${counted(surplus, 'surplus pod')} of ${name} to stop`);
   const stopping = workload.pods.filter((pod) => isStillStopping(pod, now)).length;
-  if (missing.length === 0 && stopping > 0) missing.push(`${stopping} old pods to stop`);
+  if (missing.length === 0 && stopping > 0) missing.push(`${counted(stopping, 'old pod')} to stop`);
   return missing;
 }
 

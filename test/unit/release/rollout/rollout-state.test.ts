@@ -30,7 +30,7 @@ describe('a StatefulSet', () => {
     [{ status: { updatedReplicas: 1 } }, '1 of 2 pods of xerv to be replaced'],
     [{ status: { readyReplicas: 1, availableReplicas: 1 } }, '1 of 2 pods of xerv to be ready'],
     [{ status: { availableReplicas: 0 } }, '2 of 2 pods of xerv to stay ready long enough'],
-    [{ status: { replicas: 3 } }, '1 surplus pods of xerv to stop'],
+    [{ status: { replicas: 3 } }, '1 surplus pod of xerv to stop'],
   ])('is not done with %j', (options, expected) => {
     const live = makeSet({ replicas: 2, ...options });
 

@@ -50,6 +50,11 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   const upToDate = isOutdated ? [] : ['Already up to date.'];
   const deployed = `Release ${target.release} is deployed in namespace ${target.namespace}.`;
   const notices = [...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n'));
+  const running = (done.pods ?? []).filter(({ status }) => status.phase === 'Running');
+  const callers = describeCallers(
+    objects,
+    running.map(({ spec }) => spec),
+  );
   const short = await awaitAutoscaler(change);
   if (short) yield notice(short.message, short.state === 'scaling' ? 'info' : 'warning');
   return yield* concludeDone({
@@ -57,10 +62,10 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
       ...(deps.writes.any() ? describeResult(plan) : upToDate),
       doneMessage(done.rollout, short),
     ].join(' '),
-    state: [deployed, ...describeCallers(objects)].join(' '),
+    state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(change, addresses)],
     xerv: done.xerv,
-    brief: withoutKnown(plan, addresses, deployed, notices),
+    brief: withoutKnown(plan, addresses, deployed, callers, notices),
   });
 }
 
@@ -69,6 +74,7 @@ function withoutKnown(
   plan: ChangePlan,
   addresses: Addresses,
   deployed: string,
+  callers: readonly string[],
   notices: readonly string[],
 ) {
   const { action, target, live, ranBefore, manifest, blockedPaths: closed } = plan;
@@ -76,7 +82,6 @@ function withoutKnown(
   const reachability = { closed, addresses };
   const before = live.manifest.objects;
   const after = manifest.objects;
-  const callers = describeCallers(after);
   return {
     state: [deployed, ...(areEqual(describeCallers(before), callers) ? [] : callers)].join(' '),
     next: [

@@ -56,6 +56,7 @@ export async function* watchPods(
     case 'ready':
       if (isLast) await markRevision(change, 'ran');
       done.rollout = result.state;
+      done.pods = result.pods;
       if (answers) done.xerv = await answers;
       return undefined;
     case 'stopped':

@@ -155,6 +155,16 @@ describeCluster('the API key', (cluster) => {
     expect((await kubectl('get', 'secrets', '-o=name')).stdout).toBe('secret/mine\n');
   });
 
+  test('is not called required while pods without it keep running', {
+    timeout: 300_000,
+  }, async () => {
+    const { end } = await open();
+    await end(0, 'install --backend=raft --set=updateStrategy.type=OnDelete --yes');
+    const said = await end(0, 'upgrade --require-api-key --yes');
+    expect(said).not.toContain('Callers need the API key');
+    expect(said).toContain('Old pods still answer without the API key');
+  });
+
   test('is not rendered: the printed command creates its Secret', async () => {
     const { run, paste, storedKey, namespace } = await open();
     const { stdout, stderr } = await run(['render', '--require-api-key', '-n', namespace]);

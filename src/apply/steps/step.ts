@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import type { Workload } from '../../cluster/objects/objects.ts';
+import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { Outcome } from '../../release/outcome.ts';
@@ -31,6 +31,8 @@ export interface Done {
   pipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
   /** Set once the pods are ready. */
   rollout?: RolloutState;
+  /** The pods at that time. With OnDelete or a partition, some may lack this change. */
+  pods?: readonly Pod[];
   /** What XERV in each ready pod says. */
   xerv?: readonly XervAnswer[];
 }

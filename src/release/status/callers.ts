@@ -39,7 +39,10 @@ export function callersOf(
 }
 
 /** The same as a sentence, for the end of a change. */
-export function describeCallers(objects: readonly ManifestObject[]): string[] {
-  const { protection, warning } = callersOf(objects);
+export function describeCallers(
+  objects: readonly ManifestObject[],
+  pods: readonly XervPodSpec[] = [],
+): string[] {
+  const { protection, warning } = callersOf(objects, pods);
   return [...(protection ? [`Callers ${protection}.`] : []), ...(warning ? [warning] : [])];
 }

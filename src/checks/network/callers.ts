@@ -3,6 +3,8 @@ import { pod } from '../../cluster/objects/objects.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
+import { chartDefaults, typedValues } from '../../values/chart-values.ts';
+import { coalesce } from '../../values/merge.ts';
 import { pass, warn } from '../results.ts';
 import { listAt } from '../shared/rendered.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -52,12 +54,12 @@ export const callerChecks: readonly Check[] = [
 ];
 
 /** The exposures that this change adds to a running release, protected only by the API key. */
-function newExposures({ action, values, objects, record }: CheckInput): readonly string[] {
+function newExposures({ action, values, live, objects, record }: CheckInput): readonly string[] {
   if (action !== 'upgrade' || !record) return [];
-  const openIn = (side: CheckInput['objects']) =>
-    findExposures(side).flatMap((one) => (otherProtection(values, one) ? [] : one.text));
-  const before = openIn(record.manifest.objects);
-  return openIn(objects).filter((text) => !before.includes(text));
+  const openIn = (side: CheckInput['objects'], sideValues: CheckInput['values']) =>
+    findExposures(side).flatMap((one) => (otherProtection(sideValues, one) ? [] : one.text));
+  const before = openIn(record.manifest.objects, typedValues(coalesce(chartDefaults, live ?? {})));
+  return openIn(objects, values).filter((text) => !before.includes(text));
 }
 
 function judgeAccess({ values, objects }: CheckInput): CheckResult {

@@ -105,6 +105,22 @@ test.each([
   expect(found?.status).toBe(status);
 });
 
+test('XV-720 warns if the key replaces Istio’s policy in one change', async () => {
+  const istio = { authorizationPolicy: { enabled: true, rules: [{ from: [{ source: {} }] }] } };
+  const live = { serviceMesh: { enabled: true, provider: 'istio', istio } };
+  const record = { manifest: { objects: [plain, ingress] } } as unknown as Release;
+  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), live, record };
+  const items = [
+    { metadata: { name: 'xerv-0' }, spec: podWithoutKey, status: { phase: 'Running' } },
+  ];
+  const found = await runChecks(
+    callerChecks.filter(({ id }) => id === 'XV-720'),
+    input,
+    clusterOf({ answers: { pods: { metadata: {}, items } } }),
+  );
+  expect(found).toMatchObject([{ status: 'warn' }]);
+});
+
 test('XV-705 does not rely on the sidecar behind the API key proxy', async () => {
   const podAnnotations = { 'sidecar.istio.io/interceptionMode': 'TPROXY' };
   const values = mesh('istio', { podAnnotations, auth: { enabled: true } });

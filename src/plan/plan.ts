@@ -243,11 +243,14 @@ export async function makePlan(
   };
 }
 
-/** An explicit namespace or release means that a second install is intended, so do not warn. */
-function isTargetTyped({ invocation: { flags, fromEnvironment } }: CommandContext): boolean {
-  return (['namespace', 'release'] as const).some(
-    (name) => flags.text(name) !== undefined && !fromEnvironment.has(name),
-  );
+/**
+ * An explicit namespace or release means that a second install is intended, so do not warn. helm's NAME
+ * does not: every such line has one, and helm would look for it in the namespace of the context.
+ */
+export function isTargetTyped({ invocation }: Pick<CommandContext, 'invocation'>): boolean {
+  const { flags, fromEnvironment, chart } = invocation;
+  const isTyped = (name: string) => flags.text(name) !== undefined && !fromEnvironment.has(name);
+  return isTyped('namespace') || (!chart && isTyped('release'));
 }
 
 function toInstallPlan(

@@ -29,6 +29,7 @@ import {
 } from '../../release/pipelines/stash.ts';
 import { readRunningPods } from '../../release/pods/running-pods.ts';
 import type { AtRiskPipelines } from '../../release/preview.ts';
+import { fallbackNamespace } from '../../release/record/context-namespace.ts';
 import { findOtherReleases } from '../../release/record/find-other-releases.ts';
 import {
   isInstalled,
@@ -190,7 +191,12 @@ export async function planUninstall(
   const empty = !release && ownClaims(plan).length === 0 && plan.secrets.length === 0;
   if (!empty || plan.problems.length > 0) return plan;
   const elsewhere = await findOtherReleases(deps, target, signal);
-  return { ...plan, isAbsent: true, problems: [nothingInstalled(target, 'uninstall', elsewhere)] };
+  const problem = nothingInstalled(target, 'uninstall', elsewhere);
+  // helm would remove that one, so --ignore-not-found must not pass over it.
+  const isInContextNamespace = elsewhere.some(
+    ({ name, namespace }) => name === target.release && namespace === fallbackNamespace(deps),
+  );
+  return { ...plan, ...(!isInContextNamespace && { isAbsent: true }), problems: [problem] };
 }
 
 /** The deletion of a namespace deletes all of its PVCs. */

@@ -1,11 +1,11 @@
 import { commandOf } from '../shell/command.ts';
 import { printPath } from '../values/path.ts';
 import { setFlag } from '../values/set-flag.ts';
-import type { Remedy, ValueChange } from './types.ts';
+import { type Finding, needsReuse, type Remedy, type ValueChange } from './types.ts';
 
 /** A fix as lines: what to do, and indented below it the commands and flags for it. */
 export function describeRemedy(
-  { text, command, flags, changes = [] }: Remedy,
+  { text, command, flags, changes = [], [needsReuse]: reuses }: Remedy,
   emphasise = (line: string) => line,
 ): string[] {
   const sets = changes.map(({ path, value }) => {
@@ -13,7 +13,17 @@ export function describeRemedy(
     return commandOf('', ...setFlagsOf({ path, value }));
   });
   const below = [...(command?.split('\n') ?? []), ...(flags ? [flags] : sets)];
+  const addsSet = flags
+    ? flags.includes('--set')
+    : changes.some(({ value }) => value !== undefined);
+  if (reuses && addsSet) below.push('--reuse-values');
   return [...text.split('\n'), ...below.map((line) => `  ${emphasise(line)}`)];
+}
+
+/** Makes the fixes keep the live values: see `needsReuse`. */
+export function withReuse(finding: Finding): Finding {
+  const remedies = finding.remedies?.map((one): Remedy => ({ ...one, [needsReuse]: true }));
+  return { ...finding, ...(remedies && { remedies }) };
 }
 
 /** The flag that sets a value, and its argument. */

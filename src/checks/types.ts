@@ -29,6 +29,7 @@ export interface ValueChange {
 // These fields are only for the program. As symbols they stay out of JSON and facts files.
 export const withoutOr = Symbol('withoutOr');
 export const about = Symbol('about');
+export const needsReuse = Symbol('needsReuse');
 
 /** A way to fix a finding: a command to run, values to change, or both. */
 export interface Remedy {
@@ -44,6 +45,8 @@ export interface Remedy {
   readonly changes?: readonly ValueChange[];
   /** An alternative's text as it reads alone, for the wizard's key. `orElse` sets it. */
   readonly [withoutOr]?: string;
+  /** Set if a `--set` that is added to the typed command would replace the live values. */
+  readonly [needsReuse]?: true;
 }
 
 export const statuses = ['fail', 'unknown', 'warn', 'skip', 'pass'] as const;

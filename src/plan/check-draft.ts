@@ -1,8 +1,10 @@
 import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
 import { catalogue } from '../checks/catalogue.ts';
+import { withReuse } from '../checks/describe-remedy.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Check, Finding } from '../checks/types.ts';
+import { isReuseImplied } from '../cli/helm/values.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { node } from '../cluster/objects/objects.ts';
 import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
@@ -79,7 +81,7 @@ export async function checkDraft(
   const findings = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
   signal.throwIfAborted();
   return {
-    findings,
+    findings: draft.live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
     cluster,
     manifest,
     problems,

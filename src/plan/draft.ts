@@ -5,6 +5,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
 import { isNewer } from '../base/versions.ts';
 import { notXervChart } from '../cli/helm/operands.ts';
+import { isReuseImplied } from '../cli/helm/values.ts';
 import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
 import type {
   ChartMetadata,
@@ -134,7 +135,7 @@ export async function makeDraft(
     : drafted;
   const values = userValues(complete);
   if (chart.bundled && problems.length === 0) {
-    const invalid = validateLayers(complete);
+    const invalid = validateLayers(complete, isReuseImplied(context.invocation));
     if (invalid.length > 0 && live && isNewer(live.chartVersion, described.version))
       refuseProblems(exitCodes.unfit, [tooOldFor(live, described.version, invalid)]);
     problems.push(...invalid);

@@ -78,8 +78,12 @@ export function removeUnknownNulls(layers: Layers): { layers: Layers; warnings: 
   };
 }
 
-/** Finds all problems of the merged layers, and names the layer that causes each. */
-export function validateLayers(layers: Layers): Problem[] {
+/**
+ * Finds all problems of the merged layers, and names the layer that causes each.
+ * @param needsReuse whether a `--set` that is added to the typed command would replace the live values
+ */
+export function validateLayers(layers: Layers, needsReuse = false): Problem[] {
+  const reuse = needsReuse ? ' --reuse-values' : '';
   const values = userValues(layers);
   return validateValues(values).map((problem) => {
     const path = problem.where === undefined ? undefined : parsePath(problem.where);
@@ -93,7 +97,7 @@ export function validateLayers(layers: Layers): Problem[] {
     return {
       ...problem,
       why,
-      ...(isLeftOver && { next: `To remove it, add --set ${problem.where}=null.` }),
+      ...(isLeftOver && { next: `To remove it, add --set ${problem.where}=null${reuse}.` }),
     };
   });
 }

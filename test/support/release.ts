@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { planSecrets } from '../../src/apply/secrets.ts';
 import type { SteppedPlan } from '../../src/apply/steps/step.ts';
-import { readFlagValues } from '../../src/cli/flag-values.ts';
+import { parseInvocation } from '../../src/cli/parse.ts';
 import { openApi } from '../../src/cluster/api/connection.ts';
 import { createHelm } from '../../src/cluster/helm/helm.ts';
 import { openReleaseStorage } from '../../src/cluster/helm/storage/releases.ts';
@@ -197,8 +197,9 @@ export async function planRollback(
   const workingDirectory = await mkdtemp(join(tmpdir(), 'xerv-rollback-'));
   onTestFinished(() => rm(workingDirectory, { recursive: true }));
   const { signal } = new AbortController();
-  const flags = readFlagValues(new Map());
-  const context = { flags, env: {}, signal, workingDirectory } as CommandContext;
+  const invocation = parseInvocation(['rollback'], {});
+  const { flags } = invocation;
+  const context = { invocation, flags, env: {}, signal, workingDirectory } as CommandContext;
   const session = {
     ...deps,
     target,

@@ -23,7 +23,7 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
   const cluster = { facts: known, reads: savedCluster(known), session: { target }, keptData: [] };
   const context = {
     flags: readFlagValues(new Map()),
-    invocation: { flags: readFlagValues(new Map()), fromEnvironment: new Set() },
+    invocation: { flags: readFlagValues(new Map()), typed: new Map(), fromEnvironment: new Set() },
     env: {},
     homeDirectory: home,
     workingDirectory: home,

@@ -1,5 +1,6 @@
-import type { CommandName } from '../../shell/typed-command.ts';
+import type { CommandName, GivenFlags } from '../../shell/typed-command.ts';
 import { setKinds } from '../../values/set.ts';
+import type { FlagValues } from '../flag-values.ts';
 
 /** The flags that give values as helm knows them. A preset is a values file. */
 const givingValues = ['values', 'preset', ...setKinds];
@@ -24,4 +25,15 @@ export function impliesReuse(
     given.get('reset-values')?.at(-1) !== true &&
     !['facts', ...givingValues].some((name) => given.has(name))
   );
+}
+
+/** Whether `--reuse-values` is only implied, so that advice to add a `--set` must name it. */
+export function isReuseImplied({
+  typed,
+  flags,
+}: {
+  readonly typed: GivenFlags;
+  readonly flags: FlagValues;
+}): boolean {
+  return typed.get('reuse-values')?.at(-1) === true && !flags.isOn('reuse-values');
 }

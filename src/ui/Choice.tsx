@@ -12,6 +12,7 @@ import {
 } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
+import { hintOf, OptionRow } from './OptionRow.tsx';
 import { Overview } from './Overview.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
@@ -102,6 +103,8 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
   // The frame keeps a column free on each side.
   const room =
     useWindowSize().columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
+  const rows = options.map((option) => ({ label: option.label, hint: hintOf(option, text) }));
+  const widths = labelColumns(rows, width, room);
   const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
     <Screen
@@ -150,9 +153,9 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
           <OptionRow
             option={option}
             isHighlighted={place === index}
-            width={width}
+            width={widths[place]}
             room={room}
-            typed={option.isField ? text : ''}
+            typed={text}
             isTicked={ticked?.includes(option.value)}
           />
         </Box>
@@ -196,51 +199,6 @@ function moveTo(input: string, key: Key, now: number, count: number): number | u
   if (key.home) return 0;
   if (key.end) return count - 1;
   return /^[1-9]$/.test(input) && Number(input) <= count ? Number(input) - 1 : undefined;
-}
-
-function OptionRow({
-  option: { label, hint, note, blocked, onOneLine },
-  isHighlighted,
-  width,
-  room,
-  isTicked,
-  typed,
-}: {
-  readonly typed: string;
-  readonly isTicked: boolean | undefined;
-  readonly option: Option;
-  readonly isHighlighted: boolean;
-  readonly width: number;
-  readonly room: number;
-}) {
-  const detail = [note && `(${note})`, blocked ?? hint].filter(Boolean).join(' ');
-  return (
-    <>
-      <Box width={2} flexShrink={0}>
-        <Text color="cyan">{isHighlighted ? '❯' : ' '}</Text>
-      </Box>
-      {isTicked !== undefined && (
-        <Box width={4} flexShrink={0}>
-          {isTicked ? <Text color="green">[x]</Text> : <Text dimColor>[ ]</Text>}
-        </Box>
-      )}
-      <Box width={labelColumns(label, detail, width, room)} flexShrink={0}>
-        <Text bold={isHighlighted} dimColor={blocked !== undefined && !isHighlighted}>
-          {label}
-        </Text>
-      </Box>
-      {typed === '' ? (
-        <Text dimColor wrap={onOneLine ? 'truncate-end' : 'wrap'}>
-          {detail}
-        </Text>
-      ) : (
-        <Text dimColor={!isHighlighted}>
-          {showTyped(typed, false)}
-          {isHighlighted && <Text inverse> </Text>}
-        </Text>
-      )}
-    </>
-  );
 }
 
 /** Asks about the highlighted option once the cursor rests on it. */

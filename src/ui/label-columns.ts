@@ -1,10 +1,35 @@
+interface Row {
+  readonly label: string;
+  readonly hint: string;
+}
+
+/** Sentences are hard to read in fewer columns than this. */
+const readableColumns = 24;
+const gap = 2;
+
 /**
- * The columns for an option's label. Its hint lines up with the others, unless that would break a word
- * such as a host name: then the hint moves towards the label.
+ * The columns for each label of a list; undefined where the hint fits only below its label.
+ * Hints line up after the longest label, unless that would break a word such as a host name, or leave
+ * a narrow strip: then the hints of the shorter labels move left together.
  * @param aligned the columns that the longest label of the list needs
- * @param room the columns for the label and the hint together
+ * @param room the columns for a label and its hint together
  */
-export function labelColumns(label: string, hint: string, aligned: number, room: number): number {
+export function labelColumns(
+  rows: readonly Row[],
+  aligned: number,
+  room: number,
+): readonly (number | undefined)[] {
+  const limits = rows.map((row) => mostColumns(row, aligned, room));
+  const shared = Math.min(...limits.filter((limit) => limit !== undefined));
+  return rows.map(({ label }, index) => {
+    const limit = limits[index];
+    return limit !== undefined && label.length + gap <= shared ? shared : limit;
+  });
+}
+
+function mostColumns({ label, hint }: Row, aligned: number, room: number): number | undefined {
   const longestWord = Math.max(...hint.split(/\s/).map((word) => word.length));
-  return Math.min(aligned, Math.max(label.length + 2, room - longestWord));
+  const needed = Math.max(longestWord, Math.min(hint.length, readableColumns));
+  if (hint !== '' && label.length + gap + needed > room) return undefined;
+  return Math.min(aligned, room - needed);
 }

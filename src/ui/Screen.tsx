@@ -196,7 +196,7 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         </Box>
       </Box>
       {bottom && <Box flexShrink={0}>{bottom}</Box>}
-      <Box flexShrink={0} flexWrap="wrap" columnGap={3} marginTop={1}>
+      <Box flexShrink={0} flexWrap="wrap" columnGap={keyGap(shown, columns - 2)} marginTop={1}>
         {shown.map((key) => (
           <Text key={key} dimColor>
             {key}
@@ -205,6 +205,12 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
       </Box>
     </Box>
   );
+}
+
+/** The spaces between keys: two instead of three where the keys then fit one row. */
+function keyGap(keys: readonly string[], room: number): number {
+  const fits = (gap: number) => keys.join(' '.repeat(gap)).length <= room;
+  return !fits(3) && fits(2) ? 2 : 3;
 }
 
 /** The heading and the keys, with their margins. */

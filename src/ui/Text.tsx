@@ -21,8 +21,8 @@ export function Text({ children, ...style }: TextProps) {
   return wraps ? <Transform transform={withoutLeadingSpace}>{text}</Transform> : text;
 }
 
-/** Where words fill a row to its edge, Ink begins the next one with the space between them. */
+/** Where words fill a row to its edge, Ink begins the next one with the one or two spaces between them. */
 function withoutLeadingSpace(row: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of styles.
-  return row.replace(/^((?:\u001b\[[\d;]*m)*) (?=[^\s\u001b])/, '$1');
+  return row.replace(/^((?:\u001b\[[\d;]*m)*) {1,2}(?=[^\s\u001b])/, '$1');
 }

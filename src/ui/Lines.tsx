@@ -39,6 +39,9 @@ export function Lines({ lines }: { readonly lines: readonly Line[] }) {
   );
 }
 
+/** The indent of a text that stands below its label. */
+const belowIndent = 2;
+
 function Row({
   line: { text, label, sign, tone },
   indent,
@@ -49,22 +52,29 @@ function Row({
   readonly indent: number;
 }) {
   const { shell } = useContext(Look);
-  const taken = indent + (label === undefined ? 0 : labelColumnWidth(label)) + (sign ? 2 : 0);
+  const labelColumns = label === undefined ? 0 : labelColumnWidth(label);
+  const wholeRow = room - indent - (sign ? 2 : 0);
+  const beside = breakCommands(text, wholeRow - labelColumns, shell);
+  // A name that only the label would break, such as that of an image, goes below the label.
+  const isBelow = beside
+    .split(/\s/)
+    .some(({ length }) => length > wholeRow - labelColumns && length <= wholeRow - belowIndent);
+  const rows = isBelow ? breakCommands(text, wholeRow - belowIndent, shell) : beside;
   return (
-    <Box paddingLeft={indent}>
+    <Box paddingLeft={indent} flexDirection={isBelow ? 'column' : 'row'}>
       {label !== undefined && (
-        <Box width={labelColumnWidth(label)} flexShrink={0}>
+        <Box width={labelColumns} flexShrink={0}>
           <Text dimColor>{label}</Text>
         </Box>
       )}
-      {sign && <Mark sign={sign} />}
-      <Box flexDirection="column">
-        {breakCommands(text, room - taken, shell)
-          .split('\n')
-          .map((line, index) => (
+      <Box paddingLeft={isBelow ? belowIndent : 0}>
+        {sign && <Mark sign={sign} />}
+        <Box flexDirection="column">
+          {rows.split('\n').map((line, index) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
             <HangingIndent key={index} line={line} tone={tone} />
           ))}
+        </Box>
       </Box>
     </Box>
   );

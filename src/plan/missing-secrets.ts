@@ -12,7 +12,7 @@ import { findSecretMaker, isInRelease } from '../facts/own-objects.ts';
 import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../values/api-key.ts';
 import { bundledPath, bundledServerIn, passwordSecretName } from '../values/bundled-server.ts';
-import { type Pipeline, pipelineSecretPath, pipelineSecretStem } from '../values/pipeline.ts';
+import { isSecretFor, type Pipeline, pipelineSecretPath } from '../values/pipeline.ts';
 import { connectionPaths, type PendingSecret } from '../values/secrets.ts';
 import { getNode, type Tree } from '../values/tree.ts';
 
@@ -108,7 +108,6 @@ function findPipelineFile(
 ): string | undefined {
   const given = pending.find((one) => one.backend === 'pipeline')?.pipeline;
   if (given) return given.file === '-' ? undefined : given.file;
-  const stem = secret.replace(/-[0-9a-f]{8}$/, '');
-  const named = pipelines.filter((one) => stem === `${target.release}-${pipelineSecretStem(one)}`);
+  const named = pipelines.filter((one) => isSecretFor(secret, target.release, one));
   return named.length === 1 ? named[0]?.file : undefined;
 }

@@ -15,6 +15,11 @@ export const pipelineSecretPath: Path = ['pipeline', 'existingSecret'];
 /** Whether a name of `newSecretName` is that of a pipeline's Secret. */
 export const isPipelineSecret = (name: string): boolean => /-pipeline-[0-9a-f]{8}$/.test(name);
 
+/** Whether the release's Secret is named after a pipeline with this one's name. */
+export function isSecretFor(secret: string, release: string, pipeline: Pipeline): boolean {
+  return secret.replace(/-[0-9a-f]{8}$/, '') === `${release}-${pipelineSecretStem(pipeline)}`;
+}
+
 /** The middle of its Secret's name, so that reviews and kubectl show which pipeline it holds. */
 export function pipelineSecretStem({ name }: Pipeline): string {
   const words =

@@ -2,11 +2,12 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { collect } from '../base/refuse.ts';
 import { type ServerName, serverNames, servers } from '../base/servers.ts';
+import { findPipelines } from '../plan/input/find-pipelines.ts';
 import { readPipelineFile } from '../plan/input/pipeline-input.ts';
 import { knownFact } from '../questions/options.ts';
 import { fileOf } from '../release/pipelines/manual-commands.ts';
 import { pipelineLayer } from '../values/layers.ts';
-import { isPipelineSecret, type Pipeline } from '../values/pipeline.ts';
+import { isPipelineSecret, isSecretFor, type Pipeline } from '../values/pipeline.ts';
 import { backendOfSecret } from '../values/secrets.ts';
 import { askText } from './ask-text.ts';
 import { find } from './path.ts';
@@ -48,8 +49,17 @@ function lacksPipeline(state: WizardState): boolean {
   return secret === '' || (isPipelineSecret(secret) && isMissing(state, secret));
 }
 
+/** An uninstall writes no copy of the user's own file, so the deleted Secret's name leads to it. */
+async function findSavedPipelines(state: WizardState): Promise<readonly Pipeline[]> {
+  const secret = currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
+  const fits = (pipeline: Pipeline) => isSecretFor(secret, state.choices.release, pipeline);
+  const copies = await findCopies(state);
+  if (copies.some(fits)) return copies;
+  return [...(await findPipelines(state.context)).filter(fits), ...copies];
+}
+
 /** The pipelines that uninstalls of this release wrote to the folder, the newest first. */
-async function findSavedPipelines({ context, choices }: WizardState): Promise<readonly Pipeline[]> {
+async function findCopies({ context, choices }: WizardState): Promise<readonly Pipeline[]> {
   const names = await readdir(context.workingDirectory).catch(() => []);
   const read = names
     .filter((name) => /-pipeline(-\d+)?\.yaml$/.test(name))

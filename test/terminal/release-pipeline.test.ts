@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
@@ -84,6 +84,22 @@ describeCluster('--pipeline', (cluster) => {
 
     const removed = await run(0, 'uninstall', '--yes');
     expect(removed).toMatch(/ install -f \S+ --pipeline .\/xerv-orders-pipeline.yaml/);
+    expect(await read('xerv-orders-pipeline.yaml')).toBe(orders(1));
+  });
+
+  test('is copied by an uninstall only if its file has changed', async () => {
+    const { place, run, write, read, loaded } = await open();
+    await run(0, 'install', ...flag, '--persistence', '--yes');
+    const removed = await run(0, 'uninstall', '--yes');
+    const again = 'install -f ./xerv-values.yaml --pipeline ./orders.yaml';
+    expect(removed).toContain(again);
+    await run(0, ...again.split(' '), '--yes');
+    expect(await loaded()).toEqual(['orders@v1']);
+    const files = (await readdir(place.directory)).filter((name) => name.includes('.yaml'));
+    expect(files.sort()).toEqual(['orders.yaml', 'xerv-values.yaml']);
+
+    await write(orders(2));
+    expect(await run(0, 'uninstall', '--yes')).toContain('--pipeline ./xerv-orders-pipeline.yaml');
     expect(await read('xerv-orders-pipeline.yaml')).toBe(orders(1));
   });
 

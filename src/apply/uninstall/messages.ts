@@ -19,6 +19,8 @@ export interface KeptValues {
   readonly valuesFile?: string | undefined;
   /** Set unless that file has them already. */
   readonly toWrite?: PlannedFile;
+  /** The user's file with the release's pipeline. If it is unchanged, no copy is written. */
+  readonly pipelineFile?: string | undefined;
   /** Why they cannot be saved. */
   readonly unsaved?: string;
 }

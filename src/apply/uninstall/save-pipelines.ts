@@ -1,4 +1,6 @@
+import { readFile } from 'node:fs/promises';
 import type { Problem } from '../../base/errors.ts';
+import { isSameText } from '../../base/line-ends.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import { fileOf } from '../../release/pipelines/manual-commands.ts';
@@ -16,10 +18,12 @@ export interface SavedFiles {
 /**
  * Writes every pipeline to a file, before the uninstall removes the pods and Secrets that hold them.
  * The release's own came from a file, so failing to save it only warns.
+ * @param usersFile takes the place of a copy if it holds the same text
  */
 export async function* savePipelines(
   deps: ReleaseWriter,
   { target, atRisk, stashed, ownPipelines }: UninstallPlan,
+  usersFile?: string,
 ): AsyncGenerator<ReleaseEvent, SavedFiles> {
   const read = await fetchPipelines(deps, target.namespace, atRisk?.pipelines ?? []);
   if (read.problem) return { files: [], problem: read.problem };
@@ -27,6 +31,11 @@ export async function* savePipelines(
   if (posted.problem) return { files: [], problem: posted.problem };
   const files: string[] = [];
   for (const { name, definition } of ownPipelines) {
+    if (usersFile && (await holds(usersFile, definition))) {
+      files.push(usersFile);
+      yield { type: 'kept', object: `pipeline ${name}`, why: `already saved to ${usersFile}` };
+      continue;
+    }
     const usual = fileOf({ pod: target.release, pipeline: `${name}-pipeline` });
     const written =
       definition === undefined
@@ -44,4 +53,9 @@ export async function* savePipelines(
     yield { type: 'kept', object: `pipeline ${pipeline} of ${pod}`, why: `saved to ${file}` };
   }
   return { files };
+}
+
+async function holds(file: string, definition: string | undefined): Promise<boolean> {
+  const text = await readFile(file, 'utf8').catch(() => undefined);
+  return text !== undefined && definition !== undefined && isSameText(text, definition);
 }

@@ -131,12 +131,14 @@ export async function* uninstallRelease(
 async function* prepare(
   deps: ReleaseWriter,
   plan: UninstallPlan,
-  { deleteData }: UninstallChoices,
+  { deleteData, pipelineFile }: UninstallChoices,
 ): AsyncGenerator<ReleaseEvent, SavedFiles> {
   const problem =
     (deleteData ? await missingDeletePermission(deps, plan) : undefined) ??
     (await findNewPipeline(deps, plan, plan.atRisk));
-  return problem || deleteData ? { files: [], problem } : yield* savePipelines(deps, plan);
+  return problem || deleteData
+    ? { files: [], problem }
+    : yield* savePipelines(deps, plan, pipelineFile);
 }
 
 async function* cancelled(

@@ -8,8 +8,9 @@ import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/document.ts';
 import { compareValues, valuesThatRan } from '../../values/drift.ts';
 import { parseStamp, withHeader } from '../../values/header.ts';
-import { pipelineSecretPath } from '../../values/pipeline.ts';
+import { isSecretFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
+import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments, stampOf } from './file-text.ts';
 import { describeOutdated, findNewPasswords } from './passwords.ts';
@@ -25,11 +26,16 @@ export async function planKeptValues(
   plan: UninstallPlan,
 ): Promise<KeptValues> {
   const { target, release } = plan;
-  if (plan.namespaceEnds || keptClaims(plan).withData.length === 0) return {};
+  if (plan.namespaceEnds || keptClaims(plan).withData.length === 0)
+    return { pipelineFile: await findPipelineFile(context, plan) };
   if (!release) return { valuesFile: await findKeptValues(context, target) };
   const [usual, spare] = await readCandidateFiles(context, target);
   if (!usual || !spare) return {};
   const stored = release.values as Tree;
+  const isCurrent = usual.isOwn && !spare.isOwn && areEqual(usual.document?.toTree(), stored);
+  // The printed command gives --pipeline, which replaces the name of the deleted Secret.
+  if (isCurrent)
+    return { valuesFile: usual.shown, pipelineFile: await findPipelineFile(context, plan) };
   const values = removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
   const fits = (file: typeof usual) => !file.isOthers && areEqual(file.document?.toTree(), values);
   // The wizard prefers the spare file, so that one must not go stale.
@@ -51,6 +57,22 @@ export async function planKeptValues(
     : fileText(undefined, values, header);
   const keepsOld = !document || hasUserEdits(document, text);
   return { valuesFile: shown, toWrite: { path, shown, text, keepsOld, keepsMode: true } };
+}
+
+/**
+ * The user's file with the release's pipeline. A reinstall in the wizard finds it by the name of the
+ * Secret in the values, so no other file may fit that name.
+ */
+async function findPipelineFile(
+  context: CommandContext,
+  { target, ownPipelines }: UninstallPlan,
+): Promise<string | undefined> {
+  const [own, ...others] = ownPipelines;
+  if (!own || others.length > 0) return undefined;
+  const fitting = (await findPipelines(context)).filter((one) =>
+    isSecretFor(own.secret, target.release, one),
+  );
+  return fitting.length === 1 ? fitting[0]?.file : undefined;
 }
 
 /** Whether the file has edits, or comments that its new text lacks. */

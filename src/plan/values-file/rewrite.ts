@@ -13,6 +13,7 @@ import {
 import { parseHeader, parseStamp, type Stamp, updateHeader } from '../../values/header.ts';
 import { parseDocument } from '../../values/parse-document.ts';
 import { overlap } from '../../values/path.ts';
+import { isPipelineSecret, pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { areEqual, deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import type { LiveValues } from './edits.ts';
@@ -64,11 +65,19 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     : advance(stamp, values, isGiven ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, next));
   // Without a release, nothing else has the old values.
-  const lost = live ? replaced.filter(({ kind }) => kind !== 'removed') : changed.filter(hadValue);
+  const lost = live
+    ? replaced.filter(({ kind }) => kind !== 'removed')
+    : changed.filter(losesValue);
   return { text, values, replaced, keepsOld: lost.length > 0 || losesComments(old, text) };
 }
 
-const hadValue = ({ kind }: Difference) => kind !== 'added';
+/** The generated name of a pipeline's Secret is no loss: each install makes a new one. */
+function losesValue(difference: Difference): boolean {
+  if (difference.kind === 'added') return false;
+  return !(
+    overlap(difference.path, pipelineSecretPath) && isPipelineSecret(String(difference.before))
+  );
+}
 
 /** The file once helm has made the revision: only its header changes. */
 export function markAsRunning(text: string, change: FileChange, revision: number): string {

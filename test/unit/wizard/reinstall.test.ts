@@ -46,6 +46,24 @@ test('a reinstall asks for the deleted URL, and offers the saved pipeline', asyn
   expectNoSecret(end?.choices, 'hunter2');
 });
 
+test('it offers the user’s own file, of which the uninstall wrote no copy', async () => {
+  const { ui, seen } = followScript([[/saved pipeline/, '']]);
+  const state = await stateWith(ui, { secretNames: { opaque: [], tls: [], registry: [] } });
+  await writeFile(
+    join(state.context.workingDirectory, 'flow.yaml'),
+    'name: Orders\nnodes: {a: {}}',
+  );
+  await writeFile(
+    join(state.context.workingDirectory, 'other.yaml'),
+    'name: other\nnodes: {a: {}}',
+  );
+  const files = { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } };
+  const start = { ...withChoices(state, { files: ['kept.yaml'] }), files };
+  const end = await walk(start, reinstallStops, async (end) => ({ end }));
+  expect(seen.at(-1)?.current).toBe('Orders from ./flow.yaml');
+  expect(end?.choices.pipeline).toBe('./flow.yaml');
+});
+
 test('it asks nothing while the Secrets exist', async () => {
   expect((await reinstall([...secrets])).seen).toEqual([]);
 });

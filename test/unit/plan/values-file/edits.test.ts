@@ -226,6 +226,7 @@ describe('the values of kept data', () => {
       target,
       claims,
       secrets: [],
+      ownPipelines: [],
       release: { values },
     } as never);
     if (kept.toWrite) writeFileSync(kept.toWrite.path, kept.toWrite.text);

@@ -44,7 +44,7 @@ export const telemetryChecks: readonly Check[] = [
     id: 'XV-611',
     category: 'observability',
     title: 'Traces are sent to a collector',
-    why: 'The exporter in XERV’s repository speaks OTLP over gRPC, usually to port 4317. On 4318 collectors speak HTTP, and without an address nothing is sent.',
+    why: 'XERV’s exporter speaks OTLP over gRPC, usually to port 4317. On 4318 collectors speak HTTP, and without an address nothing is sent.',
     fix: 'Name the collector’s gRPC port with --tracing-endpoint, such as http://tempo:4317.',
     reads: 'monitoring.tracing.endpoint',
     applies: tracingIsOn,

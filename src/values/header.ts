@@ -12,7 +12,7 @@ export interface FileTarget {
 
 /** What the header knows of the values that last ran. Releases up to 0.4.0 wrote none. */
 export interface Stamp {
-  /** The last revision whose changes are all in the file. */
+  /** The last revision whose changes are all in the file, unless later ones changed no value. */
   readonly revision?: number | undefined;
   /** See `drift.ts`. */
   readonly checksums: readonly string[];

@@ -85,6 +85,9 @@ export function markAsRunning(text: string, change: FileChange, revision: number
   if (!parsed.ok || !parseHeader(text)) return text;
   const stamp = parseStamp(text) ?? change.stamp;
   const next = advance(stamp, parsed.document.toTree(), change.values, revision);
+  // A revision with the same values, such as one for a newer chart, must not show up in Git.
+  const isIdle = areEqual(change.live?.values, change.values) && stamp.revision !== undefined;
+  if (isIdle && next.checksums.join('') === stamp.checksums.join('')) return text;
   return updateHeader(text, headerFor(change.target, change.shown, next));
 }
 

@@ -38,6 +38,8 @@ interface Command {
   readonly isGiven?: boolean;
   /** It ends after the file is written, before helm has made a revision. */
   readonly fails?: boolean;
+  /** helm makes a revision even for the same values. */
+  readonly hasNewChart?: boolean;
   readonly duringReview?: () => void;
 }
 
@@ -85,7 +87,7 @@ function openSite(env: Record<string, string> = {}) {
     status: async () =>
       printCommands((await describeOwnFile(context, { target, releases })).join()),
     /** @returns the warnings of its review */
-    async run(values: Tree, { isGiven, fails, duringReview }: Command = {}) {
+    async run(values: Tree, { isGiven, fails, hasNewChart, duringReview }: Command = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);
       const given = isGiven ? (await readWritten(context, path)).document : undefined;
       const topmostFile = given && { path: './xerv-values.yaml', document: given };
@@ -101,7 +103,7 @@ function openSite(env: Record<string, string> = {}) {
       const plan = { valuesFile: planned.file };
       duringReview?.();
       for await (const _ of writeValuesFile(deps, plan));
-      if (!fails && !areEqual(live?.values, values)) {
+      if (!fails && (hasNewChart || !areEqual(live?.values, values))) {
         const made = { revision: revisions.push(values) };
         await markValuesAsRunning({ deps, plan, done: { made } });
       }
@@ -204,6 +206,14 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
     expect(await site.status()).toBe(notice);
     expect(await site.run(site.values(), { isGiven: true })).toBe('');
     expect([await site.status(), site.files()]).toEqual(['', ['xerv-values.yaml']]);
+  });
+
+  it('stays as it is after a revision with the same values', async () => {
+    const site = openSite();
+    await site.run({ replicaCount: 3 });
+    const before = site.text();
+    await site.run({ replicaCount: 3 }, { hasNewChart: true });
+    expect([site.revisions.length, site.text(), await site.status()]).toEqual([2, before, '']);
   });
 
   it('distinguishes edits from newer changes after helm has pruned its revision', async () => {

@@ -1,3 +1,4 @@
+import { counted } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import { wrap } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -22,7 +23,7 @@ const minPodRows = 3;
 const podWidths = { min: 26, withReason: 44, max: 64 };
 
 /**
- * Shortens a panel to its room. First the gap goes, then pods fold, then warnings are cut between words.
+ * Shortens a panel to its room. First the gap goes, then pods fold, then notes are left out.
  * Only the cause of a failure takes the rows that pods and facts keep.
  */
 export function fitPanel(
@@ -33,12 +34,19 @@ export function fitPanel(
 ): FittedPanel {
   const { podColumns, facts, longFacts } = fitColumns(panel, columns, shell);
   const upperRows = Math.max(panel.pods.length, facts.length);
-  const wrapped = panel.notes.map((note) => wrapNote(note, columns, shell));
-  const urgentRows =
-    wrapped.filter((note) => !isWarning(note)).flat().length + Number(wrapped.some(isWarning));
+  const rowsOf = (note: Line) => wrapNote(note, columns, shell);
+  const urgent = panel.notes.filter((note) => !isWarning(note));
+  const urgentRows = urgent.flatMap(rowsOf).length + Number(panel.notes.some(isWarning));
   const keptRows = Math.min(upperRows, minPodRows, Math.max(1, rows - urgentRows));
-  const factRows = Math.max(0, facts.length - keptRows) + longFacts.length;
-  const notes = fitNotes(wrapped, Math.max(1, rows - keptRows), factRows, columns);
+  const noteRows = Math.max(1, rows - keptRows);
+  const otherFactRows = Math.max(0, facts.length - keptRows);
+  // Warnings leave rows to the facts. The first one leaves them only to the long facts, which are addresses.
+  const limitOf = (note: Line) => {
+    if (!isWarning(note)) return noteRows;
+    const isFirst = note === panel.notes.find(isWarning);
+    return noteRows - longFacts.length - (isFirst ? 0 : otherFactRows);
+  };
+  const notes = fitNotes(panel.notes, limitOf, rowsOf);
   const shownLongFacts = longFacts.slice(0, Math.max(0, rows - keptRows - notes.length));
   const podRows = Math.max(1, rows - notes.length - shownLongFacts.length);
   return {
@@ -51,7 +59,7 @@ export function fitPanel(
   };
 }
 
-const isWarning = ([first]: readonly Line[]) => first?.sign === 'warning';
+const isWarning = ({ sign }: Line) => sign === 'warning';
 
 /** Each pod keeps its name and its state, and each fact its whole text. */
 function fitColumns({ pods, facts }: Panel, columns: number, shell: Shell) {
@@ -83,36 +91,40 @@ function narrowPod(pod: PodRow, columns: number): PodRow {
 }
 
 /**
- * Hands out the rows in the order of the notes, and counts those that get none.
- * @param notes the rows of each note
- * @param factRows how many of the rows the facts would like
+ * Shows the notes in their order while they fit, and counts the others in the last row.
+ * @param limitOf how many rows the notes may take in all, if this one is among them
  */
 function fitNotes(
-  notes: readonly (readonly Line[])[],
-  rows: number,
-  factRows: number,
-  columns: number,
+  notes: readonly Line[],
+  limitOf: (note: Line) => number,
+  rowsOf: (note: Line) => readonly Line[],
 ): readonly Line[] {
   const shown: Line[] = [];
   for (const [index, note] of notes.entries()) {
-    const left = rows - shown.length;
-    const following = notes.length - index - 1;
-    if (left === 0) break;
-    if (left === 1 && following > 0 && index > 0)
-      return [...shown, { text: `${following + 1} more in the details`, sign: 'warning' }];
-    const reserved = isWarning(note) ? following + factRows : Math.min(1, following);
-    shown.push(...cutNote(note, Math.max(1, left - reserved), columns));
+    const rest = notes.slice(index);
+    const leftFor = (one: Line) => limitOf(one) - shown.length;
+    const all = rest.flatMap(rowsOf);
+    if (all.length <= Math.max(1, Math.min(...rest.map(leftFor)))) return [...shown, ...all];
+    // A part of a sentence could say something else.
+    const start = startsOf(note).find((one) => rowsOf(one).length < leftFor(note));
+    if (start) shown.push(...rowsOf(start));
+    if (start?.text !== note.text) return [...shown, countRow(rest.length - (start ? 1 : 0))];
   }
   return shown;
 }
 
-/** Cuts between words: a part of a word or a number would say something else. */
-function cutNote(note: readonly Line[], rows: number, columns: number): readonly Line[] {
-  const last = note[rows - 1];
-  if (!last || note.length === rows) return note;
-  const isFull = `${last.text} …`.length > columns - signWidth;
-  const text = `${isFull ? last.text.replace(/ \S+$/, '') : last.text} …`;
-  return [...note.slice(0, rows - 1), { ...last, text }];
+/** The whole note, then the note with one sentence less each time. */
+function startsOf(note: Line): readonly Line[] {
+  const sentences = note.text.split(/(?<=\.) /);
+  return sentences.map((_, dropped) => ({
+    ...note,
+    text: sentences.slice(0, sentences.length - dropped).join(' '),
+  }));
+}
+
+function countRow(hidden: number): Line {
+  const what = hidden === 0 ? 'the rest' : counted(hidden, 'more message');
+  return { text: `Press d for ${what}.`, sign: 'warning' };
 }
 
 function wrapText(text: string, columns: number, shell: Shell): string[] {

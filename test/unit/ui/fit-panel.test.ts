@@ -32,12 +32,24 @@ test('a panel never takes more rows than it gets', () => {
 test('ready pods make room for warnings, and a failing pod stays', () => {
   const { pods, notes } = fitPanel(panelWith(7, 4), 78, 8);
   expect(texts(pods)).toEqual(['xerv-0', 'xerv-6', '5 more, all ready']);
-  expect(notes.filter(({ sign }) => sign)).toHaveLength(4);
-  expect(notes.at(-1)?.text).toMatch(/ word …$/);
+  expect(notes).toHaveLength(5);
 });
 
 test('warnings that do not fit are counted', () => {
-  expect(fitPanel(panelWith(7, 9), 78, 8).notes.at(-1)?.text).toBe('5 more in the details');
+  const panel = panelWith(7, 9);
+  expect(texts(fitPanel(panel, 78, 8).notes).join(' ')).toBe(
+    [...texts(panel.notes.slice(0, 2)), 'Press d for 7 more messages.'].join(' '),
+  );
+});
+
+test('a warning that does not fit ends after a whole sentence', () => {
+  const text =
+    `The key is open. ${'Everyone can call the API of version 0.1.0. '.repeat(4)}`.trim();
+  const { notes } = fitPanel({ ...panelWith(3, 0), notes: [{ text, sign: 'warning' }] }, 78, 5);
+  expect(texts(notes)).toEqual([
+    'The key is open. Everyone can call the API of version 0.1.0.',
+    'Press d for the rest.',
+  ]);
 });
 
 test('a large screen shows every pod and every word', () => {
@@ -65,7 +77,14 @@ test('the cause of a failure stays whole, however many warnings follow', () => {
     },
   ];
   const { notes } = fitPanel({ ...panel, notes: [...causes, ...panel.notes] }, 78, 7);
-  expect(texts(notes).join(' ')).toBe([...texts(causes), '4 more in the details'].join(' '));
+  expect(texts(notes).join(' ')).toBe([...texts(causes), 'Press d for 4 more messages.'].join(' '));
+});
+
+test('the first warning comes before the last facts', () => {
+  const panel = panelWith(5, 3);
+  const facts = [...panel.facts, ...panel.facts];
+  const { notes } = fitPanel({ ...panel, facts }, 78, 6);
+  expect(texts(notes).join(' ')).toBe(`${panel.notes[0]?.text} Press d for 2 more messages.`);
 });
 
 test('a long address stands below the pods, even beside warnings', () => {

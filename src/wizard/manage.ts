@@ -35,6 +35,8 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
   let selected: string | undefined;
   let hasFailed = false;
   let news: readonly Line[] = [];
+  /** Says that the last entry found nothing to change. */
+  let answer: readonly Line[] | undefined;
   let finished: Ending | undefined;
   /** What the home showed last, unless a change has run since. */
   let earlier: ReleaseOverview | undefined;
@@ -48,7 +50,8 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
     finished = undefined;
     if (hasFailed) selected = wayOut(first) ?? selected;
     hasFailed = false;
-    const { reply, shown } = await showHome(state, first, first === earlier, selected, news);
+    const notes = answer ?? news;
+    const { reply, shown } = await showHome(state, first, first === earlier, selected, notes);
     if (reply.kind === 'back') break;
     // The user may have been faster than the refresh, and no entry should start from an old state.
     const overview = shown === earlier ? await look() : shown;
@@ -58,12 +61,13 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
     cluster = { ...cluster, history: overview.history, unrecorded: overview.unrecorded };
     if (reply.kind === 'action') {
       const status = { ...overview.status, notices: noticesOf(overview) };
-      if (reply.id === details.id) await showStatus(state, status, news);
+      if (reply.id === details.id) await showStatus(state, status, notes);
       if (reply.id === discard.id) draft = base = withoutChanges(base);
       continue;
     }
     const entry = entries.find(({ label }) => label === selected);
     if (!entry) continue;
+    answer = undefined;
     const changes = ended.length;
     const result = await runEntry(
       entry,
@@ -77,7 +81,11 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
       news = last.outcome === 'done' ? newsOf(last) : [];
     }
     if (!result) continue;
-    if ('exitCode' in result) {
+    if ('exitCode' in result && result.upToDate) {
+      const known = noticesOf(overview);
+      answer = result.upToDate.filter(({ text }) => !known.includes(text));
+      if (entry.keepsDraft) draft = base = withoutChanges(base);
+    } else if ('exitCode' in result) {
       if (!last || last.outcome === 'cancelled' || context.signal.aborted) return result;
       finished = result;
       if (last.outcome === 'done') draft = base = withoutChanges(base);

@@ -3,6 +3,7 @@ import { DeployError, type Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
+import type { Line } from '../plain/line.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -20,7 +21,7 @@ import { planInput } from './plan-input.ts';
 import { recover } from './recover.ts';
 import { savePlannedValues } from './save-values.ts';
 import { changeSetting } from './settings.ts';
-import type { Ending, WizardState } from './state.ts';
+import { type Ending, left, type WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
@@ -52,12 +53,7 @@ export async function reviewPlan(start: WizardState): Promise<Ending | WizardSta
     // After a failure, the same values are worth another try: the plan watches the pods again.
     const isRetry = state.ended.at(-1)?.event.outcome === 'failed';
     const isIdle = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
-    if (choices.intent === 'change' && isIdle) {
-      const next = await offerChange(state, plan);
-      if (!next) return state;
-      state = next;
-      continue;
-    }
+    if (choices.intent === 'change' && isIdle) return { ...left, upToDate: describeIdle(plan) };
     // Saving ends with exit code 0, which must not hide a failed change.
     const reply = await showPlan(state, plan, failed, isRetry ? [] : [save]);
     if (reply.kind === 'back') return state;
@@ -156,21 +152,13 @@ async function showProblems(
   return state;
 }
 
-async function offerChange(
-  state: WizardState,
-  { notices, outdated }: DraftPlan,
-): Promise<WizardState | undefined> {
-  const reply = await state.ui.choose({
-    title: outdated ? 'The pods need a restart' : 'Already up to date',
-    lines: [
-      { text: 'The release already has these settings.', sign: 'done' },
-      ...notices.map((text) => ({ text, sign: 'warning' as const })),
-    ],
-    options: [
-      { value: 'edit', label: 'Change a setting' },
-      { value: 'back', label: 'Back' },
-    ],
-  });
-  if (reply.kind !== 'chosen' || reply.value === 'back') return undefined;
-  return changeSetting(state);
+function describeIdle({ notices, outdated }: DraftPlan): readonly Line[] {
+  return [
+    {
+      text: `${outdated ? '' : 'Already up to date. '}The release has these settings.`,
+      sign: 'done',
+      tone: 'strong',
+    },
+    ...notices.map((text): Line => ({ text, sign: 'warning' })),
+  ];
 }

@@ -5,6 +5,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { Cluster } from '../facts/reads.ts';
+import type { Line } from '../plain/line.ts';
 import type { Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
 import { addAnswers } from '../questions/image.ts';
@@ -89,6 +90,8 @@ export interface WizardState {
 export interface Ending {
   readonly exitCode: ExitCode;
   readonly lines: readonly string[];
+  /** Set if the release already is as the user wants it. The home screen says so in these lines. */
+  readonly upToDate?: readonly Line[];
 }
 
 export const left: Ending = { exitCode: exitCodes.cancelled, lines: ['Nothing was changed.'] };

@@ -87,8 +87,7 @@ describeCluster('the wizard on an installed release', (cluster) => {
     const wizard = runWizard(place);
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, 'enter');
-    await wizard.on(/Already up to date/, 'escape');
-    await wizard.on(/Which version\?/, 'escape');
+    await wizard.on(/Already up to date[\s\S]*❯ Upgrade/);
     await wizard.quit();
     expect(await wizard.exit).toMatchObject({ code: 130 });
     expect(wizard.screen()).toContain('Nothing was changed.');

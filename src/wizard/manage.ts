@@ -9,7 +9,7 @@ import {
   readOverview,
   watchOverview,
 } from './home/overview.ts';
-import { describeRelease, healthSigns, noticesOf, panelOf } from './home/panel.ts';
+import { describeRelease, hasMovedOn, healthSigns, noticesOf, panelOf } from './home/panel.ts';
 import { showStatus } from './inspect.ts';
 import { recover } from './recover.ts';
 import { isAnyChosen } from './resume.ts';
@@ -55,13 +55,17 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
     if (reply.kind === 'back') break;
     // The user may have been faster than the refresh, and no entry should start from an old state.
     const overview = shown === earlier ? await look() : shown;
+    if (hasMovedOn(first.status, overview.status)) {
+      news = [];
+      answer = undefined;
+    }
     // Numbered lines cannot refresh themselves.
     earlier = context.terminal.draws ? overview : undefined;
     selected = reply.value;
     cluster = { ...cluster, history: overview.history, unrecorded: overview.unrecorded };
     if (reply.kind === 'action') {
       const status = { ...overview.status, notices: noticesOf(overview) };
-      if (reply.id === details.id) await showStatus(state, status, notes);
+      if (reply.id === details.id) await showStatus(state, status, answer ?? news);
       if (reply.id === discard.id) draft = base = withoutChanges(base);
       continue;
     }
@@ -120,7 +124,8 @@ async function showHome(
   const { ui, context, choices, secrets } = state;
   const hasDraft = isAnyChosen(choices) || choices.resetValues || Object.keys(secrets).length > 0;
   let overview = first;
-  const screenOf = (notes = news): ChoiceScreen => ({
+  const currentNews = () => (hasMovedOn(first.status, overview.status) ? [] : news);
+  const screenOf = (notes = currentNews()): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
     panel: panelOf(overview, notes),

@@ -43,6 +43,12 @@ export function describeRelease(status: ReleaseStatus): string {
   return `${target.release} ${verb} XERV ${version}${where}, ${revision}`;
 }
 
+/** Whether a message about the earlier state, such as that XERV runs, may no longer be true. */
+export function hasMovedOn(earlier: ReleaseStatus, now: ReleaseStatus): boolean {
+  if (earlier.release?.revision !== now.release?.revision) return true;
+  return now.health !== earlier.health && (now.health === 'failing' || now.health === 'absent');
+}
+
 /** @param news how the user's last change ended */
 export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
   const { status, addresses } = overview;
@@ -62,9 +68,10 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     { label: 'Pipeline', text: describePipelines(overview) },
     { label: 'Volumes', text: describeVolumes(status.claims) },
   ];
+  const isFound = status.health !== 'unknown' && status.health !== 'absent';
   return {
-    pods: podRows(status.pods),
-    facts: status.health === 'unknown' || status.health === 'absent' ? [] : facts,
+    pods: isFound || status.pods.length > 0 ? podRows(status.pods) : [],
+    facts: isFound ? facts : [],
     notes: notes.length > 0 ? notes : [{ text: 'Nothing needs attention.', tone: 'faint' }],
   };
 }

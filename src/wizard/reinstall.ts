@@ -18,7 +18,12 @@ import type { Stop } from './walk.ts';
 export const reinstallStops: readonly Stop[] = [
   ...serverNames.map(urlStop),
   {
-    isAsked: async (state) => lacksPipeline(state) && (await findSavedPipelines(state)).length > 0,
+    isAsked: async (state) => {
+      if (!lacksPipeline(state)) return false;
+      // Without an answer, the deleted Secret in the values would block the review.
+      if (state.isReinstall && pipelineSecretOf(state) !== '') return true;
+      return (await findSavedPipelines(state)).length > 0;
+    },
     ask: askPipeline,
   },
 ];
@@ -42,16 +47,20 @@ function urlStop(server: ServerName): Stop {
   };
 }
 
+/** The Secret that the values name, whatever the user has answered here. */
+const pipelineSecretOf = (state: WizardState): string =>
+  currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
+
 function lacksPipeline(state: WizardState): boolean {
   if (state.choices.pipeline !== undefined) return state.hasSavedPipeline === true;
   if (!state.isReinstall && state.choices.files.length === 0) return false;
-  const secret = currentValues(state).values.pipeline.existingSecret;
+  const secret = pipelineSecretOf(state);
   return secret === '' || (isPipelineSecret(secret) && isMissing(state, secret));
 }
 
 /** An uninstall writes no copy of the user's own file, so the deleted Secret's name leads to it. */
 async function findSavedPipelines(state: WizardState): Promise<readonly Pipeline[]> {
-  const secret = currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
+  const secret = pipelineSecretOf(state);
   const fits = (pipeline: Pipeline) => isSecretFor(secret, state.choices.release, pipeline);
   const copies = await findCopies(state);
   if (copies.some(fits)) return copies;
@@ -84,7 +93,10 @@ async function askPipeline(state: WizardState): Promise<WizardState | undefined>
   const saved = await findSavedPipelines(state);
   const { pipeline: current } = state.choices;
   const reply = await state.ui.choose({
-    title: 'Load the saved pipeline?',
+    title:
+      saved.length > 0
+        ? 'Load the saved pipeline?'
+        : 'The pipeline’s file is not in this folder. Go on without it?',
     options: [
       ...saved.map(({ name, file }) => ({ value: file, label: name, hint: `from ${file}` })),
       { value: none, label: 'No pipeline', hint: 'You can add one later.' },

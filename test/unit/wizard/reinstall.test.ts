@@ -64,6 +64,15 @@ test('it offers the user’s own file, of which the uninstall wrote no copy', as
   expect(end?.choices.pipeline).toBe('./flow.yaml');
 });
 
+test('it can go on without a pipeline whose file is gone', async () => {
+  const { ui } = followScript([[/not in this folder/, '']]);
+  const state = await stateWith(ui, { secretNames: { opaque: [], tls: [], registry: [] } });
+  const files = { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } };
+  const start = { ...withChoices(state, { files: ['kept.yaml'] }), files, isReinstall: true };
+  const end = await walk(start, reinstallStops, async (end) => ({ end }));
+  expect(end && currentValues(end).values.pipeline.existingSecret).toBe('');
+});
+
 test('it asks nothing while the Secrets exist', async () => {
   expect((await reinstall([...secrets])).seen).toEqual([]);
 });

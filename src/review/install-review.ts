@@ -13,15 +13,29 @@ import {
 /** The choices fit on the first page, below a count of the warnings. The details have what is cut. */
 export function installScreen(plan: Plan): readonly Line[] {
   const warnings = warningLines(plan, maxOnScreen);
+  const { choices, preview } = plan;
+  // The choices name the volumes, which is enough if all of them are new.
+  const isAllNew = choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
   return [
     ...effectLines(plan),
     ...countLines(plan),
-    ...choiceLines(plan, maxOnScreen),
+    ...foldUnused(choiceLines(plan, maxOnScreen)),
     blank,
     ...warnings,
     ...(warnings.length > 0 ? [blank] : []),
-    ...creationLines(plan, maxOnScreen),
+    ...creationLines(isAllNew ? { ...plan, preview: { ...preview, data: [] } } : plan, maxOnScreen),
   ];
+}
+
+/** The topics that are off share the row of the first one. */
+function foldUnused(rows: readonly Line[]): readonly Line[] {
+  const unused = rows.filter(({ text }) => /^none(?::|$)/.test(text));
+  if (unused.length < 2) return rows;
+  const text = unused.map(({ label = '' }) => label.toLowerCase()).join(', ');
+  return rows.flatMap((row) => {
+    if (row === unused[0]) return [{ label: 'Not used', text }];
+    return unused.includes(row) ? [] : [row];
+  });
 }
 
 function countLines(plan: Plan): readonly Line[] {

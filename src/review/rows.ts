@@ -17,13 +17,12 @@ const verbs: readonly (readonly [ObjectAction, string])[] = [
 ];
 
 /** What a plan does to objects. */
-export function objectLines({ preview, createNamespace }: Plan, max?: number): readonly Line[] {
+export function objectLines({ preview }: Plan, max?: number): readonly Line[] {
   return verbs.flatMap(([action, label]) => {
     const own = preview.objects.filter((one) => one.action === action).map(({ object }) => object);
     const isInstall = action === 'created' && preview.action === 'install';
     const names = isInstall ? countKinds(own) : cut(own, max);
-    const all = action === 'created' && createNamespace ? ['the namespace'] : [];
-    return own.length === 0 ? [] : [{ label, text: [...all, ...names].join(', ') }];
+    return own.length === 0 ? [] : [{ label, text: names.join(', ') }];
   });
 }
 

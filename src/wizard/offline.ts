@@ -42,7 +42,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
   const reply = await ui.review({
     title: 'Write the values file?',
     lines: [
-      ...reviewRows(values),
+      ...reviewRows(values, { replicas: undefined }),
       ...all.flatMap(({ pipeline }) =>
         pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
       ),

@@ -5,7 +5,7 @@ import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
-import { settingsOf } from './settings.ts';
+import { settingsOf, workloadOf } from './settings.ts';
 
 /** The choices of a first install, topic by topic; empty for another chart. */
 export async function describeInstall(
@@ -20,6 +20,7 @@ export async function describeInstall(
   const text = usesDefault && (await describeDefaultClass(cluster));
   return reviewRows(values, {
     ...texts,
+    replicas: workloadOf(objects).replicas?.toString(),
     ...(text && { 'storage-class': text, 'persistence-class': text }),
   });
 }

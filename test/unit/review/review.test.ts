@@ -48,6 +48,22 @@ test('the wizard’s review shows failures, then the choices, then the warnings,
   expect(reviewScreen(plan, { hasKey: true }).map(({ text }) => text)).not.toContain('Do it.');
 });
 
+test('the wizard’s review folds the topics that are off, and names new volumes once', () => {
+  const choices = [
+    { label: 'Volumes', text: '1Gi each' },
+    { label: 'Mesh', text: 'none' },
+    { label: 'Autoscaling', text: 'none: Raft has fixed members' },
+  ];
+  const rowsWith = (fate: string) => {
+    const preview = { ...plan.preview, data: [{ claim: 'data-0', size: '1Gi', fate }] };
+    const shown = reviewScreen({ ...plan, choices, preview } as unknown as Plan);
+    return shown.map(({ label, text }) => `${label}: ${text}`).join('\n');
+  };
+  expect(rowsWith('created')).toContain('Volumes: 1Gi each\nNot used: mesh, autoscaling\nValues');
+  expect(rowsWith('created')).not.toContain('Data');
+  expect(rowsWith('used')).toContain('Data: 1 volume of 1Gi: already there');
+});
+
 test('the wizard’s review gives advice without the commands that its keys and options replace', () => {
   const notices = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
   const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);

@@ -40,6 +40,15 @@ export async function addOnsToShow(
   return missing.every(isPostponed) ? [] : missing;
 }
 
+/** What the check found, unless the title says the same, and how to install the add-on. */
+function addOnLines({ name, reason, text, command }: AddOn): readonly Line[] {
+  const isInTitle = reason.toLowerCase() === `${name} is not installed.`.toLowerCase();
+  const advice: Line[] = isInTitle
+    ? [{ text, sign: 'warning' }]
+    : [{ text: reason, sign: 'warning' }, { text }];
+  return command ? [...advice, { text: command, tone: 'strong' }] : advice;
+}
+
 /**
  * Shows how to install what the answers need, until it is there or the user continues without it.
  * @returns false if the user goes back
@@ -53,11 +62,7 @@ export async function awaitAddOns(
     if (missing.length === 0) return true;
     const reply = await state.ui.choose({
       title: `${isFirst ? 'Not installed' : 'Still not installed'}: ${namesOf(missing)}`,
-      lines: missing.flatMap(({ reason, text, command }): Line[] => [
-        { text: reason, sign: 'warning' },
-        { text },
-        ...(command ? [{ text: command, tone: 'strong' } as const] : []),
-      ]),
+      lines: missing.flatMap(addOnLines),
       options: [
         {
           value: 'check',

@@ -1,8 +1,20 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { awaitAddOns } from '../../../src/wizard/add-ons.ts';
 import { withAnswers } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';
+
+test('the screen of a missing add-on says only once that it is missing', async () => {
+  const { ui } = followScript([[/Not installed/, 'back']]);
+  const choose = vi.spyOn(ui, 'choose');
+  await awaitAddOns(await stateWith(ui, { apis: [] } as object), {
+    backend: 'redis',
+    autoscaling: 'keda',
+  });
+  const texts = choose.mock.lastCall?.[0].lines?.map(({ text }) => text);
+  expect(texts).toContain('Install KEDA.');
+  expect(texts).not.toContain('KEDA is not installed.');
+});
 
 test('after "Install it later", only the same question stops for that add-on again', async () => {
   const later = [/Not installed: the Prometheus Operator/, 'Install it later'] as const;

@@ -1,7 +1,9 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
+import { serverOf } from '../base/servers.ts';
 import { readFiles } from './ask-file.ts';
 import type { Choices } from './choices.ts';
+import { lacksAddress } from './path.ts';
 import { readSavedPipeline } from './pipeline.ts';
 import { forgetSession, readSession } from './saved-session.ts';
 import { currentValues, type WizardState } from './state.ts';
@@ -81,14 +83,17 @@ export async function offerSession(state: WizardState): Promise<WizardState | un
     isResumed: true,
     isCustom: isCustom(kept),
   };
+  const chosen = currentValues(resumed);
+  const server = serverOf(chosen.values.dispatch.backend);
   const reply = await ui.choose({
     title: 'Resume your last session?',
     backLabel: 'quit',
     lines: [
-      ...summarise(currentValues(resumed)).map(({ label, answer }) => ({ label, text: answer })),
+      ...summarise(chosen).map(({ label, answer }) => ({ label, text: answer })),
       ...(kept.pipeline ? [{ label: 'Pipeline', text: kept.pipeline }] : []),
-      { text: '' },
-      { text: 'Passwords were not saved.' },
+      ...(server && lacksAddress(server, chosen)
+        ? [{ text: '' }, { text: 'Passwords were not saved.' }]
+        : []),
     ],
     options: [
       { value: 'resume', label: 'Resume' },

@@ -20,9 +20,9 @@ const replicas = find('replicas');
 const off: Readonly<Partial<Record<Section, string>>> = {
   storage: 'none',
   mesh: 'none',
-  scaling: 'a fixed number of replicas',
-  observability: 'off',
-  network: 'reached from inside the cluster only',
+  scaling: 'none',
+  observability: 'none',
+  network: 'inside the cluster',
 };
 
 const markIf = (differs: boolean) => (differs ? 'changed' : undefined);

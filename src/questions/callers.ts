@@ -4,8 +4,8 @@ import { defaultApiKeyKey } from '../values/api-key.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { isExposed } from './network.ts';
 import { plainOption, secretEntries, soundsLikeUrl } from './options.ts';
-import { parseSecretReference, splitList } from './parse.ts';
-import { accept, type Question, reject } from './question.ts';
+import { parseSecretReference, rejectItem, splitList } from './parse.ts';
+import { accept, type Question } from './question.ts';
 
 /** Who may call the API. */
 export const callerQuestions: readonly Question[] = [
@@ -63,10 +63,7 @@ export const callerQuestions: readonly Question[] = [
       const ranges = splitList(answer).map(toRange);
       return ranges.every((range) => range !== undefined)
         ? accept({ service: { loadBalancerSourceRanges: ranges } })
-        : reject(
-            'One of the items is not an IP address or a range',
-            'For example: 203.0.113.0/24,198.51.100.7',
-          );
+        : rejectItem(ranges, 'an IP address or a range', '203.0.113.0/24,198.51.100.7');
     },
   }),
 ];

@@ -55,9 +55,13 @@ export function parseList(
 ): Answer {
   const items = splitList(answer);
   const wrong = items.find((one) => !item.test(one));
-  return wrong === undefined
-    ? values(items)
-    : reject(`One of the items is not ${what}`, `For example: ${example}`);
+  return wrong === undefined ? values(items) : rejectItem(items, what, example);
+}
+
+/** Refuses a list with a wrong item. It does not quote the item, which may be a misplaced password. */
+export function rejectItem(items: readonly unknown[], what: string, example: string): Answer {
+  const subject = items.length > 1 ? 'One of the items' : 'That';
+  return reject(`${subject} is not ${what}`, `For example: ${example}`);
 }
 
 /** A DNS name; may start with `*.`. */

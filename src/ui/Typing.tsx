@@ -44,7 +44,7 @@ export function Typing({ screen, onReply }: TypingProps) {
         }}
         onSubmit={submit}
       />
-      {placeholder && (
+      {placeholder && !problem?.next?.includes(placeholder) && (
         <Text dimColor>
           {'  '}e.g. {placeholder}
         </Text>

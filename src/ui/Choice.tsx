@@ -66,32 +66,34 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
   }, [first]);
 
   const type = (next: string) => {
+    const from = optionsFor(newestScreen(), newestText())[newest()];
     setText(next);
-    setIndex(isFiltered ? 0 : rowFor(newestScreen(), next));
+    setIndex(rowFor(newestScreen(), next, from));
   };
   useKeys((input, key) => {
     const now = newest();
     const typed = newestText();
-    const isTyping = isFiltered || typed !== '';
     const shown = optionsFor(newestScreen(), typed);
     const value = shown[now]?.value;
     // Fixes belong to the option that is drawn, which the cursor may have left.
     const offered = now === index ? actions : screen.actions;
-    const action = offered?.find((one) => one.key === input && key.ctrl === isTyping);
+    const action = offered?.find((one) => one.key === input && key.ctrl === takesText);
     if (key.escape) return typed === '' ? onReply({ kind: 'back' }) : type('');
+    const isEntered = shown[now]?.isField && typed !== '';
     if (value !== undefined) {
       const ticks = newestTicked();
       const answer = ticks?.join() ?? value;
       if (ticks && input === ' ') return setTicked(toggle(ticks, value));
-      const isEntered = shown[now]?.isField && typed.trim() !== '';
       const chosen = { kind: 'chosen', value: answer, ...(isEntered && { typed }) } as const;
       if (key.return) return onReply(chosen);
       if (key.tab && !key.shift && offersReview) return onReply({ ...chosen, skipsToReview: true });
       if (action) return onReply({ kind: 'action', id: action.id, value: answer });
       const next = moveTo(takesText ? '' : input, key, now, shown.length);
+      // Another row would show the password unmasked.
+      if (next !== undefined && shown[now]?.isSecret) setText('');
       if (next !== undefined) return setIndex(next);
     }
-    if (takesText && input !== '?') {
+    if (takesText && (input !== '?' || isEntered)) {
       const next = typeInto(fieldWith(typed), input, key).text.trimStart();
       if (next !== typed) type(next);
     }
@@ -103,7 +105,10 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
   // The frame keeps a column free on each side.
   const room =
     useWindowSize().columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
-  const rows = options.map((option) => ({ label: option.label, hint: hintOf(option, text) }));
+  const isOnField = options[index]?.isField === true;
+  const field = isOnField ? options[index] : options.find(({ isField }) => isField);
+  const typedIn = (option: Option) => (option === field ? text : '');
+  const rows = options.map((one) => ({ label: one.label, hint: hintOf(one, typedIn(one)) }));
   const widths = labelColumns(rows, width, room);
   const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
@@ -131,12 +136,14 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
       backLabel={screen.backLabel ?? 'back'}
       said={[...options, ...notes].map((one) => Object.values(one).join(' ')).join('\n')}
       follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
-      isTyping={isFiltered || text !== ''}
-      hasHelp
+      isTyping={takesText}
+      hasHelp={!isOnField || text === ''}
       bottom={
         isFiltered && (
           <Text dimColor={text === ''}>
-            {text === '' ? 'Type to filter.' : `Filter: ${showTyped(text, false)}`}
+            {text === ''
+              ? 'Type to filter.'
+              : `Filter: ${showTyped(text, field?.isSecret === true)}`}
           </Text>
         )
       }
@@ -155,7 +162,7 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
             isHighlighted={place === index}
             width={widths[place]}
             room={room}
-            typed={text}
+            typed={typedIn(option)}
             isTicked={ticked?.includes(option.value)}
           />
         </Box>
@@ -168,13 +175,24 @@ function optionsFor(screen: ChoiceScreen, typed: string): readonly Option[] {
   return hasFilter(screen) ? filterOptions(screen.options, typed) : screen.options;
 }
 
-/** Typing leads to the option of that name, or else to the field. Without a text, the list is as it began. */
-function rowFor({ options, selected }: ChoiceScreen, typed: string): number {
+/**
+ * Typing leads to the option of that name, or else to a field. Without a text, the list is as it began.
+ * @param from the option under the cursor; a password never leaves its field
+ */
+function rowFor(screen: ChoiceScreen, typed: string, from: Option | undefined): number {
+  const options = optionsFor(screen, typed);
+  if (from?.isSecret) return options.indexOf(from);
+  if (hasFilter(screen))
+    return Math.max(
+      0,
+      options.findIndex(({ stays }) => !stays),
+    );
   const named = options.findIndex(({ label, value }) =>
-    typed === '' ? value === selected : label === typed,
+    typed === '' ? value === screen.selected : label === typed,
   );
   if (named !== -1) return named;
-  return typed === '' ? 0 : options.findIndex(({ isField }) => isField);
+  if (typed === '') return 0;
+  return from?.isField ? options.indexOf(from) : options.findIndex(({ isField }) => isField);
 }
 
 /** The answers that the highlighted option fills in. */

@@ -17,8 +17,11 @@ interface OptionRowProps {
 }
 
 /** The text that follows an option's label. */
-export function hintOf({ hint, note, blocked, isField }: Option, typed: string): string {
-  if (isField && typed !== '') return showTyped(typed, false);
+export function hintOf(
+  { hint, note, blocked, isField, isSecret = false }: Option,
+  typed: string,
+): string {
+  if (isField && typed !== '') return showTyped(typed, isSecret);
   return [note && `(${note})`, blocked ?? hint].filter(Boolean).join(' ');
 }
 

@@ -6,6 +6,7 @@ import { askText, withText } from './ask-text.ts';
 import { checkAgain, checkAgainKey, refreshFacts } from './connect.ts';
 import { decisionOn, find, lacksAddress } from './path.ts';
 import { currentValues, type WizardState, withAnswers, withoutAnswers } from './state.ts';
+import { takeOrAsk } from './ui.ts';
 
 /** Each way has a question, such as `redis-url`. */
 const sources = ['bundled', 'secret', 'url'] as const;
@@ -33,20 +34,31 @@ export async function askServer(
       title,
       options: [
         ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
-        ...[
-          { value: 'bundled', label: 'Run one for me', hint: 'for evaluation: one pod, no volume' },
-          { value: 'host', label: 'Type its host…', hint: 'then its password, if it has one' },
-          {
-            value: 'url',
-            label: 'Type its URL…',
-            hint: hintOf('url', 'a password goes into a Secret'),
-          },
-          {
-            value: 'secret',
-            label: 'Use a Secret…',
-            hint: hintOf('secret', 'one that holds the URL'),
-          },
-        ].map((option) => ({ ...option, stays: true })),
+        {
+          value: 'bundled',
+          label: 'Run one for me',
+          hint: 'for evaluation: one pod, no volume',
+          stays: true,
+        },
+        {
+          value: 'host',
+          label: 'Type its host…',
+          hint: 'then its password, if it has one',
+          isField: true,
+        },
+        {
+          value: 'url',
+          label: 'Type its URL…',
+          hint: hintOf('url', 'a password goes into a Secret'),
+          isField: true,
+          isSecret: true,
+        },
+        {
+          value: 'secret',
+          label: 'Use a Secret…',
+          hint: hintOf('secret', 'one that holds the URL'),
+          isField: true,
+        },
       ],
       selected,
       actions: cluster ? [checkAgainKey] : [],
@@ -57,8 +69,11 @@ export async function askServer(
       await checkAgain(state);
       continue;
     }
-    if (reply.skipsToReview && selected === current) return state;
-    const answered = await askSource(state, server, selected);
+    const { typed } = reply;
+    if (reply.skipsToReview && selected === current && typed === undefined) return state;
+    // Typing on the list leads to the host's field, also for a whole URL.
+    if (typed?.includes('://')) selected = 'url';
+    const answered = await askSource(state, server, selected, typed);
     if (answered) return answered;
   }
 }
@@ -68,6 +83,7 @@ async function askSource(
   state: WizardState,
   server: ServerName,
   source: string,
+  typed: string | undefined,
 ): Promise<WizardState | undefined> {
   const bundled = `${server}-bundled`;
   const others = sources.filter((one) => one !== source).map((one) => `${server}-${one}`);
@@ -78,26 +94,33 @@ async function askSource(
     ? withAnswers(cleared, { [bundled]: 'false' })
     : cleared;
   switch (source) {
-    case 'secret':
-      return askOption(own, decisionOn(find(`${server}-secret`)));
+    case 'secret': {
+      const question = find(`${server}-secret`);
+      return typed ? askText(own, question, { typed }) : askOption(own, decisionOn(question));
+    }
     case 'url':
       return askText(own, find(`${server}-url`), {
         value: lacksAddress(server, before) ? '' : undefined,
+        typed,
       });
     case 'host':
-      return askHost(own, server);
+      return askHost(own, server, typed);
     default:
       return askPassword(own, server, source);
   }
 }
 
 /** In a URL, any part may turn out to be a password. A field for the host alone can show every letter. */
-async function askHost(state: WizardState, server: ServerName): Promise<WizardState | undefined> {
+async function askHost(
+  state: WizardState,
+  server: ServerName,
+  typed: string | undefined,
+): Promise<WizardState | undefined> {
   const isHost = (text: string) =>
     /^[^\s@/?#]+$/.test(text) && find(`${server}-url`).write(`${server}://${text}`).ok;
   let host = '';
   for (;;) {
-    const reply = await state.ui.type({
+    const reply = await takeOrAsk(state.ui, host === '' ? typed : undefined, {
       title: `What is the host of ${servers[server].product}?`,
       value: host,
       placeholder: `${server}.data.svc:${defaultPort(server)}`,

@@ -8,7 +8,7 @@ import { correctName, explainBadName } from '../values/target-names.ts';
 import { connect, problemsOf } from './connect.ts';
 import { folderOptions, type ReleaseOption } from './folder-options.ts';
 import { liveOf, targetOf, type WizardState, withChoices } from './state.ts';
-import type { Option } from './ui.ts';
+import { type Option, takeOrAsk } from './ui.ts';
 
 /**
  * Asks which release the user means, if the chosen values files belong to another one.
@@ -106,7 +106,10 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
   for (;;) {
     const reply = await ui.choose({
       title: 'Which release?',
-      options: [...options, { value: newRelease, label: 'A new release…', stays: true }],
+      options: [
+        ...options,
+        { value: newRelease, label: 'A new release…', hint: 'type its name', isField: true },
+      ],
       footer: found.notices.map((text) => ({ text, sign: 'warning' })),
       selected,
     });
@@ -115,7 +118,7 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
     const [namespace = '', release = ''] = selected.split('/');
     const chosen =
       selected === newRelease
-        ? await askNewTarget(state, found)
+        ? await askNewTarget(state, found, reply.typed)
         : withChoices(state, { namespace, release });
     const connected = chosen && (await connect(withoutChoices(chosen), 'back'));
     if (connected) return connected;
@@ -157,6 +160,7 @@ export function withoutChoices(state: WizardState): WizardState {
 async function askNewTarget(
   start: WizardState,
   { releases }: FoundReleases,
+  typedName: string | undefined,
 ): Promise<WizardState | undefined> {
   let state = start;
   for (;;) {
@@ -167,6 +171,7 @@ async function askNewTarget(
       placed,
       'release',
       taken.map(({ name }) => name),
+      typedName,
     );
     if (named) return named;
     state = placed;
@@ -178,8 +183,9 @@ export async function askName(
   state: WizardState,
   what: 'namespace' | 'release',
   taken: readonly string[] = [],
+  typed?: string,
 ): Promise<WizardState | undefined> {
-  const reply = await state.ui.type({
+  const reply = await takeOrAsk(state.ui, typed, {
     title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
     value: state.choices[what],
     check: (text) => {

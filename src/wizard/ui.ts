@@ -24,6 +24,8 @@ export interface Option {
   readonly stays?: boolean;
   /** It leads to a text field, and takes what the user types on the list. */
   readonly isField?: boolean;
+  /** Its field may hold a password, which the list masks. */
+  readonly isSecret?: boolean;
 }
 
 /** A longer list does not fit on most screens. */
@@ -112,7 +114,7 @@ export interface ChoiceScreen extends Screen {
   readonly options: readonly Option[];
   /** The options are things that users know by name, such as Secrets or files. */
   readonly listsNames?: boolean;
-  /** The labels are numbers, and the option that stays takes any other. Lines ask for the number itself. */
+  /** The labels are numbers, and the field takes any other. Lines ask for the number itself. */
   readonly listsNumbers?: boolean;
   /** What Esc does, if it does not go back. */
   readonly backLabel?: string;

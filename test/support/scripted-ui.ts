@@ -1,6 +1,9 @@
 import type { ChoiceScreen, Reply, Ui } from '../../src/wizard/ui.ts';
 
-/** What the user does on a screen: `back`, or the label of an option, or a text, or the values to tick. */
+/**
+ * What the user does on a screen: `back`, or the label of an option, or a text, or the values to tick.
+ * On a list, `type TEXT` fills the first field.
+ */
 type Step = readonly [title: RegExp, action: string];
 
 /** What a screen showed when its turn came. */
@@ -43,8 +46,10 @@ export function followScript(steps: readonly Step[]) {
       const current = [highlighted?.label, highlighted?.hint].filter(Boolean).join(' ');
       return act({ title, trail }, current, (label) => {
         const option = label === '' ? highlighted : options.find((one) => one.label === label);
-        if (!option) throw new Error(`${title} has no ${label}`);
-        return { kind: 'chosen', value: option.value };
+        if (option) return { kind: 'chosen', value: option.value };
+        const field = label.startsWith('type ') && options.find(({ isField }) => isField);
+        if (!field) throw new Error(`${title} has no ${label}`);
+        return { kind: 'chosen', value: field.value, typed: label.slice('type '.length) };
       });
     },
     type: async ({ title, trail, value = '', check }) =>

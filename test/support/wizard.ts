@@ -12,6 +12,7 @@ const keys: Readonly<Record<string, string>> = {
   escape: '\u001b',
   'page-down': '\u001b[6~',
   'ctrl-c': '\u0003',
+  'ctrl-r': '\u0012',
   'ctrl-u': '\u0015',
   'ctrl-e': '\u0005',
 };

@@ -30,8 +30,8 @@ describeCluster('the wizard on a cluster without add-ons', (shared) => {
     await wizard.on(/◆ Backend/, '3', 'enter');
     await wizard.on(/❯ Run one for me/);
     await addOns.apply(...served(place.namespace, 'cache', 6379));
-    await wizard.on(/r check again/, 'r');
-    await wizard.on(/cache\.\S+:6379 +found/, '1', 'enter');
+    await wizard.on(/\^r check again/, 'ctrl-r');
+    await wizard.on(/cache\.\S+:6379 +found/, 'up', 'enter');
     await wizard.on(/What is the password of cache/, 'enter');
     await wizard.on(/Redis at redis:\/\/cache[\s\S]*◆ Replicas/, '3', 'enter');
 

@@ -42,20 +42,37 @@ test('late output from a login program does not disturb the open question', asyn
 const sizes = ['1Gi', '4Gi'].map((label) => ({ value: label, label }));
 const edit = { id: 'edit', key: 'e', label: 'edit' };
 const field = { value: 'other', label: 'Other…', isField: true };
+const urlField = { value: 'url', label: 'URL…', isField: true, isSecret: true };
+const end = '\u001b[F';
 
 test.each([
   ['fills the field', [...sizes, field], '2Gi', { value: 'other', typed: '2Gi' }],
   ['takes j and k as text', [...sizes, field], 'jk1', { value: 'other', typed: 'jk1' }],
+  ['takes the letter of a key as text', [...sizes, field], 'eu', { value: 'other', typed: 'eu' }],
   ['finds the option of that name', [...sizes, field], '4Gi', { value: '4Gi' }],
   ['chooses by number without a field', sizes, '2', { value: '4Gi' }],
 ])('typing on a list %s', async (_, options, keys, expected) => {
   const { ui, stdin, untilDrawn } = openScreens();
-  const reply = ui.choose({ title: 'How much memory?', options });
+  const reply = ui.choose({ title: 'How much memory?', options, actions: [edit] });
   await untilDrawn('How much memory?');
 
   stdin.write(`${keys}\r`);
 
   expect(await reply).toEqual({ kind: 'chosen', ...expected });
+});
+
+test('a list masks a password in the field under the cursor, and drops it when the cursor leaves', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'Where?', options: [urlField, field], selected: 'url' });
+  await untilDrawn('Where?');
+
+  stdin.write('me:pw');
+  await untilDrawn('•••••');
+  stdin.write('?');
+  await untilDrawn('••••••');
+  stdin.write(`${end}\r`);
+
+  expect(await reply).toEqual({ kind: 'chosen', value: 'other' });
 });
 
 test('End scrolls to the end of a review', async () => {
@@ -64,7 +81,7 @@ test('End scrolls to the end of a review', async () => {
   void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, endsWithRisks: true });
   await untilDrawn('Scroll to the end');
 
-  stdin.write('\u001b[F');
+  stdin.write(end);
 
   await untilDrawn('row 29');
   await untilDrawn('y upgrade');

@@ -140,6 +140,19 @@ describe('the questions before the review', () => {
     expectNoSecret(seen.at(-1)?.answers.Backend, 'p@ss', 'word');
   });
 
+  it.each<[string, ...Steps]>([
+    ['cache:6380', [/password of cache:6380/, '']],
+    ['redis://cache:6380'],
+  ])('take %s, typed on the list of servers', async (typed, ...rest) => {
+    const seen = await answer(
+      [/How do you want to run XERV/, titleOf('redis')],
+      [/Where should XERV keep queued work/, ''],
+      [/Where is Redis/, `type ${typed}`],
+      ...rest,
+    );
+    expect(seen.at(-1)?.answers.Backend).toBe('Redis at redis://cache:6380');
+  });
+
   it('find the KEDA preset, on a backend that can scale', async () => {
     const seen = await answer(
       [/How do you want to run XERV/, 'More presets'],

@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { withoutColours } from '../../../src/base/printable.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
 
 function openScreens() {
@@ -13,7 +14,8 @@ function openScreens() {
   stdout.on('data', (chunk) => {
     drawn += chunk;
   });
-  const untilDrawn = (text: string) => vi.waitFor(() => expect(drawn).toContain(text), 20_000);
+  const untilDrawn = (text: string) =>
+    vi.waitFor(() => expect(withoutColours(drawn)).toContain(text), 20_000);
   const ui = openInkUi({
     stdin: stdin as unknown as NodeJS.ReadStream,
     stdout: stdout as unknown as NodeJS.WriteStream,
@@ -85,6 +87,30 @@ test('End scrolls to the end of a review', async () => {
 
   await untilDrawn('row 29');
   await untilDrawn('y upgrade');
+});
+
+test('keys move closer together where that saves a row', async () => {
+  const { ui, untilDrawn } = openScreens();
+  const lines = Array.from({ length: 30 }, (_, row) => ({ text: `row ${row}` }));
+  const actions = [
+    edit,
+    { id: 'check', key: 'r', label: 'check again' },
+    { id: 'save', key: 'w', label: 'save' },
+    { id: 'details', key: 'd', label: 'details' },
+  ];
+  void ui.review({ title: 'Install?', verb: 'install', lines, actions });
+
+  await untilDrawn('y install  e edit  r check again  w save  d details  ↓ more  esc back  ? help');
+});
+
+test('a name that does not fit beside its label stays whole below it', async () => {
+  const { ui, untilDrawn } = openScreens();
+  const image = `registry.example.com/${'x'.repeat(44)}:0.1.0`;
+  void ui.review({ title: 'Install?', verb: 'install', lines: [{ label: 'Image', text: image }] });
+  await untilDrawn(`Image\n   ${image}`);
+
+  void ui.choose({ title: 'Change?', options: [{ value: '', label: 'Which one?', hint: image }] });
+  await untilDrawn(`Which one?\n     ${image}`);
 });
 
 test('a review takes neither an early y nor Alt+Y as consent', async () => {

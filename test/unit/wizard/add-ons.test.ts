@@ -7,10 +7,8 @@ import { stateWith } from '../../support/wizard-state.ts';
 test('the screen of a missing add-on says only once that it is missing', async () => {
   const { ui } = followScript([[/Not installed/, 'back']]);
   const choose = vi.spyOn(ui, 'choose');
-  await awaitAddOns(await stateWith(ui, { apis: [] } as object), {
-    backend: 'redis',
-    autoscaling: 'keda',
-  });
+  const state = await stateWith(ui, { keda: { served: false, controllers: [] } });
+  await awaitAddOns(state, { backend: 'redis', autoscaling: 'keda' });
   const texts = choose.mock.lastCall?.[0].lines?.map(({ text }) => text);
   expect(texts).toContain('Install KEDA.');
   expect(texts).not.toContain('KEDA is not installed.');

@@ -1,12 +1,13 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DeployError, type Problem } from '../base/errors.ts';
+import type { Problem } from '../base/errors.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { defaultName } from '../plan/values-file/values-path.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import type { Tree } from '../values/tree.ts';
 import { parseValuesFile } from '../values/values-file.ts';
+import { problemsOf } from './connect.ts';
 import { type WizardState, withChoices } from './state.ts';
 import { takeOrAsk } from './ui.ts';
 
@@ -91,8 +92,9 @@ export async function readValues(options: ReadOptions, path: string): Promise<Tr
     if (parsed.ok) return parsed.document.toTree();
     return parsed.problems.map(({ message, next = '' }) => `${message} ${next}`.trim()).join('\n');
   } catch (error) {
-    if (error instanceof DeployError) return error.message;
-    throw error;
+    return problemsOf(error)
+      .map(({ message, why = '' }) => `${message} ${why}`.trim())
+      .join('\n');
   }
 }
 

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
+import { readValues } from '../../../src/wizard/ask-file.ts';
 import { installFlow } from '../../../src/wizard/install.ts';
 import { changeSetting } from '../../../src/wizard/settings.ts';
 import { richCluster } from '../../support/questions.ts';
@@ -151,6 +152,12 @@ describe('the questions before the review', () => {
       ...rest,
     );
     expect(seen.at(-1)?.answers.Backend).toBe('Redis at redis://cache:6380');
+  });
+
+  it('say why a values file cannot be read', async () => {
+    const { context } = await stateWith(followScript([]).ui);
+    const path = join(context.workingDirectory, 'missing.yaml');
+    expect(await readValues(context, path)).toBe(`Cannot read ${path}. It does not exist.`);
   });
 
   it('find the KEDA preset, on a backend that can scale', async () => {

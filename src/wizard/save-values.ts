@@ -12,6 +12,7 @@ import { namedPath } from '../plan/values-file/values-path.ts';
 import { readWritten } from '../plan/values-file/written-file.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
+import { row } from '../release/status/next-steps.ts';
 import type { PlannedFile } from '../release/types.ts';
 import { updateHeader } from '../values/header.ts';
 import type { Tree } from '../values/tree.ts';
@@ -126,8 +127,8 @@ export async function* saveValues(
     state: context.writes.any() ? 'They are not applied.' : 'No cluster was changed.',
     next: [
       ...(secrets.length > 0 ? [first, ...describeMissing(release, secrets), ''] : []),
-      `Apply them: ${ownCommand(target, 'install', '-f', file.shown, ...skips)}`,
-      `Render for GitOps: ${ownCommand(target, 'render', '-f', file.shown)}`,
+      row('Apply them', ownCommand(target, 'install', '-f', file.shown, ...skips)),
+      row('Render for GitOps', ownCommand(target, 'render', '-f', file.shown)),
     ],
   });
 }

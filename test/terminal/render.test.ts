@@ -122,7 +122,7 @@ describeCluster('values that another tool applies', (cluster) => {
 
     const ending = wizard.screen().replace(/^ *kubectl .*create namespace.*/m, '');
     await pasteAll(place, ending, env.XERV_DEPLOY_REDIS_URL);
-    const [install = ''] = /(?<=Apply them: .* )install .*/.exec(ending) ?? [];
+    const [install = ''] = /(?<=Apply them .* )install .*/.exec(ending) ?? [];
     const installed = await run([...install.trim().split(' '), '--yes']);
     expect(installed.code, installed.stderr).toBe(0);
   });

@@ -224,6 +224,7 @@ const keyHelp: readonly Line[] = [
   { label: 'tab', text: 'in a question: select, keep the other answers, go to the review' },
   { label: 'esc', text: 'back to the previous screen; your answers are kept' },
   { label: 'ctrl+c', text: 'quit; during a change it stops helm first' },
+  { label: '^', text: 'before a key: hold Ctrl, because letters are text there' },
   { text: '' },
   { text: 'Nothing changes in the cluster before you agree to the review.' },
 ];

@@ -7,7 +7,7 @@ import { stateWith } from '../../support/wizard-state.ts';
 test('the screen of a missing add-on says only once that it is missing', async () => {
   const { ui } = followScript([[/Not installed/, 'back']]);
   const choose = vi.spyOn(ui, 'choose');
-  const state = await stateWith(ui, { keda: { served: false, controllers: [] } });
+  const state = await stateWith(ui, { keda: { served: false, controllers: [] } } as object);
   await awaitAddOns(state, { backend: 'redis', autoscaling: 'keda' });
   const texts = choose.mock.lastCall?.[0].lines?.map(({ text }) => text);
   expect(texts).toContain('Install KEDA.');

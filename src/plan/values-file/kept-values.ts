@@ -86,7 +86,7 @@ function hasUserEdits(document: ValuesDocument, next: string): boolean {
 /** The lines for the review of an uninstall. */
 export function keptValuesLines({ toWrite, unsaved }: KeptValues): readonly Line[] {
   if (unsaved) return [{ text: unsaved, sign: 'warning' }];
-  return toWrite ? [{ label: 'Values', text: `saved to ${toWrite.shown} if the data stays` }] : [];
+  return toWrite ? [{ label: 'Values', text: `saved to ${toWrite.shown}` }] : [];
 }
 
 /** The values file of an uninstalled release, as the user sees its path. */

@@ -24,10 +24,10 @@ import {
 
 /** The risks come last and are never cut: the screen offers `y` only while its end is visible. */
 export function changeScreen(plan: Plan): readonly Line[] {
+  const changes = [...settingLines(plan, maxOnScreen), ...objectLines(plan, maxOnScreen)];
   return [
-    ...settingLines(plan, maxOnScreen),
-    ...objectLines(plan, maxOnScreen),
-    ...labelled('Also', otherSteps(plan)),
+    ...changes,
+    ...labelled(changes.length > 0 ? 'Also' : 'Changes', otherSteps(plan)),
     ...podLines(plan),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),
     blank,

@@ -47,6 +47,21 @@ test('the screen of a change ends with every new risk, and counts the earlier wa
   ]);
 });
 
+test('the screen of a change does not open with "Also"', () => {
+  const manifest = { objects: [] };
+  const plan = {
+    action: 'upgrade',
+    live: { manifest },
+    manifest,
+    steps,
+    choices: [],
+    notices: [],
+    findings: [],
+    preview: { ...preview, objects: [] },
+  } as unknown as Plan;
+  expect(reviewScreen(plan)[0]).toEqual({ label: 'Changes', text: 'create Secret xerv-redis' });
+});
+
 test('the loss of Raft’s majority opens the screen, the review of a command, and the plan', () => {
   const lostMajority = { unready: [], stops: [], ready: 1, members: 3, message: 'No majority.' };
   const manifest = { objects: [] };

@@ -86,8 +86,9 @@ export async function manage(start: WizardState): Promise<Ending | WizardState> 
     }
     if (!result) continue;
     if ('exitCode' in result && result.upToDate) {
-      const known = noticesOf(overview);
-      answer = result.upToDate.filter(({ text }) => !known.includes(text));
+      // The plan repeats some notices of the home, or continues their last sentence.
+      const known = noticesOf(overview).map((notice) => notice.replace(/\.$/, ''));
+      answer = result.upToDate.filter(({ text }) => !known.some((one) => text.startsWith(one)));
       if (entry.keepsDraft) draft = base = withoutChanges(base);
     } else if ('exitCode' in result) {
       if (!last || last.outcome === 'cancelled' || context.signal.aborted) return result;

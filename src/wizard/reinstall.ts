@@ -96,7 +96,7 @@ async function askPipeline(state: WizardState): Promise<WizardState | undefined>
     title:
       saved.length > 0
         ? 'Load the saved pipeline?'
-        : 'The pipeline’s file is not in this folder. Go on without it?',
+        : 'The pipeline’s file is not in this folder. Continue without it?',
     options: [
       ...saved.map(({ name, file }) => ({ value: file, label: name, hint: `from ${file}` })),
       { value: none, label: 'No pipeline', hint: 'You can add one later.' },

@@ -6,12 +6,12 @@ import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image
 import { buildImage } from './build-image.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf, type Failure } from './follow.ts';
-import { showLogs } from './inspect.ts';
-import { rollBack } from './roll-back.ts';
-import { askSetting, changeSetting } from './settings.ts';
+import { showLogs } from './home/inspect.ts';
+import { rollBack } from './home/roll-back.ts';
+import { uninstallFlow } from './home/uninstall.ts';
+import { askSetting, changeSetting } from './questions/settings.ts';
 import { type Ending, type WizardState, withChoices } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
-import { uninstallFlow } from './uninstall.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 

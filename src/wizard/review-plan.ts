@@ -13,14 +13,14 @@ import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
+import { reviewOffline } from './first-install/offline.ts';
 import { act, actionsFor, isFixedByKey, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
-import { missingAddOns } from './missing-add-ons.ts';
-import { reviewOffline } from './offline.ts';
 import { planInput } from './plan-input.ts';
+import { missingAddOns } from './questions/missing-add-ons.ts';
+import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
 import { savePlannedValues } from './save-values.ts';
-import { changeSetting } from './settings.ts';
 import { type Ending, left, type WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
 

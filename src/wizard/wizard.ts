@@ -14,19 +14,19 @@ import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
 import { leaves } from '../values/tree.ts';
-import { readFiles } from './ask-file.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
+import { readFiles } from './first-install/ask-file.ts';
+import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
-import { installFlow } from './install.ts';
-import { manage } from './manage.ts';
+import { manage } from './home/home.ts';
+import { uninstallFlow } from './home/uninstall.ts';
 import { readGivenPipeline } from './pipeline.ts';
 import { recover } from './recover.ts';
-import { offerSession, resumeAsFlagged } from './resume.ts';
+import { offerSession, resumeAsFlagged } from './sessions/resume.ts';
 import { type Ending, left, liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
-import { uninstallFlow } from './uninstall.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.

@@ -1,10 +1,10 @@
 import { ownCommand } from '../../cli/own-command.ts';
 import { apiKeySecretIn } from '../../values/api-key.ts';
 import type { Failure } from '../follow.ts';
-import { restartFlow } from '../restart.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type Ending, liveOf, targetOf, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
+import { restartFlow } from './restart.ts';
 
 const replace: Option = {
   value: 'replace',

@@ -1,25 +1,25 @@
 import { isPending } from '../../release/record/release-state.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
-import { applyEdits } from '../apply-edits.ts';
-import { askCallers, opensApi } from '../ask-callers.ts';
 import { switchRelease } from '../choose-release.ts';
-import { chooseRevision } from '../choose-revision.ts';
 import type { Failure } from '../follow.ts';
-import { showHistory, showLogs } from '../inspect.ts';
-import { restartFlow } from '../restart.ts';
+import { askCallers, opensApi } from '../questions/ask-callers.ts';
+import { changeSetting } from '../questions/settings.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { rollBack } from '../roll-back.ts';
-import { changeSetting } from '../settings.ts';
 import type { Ending, WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
-import { uninstallFlow } from '../uninstall.ts';
-import { upgradeFlow } from '../upgrade.ts';
 import { manageApiKey } from './api-key.ts';
+import { applyEdits } from './apply-edits.ts';
 import { changePipeline } from './change-pipeline.ts';
+import { chooseRevision } from './choose-revision.ts';
+import { showHistory, showLogs } from './inspect.ts';
 import { showPortForward } from './open-api.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
+import { restartFlow } from './restart.ts';
+import { rollBack } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
 import { testAddress } from './test-address.ts';
+import { uninstallFlow } from './uninstall.ts';
+import { upgradeFlow } from './upgrade.ts';
 
 /** What the entries depend on. */
 export interface Situation extends ReleaseOverview {

@@ -15,9 +15,9 @@ import { listAddresses } from '../../release/status/next-steps.ts';
 import { readAddresses } from '../../release/status/read-addresses.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
-import { findEdits } from '../apply-edits.ts';
 import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
+import { findEdits } from './apply-edits.ts';
 
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {

@@ -1,6 +1,6 @@
 import { describeHandOver } from '../../cluster/objects/owner.ts';
 import type { Line } from '../../plain/line.ts';
-import { installFlow } from '../install.ts';
+import { installFlow } from '../first-install/install.ts';
 import { type Ending, left, type WizardState, withChoices } from '../state.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
 

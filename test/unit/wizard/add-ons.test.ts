@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { awaitAddOns } from '../../../src/wizard/add-ons.ts';
+import { awaitAddOns } from '../../../src/wizard/questions/add-ons.ts';
 import { withAnswers } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';

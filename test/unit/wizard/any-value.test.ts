@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { askAnyValue, completePath } from '../../../src/wizard/any-value.ts';
+import { askAnyValue, completePath } from '../../../src/wizard/questions/any-value.ts';
 import { completed, type TextScreen, type Ui } from '../../../src/wizard/ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import { installFlow } from '../../../src/wizard/install.ts';
-import { changeSetting } from '../../../src/wizard/settings.ts';
+import { installFlow } from '../../../src/wizard/first-install/install.ts';
+import { changeSetting } from '../../../src/wizard/questions/settings.ts';
 import { currentValues, withChoices } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';

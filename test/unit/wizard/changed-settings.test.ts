@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import { changeSetting } from '../../../src/wizard/settings.ts';
+import { changeSetting } from '../../../src/wizard/questions/settings.ts';
 import { type WizardState, withChoices } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';

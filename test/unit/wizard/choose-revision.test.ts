@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
-import { chooseRevision } from '../../../src/wizard/choose-revision.ts';
+import { chooseRevision } from '../../../src/wizard/home/choose-revision.ts';
 import type { WizardState } from '../../../src/wizard/state.ts';
 import type { ChoiceScreen } from '../../../src/wizard/ui.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createApi } from '../../../src/cluster/api/api.ts';
-import { askSetting } from '../../../src/wizard/settings.ts';
+import { askSetting } from '../../../src/wizard/questions/settings.ts';
 import { withAnswers } from '../../../src/wizard/state.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
 import { richCluster } from '../../support/questions.ts';

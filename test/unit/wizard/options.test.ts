@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { optionsOf } from '../../../src/wizard/ask-option.ts';
-import { decisionFor, find } from '../../../src/wizard/path.ts';
+import { optionsOf } from '../../../src/wizard/questions/ask-option.ts';
+import { decisionFor, find } from '../../../src/wizard/questions/path.ts';
 import { type WizardState, withAnswers, withChoices } from '../../../src/wizard/state.ts';
 import { richCluster } from '../../support/questions.ts';
 import { followScript } from '../../support/scripted-ui.ts';

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { reinstallStops } from '../../../src/wizard/first-install/reinstall.ts';
+import { askStart } from '../../../src/wizard/first-install/start.ts';
 import { describeOtherData } from '../../../src/wizard/kept-data.ts';
-import { reinstallStops } from '../../../src/wizard/reinstall.ts';
-import { askStart } from '../../../src/wizard/start.ts';
+import { walk } from '../../../src/wizard/questions/walk.ts';
 import { currentValues, type WizardState, withChoices } from '../../../src/wizard/state.ts';
-import { walk } from '../../../src/wizard/walk.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 import { stateWith } from '../../support/wizard-state.ts';

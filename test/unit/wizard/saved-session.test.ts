@@ -6,7 +6,11 @@ import type { CommandContext } from '../../../src/command-context.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { stateDirectory } from '../../../src/files/state-directory.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import { forgetSession, readSession, saveSession } from '../../../src/wizard/saved-session.ts';
+import {
+  forgetSession,
+  readSession,
+  saveSession,
+} from '../../../src/wizard/sessions/saved-session.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const choices: Choices = {

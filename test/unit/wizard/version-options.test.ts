@@ -3,7 +3,7 @@ import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import type { RevisionState } from '../../../src/release/record/working-revisions.ts';
 import type { ReleaseStatus } from '../../../src/release/status/release-status.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
-import { versionOptions } from '../../../src/wizard/version-options.ts';
+import { versionOptions } from '../../../src/wizard/home/version-options.ts';
 
 const repository = 'localhost:5000/xerv';
 const digest = `sha256:${'0'.repeat(64)}`;

@@ -1,0 +1,130 @@
+import { exitCodes } from '../../base/exit-codes.ts';
+import { askDecision, isOpen, isWorthAsking } from '../questions/ask.ts';
+import { keyQuestion, lacksProtection } from '../questions/ask-callers.ts';
+import { askObservability, observabilityIds } from '../questions/ask-observability.ts';
+import { decisionFor, find, idsOf, lacksAddress } from '../questions/path.ts';
+import { summarise, type Topic, topics } from '../questions/topics.ts';
+import { type Stop, walk } from '../questions/walk.ts';
+import { reviewPlan } from '../review-plan.ts';
+import { forgetSession, saveSession } from '../sessions/saved-session.ts';
+import { currentValues, type Ending, left, type WizardState } from '../state.ts';
+import type { Ui } from '../ui.ts';
+import { reinstallStops } from './reinstall.ts';
+import { askStart, isComplete } from './start.ts';
+
+/**
+ * The path of a new install: how to run XERV, the topics, the review, the rollout.
+ * @returns the ending, or another release that the user has gone to
+ */
+export async function installFlow(start: WizardState): Promise<Ending | WizardState> {
+  let moved: WizardState | undefined;
+  const stops: readonly Stop[] = [
+    {
+      isAsked: () => !start.given.start,
+      isBehind: hasStart(start) || start.isCustom === true,
+      ask: async (state) => {
+        const chosen = await askStart(state);
+        if (!chosen || !('moved' in chosen)) return chosen;
+        // Leaving the first screen ends the walk.
+        moved = chosen.moved;
+        return undefined;
+      },
+    },
+    ...reinstallStops,
+    ...topics.flatMap((topic) =>
+      stopsOf(topic, start).map((stop, index) => ({
+        ...stop,
+        ask: (state: WizardState) => askOnTrail(state, topic, stop, index > 0),
+      })),
+    ),
+  ];
+  const saving = stops.map((stop) => ({
+    ...stop,
+    ask: async (state: WizardState) => {
+      const answered = await stop.ask(state);
+      if (answered) await saveSession(answered.context, answered.choices);
+      return answered;
+    },
+  }));
+  const ending = await walk(start, saving, async (state) => {
+    const result = await reviewPlan(state);
+    return 'exitCode' in result ? { end: result } : { back: result };
+  });
+  if (ending?.exitCode === exitCodes.done) await forgetSession(start.context);
+  return moved ?? ending ?? left;
+}
+
+const hasStart = ({ choices: { presets, files } }: WizardState) =>
+  presets.length > 0 || files.length > 0;
+
+const isWalking = (state: WizardState) => !state.skipsToReview && !isComplete(state.choices);
+
+function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
+  const isGiven = (id: string) => start.given.answers.includes(id);
+  const [main = ''] = topic.ids;
+  if (topic.isList)
+    return [
+      {
+        isAsked: (state) => isWalking(state) && !topic.ids.every(isGiven),
+        isBehind: wasPassed(start, main),
+        ask: askObservability,
+      },
+    ];
+  return topic.ids.map((id) => {
+    const decision = decisionFor(find(id));
+    const { server, section } = decision;
+    const isLacking = (state: WizardState) =>
+      server !== undefined && lacksAddress(server, currentValues(state));
+    return {
+      isAsked: (state) => {
+        // Skipping to the review must not skip the question about an open API.
+        if (id === keyQuestion.id && lacksProtection(state)) return true;
+        if (!server && !isWalking(state)) return false;
+        if (!isOpen(state, decision)) return false;
+        if (isLacking(state)) return true;
+        if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
+        if (id === main) return topic.decided?.(currentValues(state).values) === undefined;
+        return section === 'storage' || isWorthAsking(state, decision);
+      },
+      // Passwords are not saved, so such an address is asked for again.
+      isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
+      ask: (state) => askDecision(state, decision),
+    };
+  });
+}
+
+/** Whether a resumed session has been at this question. */
+function wasPassed({ isResumed, choices }: WizardState, id: string): boolean {
+  const ids = topics.flatMap((topic) => topic.ids);
+  // Earlier releases took the backend from the preset, and an unchanged list leaves no answer.
+  const proofs = ['backend', ...observabilityIds].includes(id) ? ids.slice(ids.indexOf(id)) : [id];
+  return isResumed === true && proofs.some((one) => one in choices.answers);
+}
+
+/** Gives every screen of a stop the trail, and the key that skips to the review. */
+async function askOnTrail(
+  state: WizardState,
+  topic: Topic,
+  stop: Stop,
+  isFollowUp: boolean,
+): Promise<WizardState | undefined> {
+  const { ui } = state;
+  const trail = {
+    topics: summarise(currentValues(state)),
+    current: topics.indexOf(topic),
+    isFollowUp,
+  };
+  let skips = false;
+  const onTrail: Ui = {
+    ...ui,
+    type: (screen) => ui.type({ trail, ...screen }),
+    choose: async (screen) => {
+      const reply = await ui.choose({ trail, offersReview: true, ...screen });
+      if (screen.offersReview !== false)
+        skips = reply.kind === 'chosen' && reply.skipsToReview === true;
+      return reply;
+    },
+  };
+  const answered = await stop.ask({ ...state, ui: onTrail });
+  return answered && { ...answered, ui, skipsToReview: state.skipsToReview || skips };
+}

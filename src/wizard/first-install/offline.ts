@@ -1,0 +1,74 @@
+import { limitsNote } from '../../base/xerv-features.ts';
+import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
+import { planOfflineFile } from '../../plan/values-file/offline-file.ts';
+import { describeHeldPasswords } from '../../plan/values-file/passwords.ts';
+import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
+import { reviewRows } from '../../questions/describe.ts';
+import { userValues } from '../../values/layers.ts';
+import { extractSecrets } from '../../values/secrets.ts';
+import { validateLayers } from '../../values/validate.ts';
+import { problemLines } from '../connect.ts';
+import { contextFor } from '../context-for.ts';
+import { follow } from '../follow.ts';
+import { readTopmostFile } from '../plan-input.ts';
+import { changeSetting } from '../questions/settings.ts';
+import { recover } from '../recover.ts';
+import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
+import { currentValues, type Ending, targetOf, type WizardState } from '../state.ts';
+
+/** Without a cluster the path ends with a values file and the commands to run. */
+export async function reviewOffline(state: WizardState): Promise<Ending | WizardState> {
+  const { context, choices, ui } = state;
+  const { values, layers: all } = currentValues(state);
+  const { layers, pending } = extractSecrets(all, (backend) => `${choices.release}-${backend}`);
+  const given = userValues(layers);
+  const problems = [...validateLayers(layers)];
+  const { path, notice } = await choosePath(contextFor(context, choices), choices);
+  const { file, old } = await planOfflineFile(context, path, given, {
+    topmostFile: await readTopmostFile(state),
+    paths: choices.files,
+  });
+  const password = await findPasswordRefusal(state, given, file);
+  if (password) problems.push({ message: password });
+  const warnings = [
+    notice,
+    old.exists &&
+      old.text !== file.text &&
+      `${file.shown} exists. It will be backed up and replaced.`,
+    ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
+    'No cluster was checked.',
+    limitsNote(values),
+  ];
+  const reply = await ui.review({
+    title: 'Write the values file?',
+    lines: [
+      ...reviewRows(values, { replicas: undefined }),
+      ...all.flatMap(({ pipeline }) =>
+        pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
+      ),
+      { text: '' },
+      { label: 'Values file', text: file.shown },
+      ...warnings.flatMap((text) => (text ? { text, sign: 'warning' as const } : [])),
+      ...problems.flatMap(problemLines),
+    ],
+    verb: 'write',
+    refusal:
+      problems.length === 0 ? undefined : 'Not yet: the values cannot be written. Press e to edit.',
+    actions: [{ id: 'edit', key: 'e', label: 'edit' }],
+  });
+  if (reply.kind === 'back') return state;
+  if (reply.kind === 'action') return reviewOffline((await changeSetting(state)) ?? state);
+  const release = { target: targetOf(state), values: given, objects: [], pending };
+  const secrets = pending.map(
+    ({ name, key }): UsedSecret => ({
+      name,
+      namespace: choices.namespace,
+      uses: ['values'],
+      keys: [key],
+      users: [],
+      isOptional: false,
+    }),
+  );
+  const result = await follow(state, savingTitle, saveValues(state, file, release, secrets));
+  return 'event' in result ? recover(state, result) : result;
+}

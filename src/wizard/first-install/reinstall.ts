@@ -1,0 +1,113 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { collect } from '../../base/refuse.ts';
+import { type ServerName, serverNames, servers } from '../../base/servers.ts';
+import { findPipelines } from '../../plan/input/find-pipelines.ts';
+import { readPipelineFile } from '../../plan/input/pipeline-input.ts';
+import { knownFact } from '../../questions/options.ts';
+import { fileOf } from '../../release/pipelines/manual-commands.ts';
+import { pipelineLayer } from '../../values/layers.ts';
+import { isPipelineSecret, isSecretFor, type Pipeline } from '../../values/pipeline.ts';
+import { backendOfSecret } from '../../values/secrets.ts';
+import { askText } from '../questions/ask-text.ts';
+import { find } from '../questions/path.ts';
+import type { Stop } from '../questions/walk.ts';
+import { currentValues, type WizardState, withChoices, withoutAnswers } from '../state.ts';
+
+/** Asks for what an uninstall deleted and no values file holds: a URL with a password, and the pipeline. */
+export const reinstallStops: readonly Stop[] = [
+  ...serverNames.map(urlStop),
+  {
+    isAsked: async (state) => {
+      if (!lacksPipeline(state)) return false;
+      // Without an answer, the deleted Secret in the values would block the review.
+      if (state.isReinstall && pipelineSecretOf(state) !== '') return true;
+      return (await findSavedPipelines(state)).length > 0;
+    },
+    ask: askPipeline,
+  },
+];
+
+function isMissing({ cluster }: WizardState, secret: string): boolean {
+  return knownFact(cluster?.facts ?? {}, 'secretNames')?.opaque.includes(secret) === false;
+}
+
+function urlStop(server: ServerName): Stop {
+  const question = find(`${server}-url`);
+  const note = `The uninstall deleted the Secret with the ${servers[server].product} URL.`;
+  return {
+    isAsked: (state) => {
+      if (state.given.answers.includes(question.id)) return false;
+      const { dispatch } = currentValues(withoutAnswers(state, [question.id])).values;
+      const { existingSecret: secret, bundled } = dispatch[server];
+      const isUsed = dispatch.backend === server && !bundled.enabled;
+      return isUsed && backendOfSecret(secret) === server && isMissing(state, secret);
+    },
+    ask: (state) => askText(state, question, { note }),
+  };
+}
+
+/** The Secret that the values name, whatever the user has answered here. */
+const pipelineSecretOf = (state: WizardState): string =>
+  currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
+
+function lacksPipeline(state: WizardState): boolean {
+  if (state.choices.pipeline !== undefined) return state.hasSavedPipeline === true;
+  if (!state.isReinstall && state.choices.files.length === 0) return false;
+  const secret = pipelineSecretOf(state);
+  return secret === '' || (isPipelineSecret(secret) && isMissing(state, secret));
+}
+
+/** An uninstall writes no copy of the user's own file, so the deleted Secret's name leads to it. */
+async function findSavedPipelines(state: WizardState): Promise<readonly Pipeline[]> {
+  const secret = pipelineSecretOf(state);
+  const fits = (pipeline: Pipeline) => isSecretFor(secret, state.choices.release, pipeline);
+  const copies = await findCopies(state);
+  if (copies.some(fits)) return copies;
+  return [...(await findPipelines(state.context)).filter(fits), ...copies];
+}
+
+/** The pipelines that uninstalls of this release wrote to the folder, the newest first. */
+async function findCopies({ context, choices }: WizardState): Promise<readonly Pipeline[]> {
+  const names = await readdir(context.workingDirectory).catch(() => []);
+  const read = names
+    .filter((name) => /-pipeline(-\d+)?\.yaml$/.test(name))
+    .map(async (name) => {
+      const path = join(context.workingDirectory, name);
+      const pipeline = await collect(() => readPipelineFile(context, path), []);
+      if (!pipeline) return [];
+      const file = `./${name}`;
+      const usual = fileOf({ pod: choices.release, pipeline: `${pipeline.name}-pipeline` });
+      if (file.replace(/-\d+\.yaml$/, '.yaml') !== usual) return [];
+      return [{ pipeline: { ...pipeline, file }, savedAt: (await stat(path)).mtimeMs }];
+    });
+  return (await Promise.all(read))
+    .flat()
+    .sort((one, other) => other.savedAt - one.savedAt)
+    .map(({ pipeline }) => pipeline);
+}
+
+const none = '(none)';
+
+async function askPipeline(state: WizardState): Promise<WizardState | undefined> {
+  const saved = await findSavedPipelines(state);
+  const { pipeline: current } = state.choices;
+  const reply = await state.ui.choose({
+    title:
+      saved.length > 0
+        ? 'Load the saved pipeline?'
+        : 'The pipeline’s file is not in this folder. Continue without it?',
+    options: [
+      ...saved.map(({ name, file }) => ({ value: file, label: name, hint: `from ${file}` })),
+      { value: none, label: 'No pipeline', hint: 'You can add one later.' },
+    ],
+    selected: current === false ? none : current,
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  const pipeline = saved.find(({ file }) => file === reply.value);
+  return {
+    ...withChoices(state, { pipeline: pipeline?.file ?? false }),
+    pipeline: [pipelineLayer(pipeline)],
+    hasSavedPipeline: true,
+  };
+}

@@ -1,0 +1,48 @@
+import { formatDate, joinLines, readHistory, shownState } from '../../plan/rollback/history.ts';
+import type { WizardState } from '../state.ts';
+
+const unknown = '? unknown';
+const stateTexts = { ran: '✓ ran', failed: '✗ failed', 'step 1 of 2': 'step 1 of 2', unknown };
+
+/** Asks for the revision to roll back to. @returns undefined if the user goes back */
+export async function chooseRevision(state: WizardState): Promise<number | undefined> {
+  const { ui, cluster, context } = state;
+  const { history, session } = cluster ?? {};
+  if (!history || !session || history.revisions.length < 2) {
+    await ui.choose({
+      title: 'Roll back to which revision?',
+      lines: [{ text: 'helm keeps no earlier revision.', sign: 'failed' }],
+      options: [{ value: '', label: 'Back' }],
+    });
+    return undefined;
+  }
+  const entries = await ui.busy('Reading the earlier revisions', () =>
+    readHistory(session, history, context.signal),
+  );
+  const earlier = entries.toReversed().slice(1);
+  const ran = earlier.find((one) => one.state === 'ran')?.revision;
+  const hasUnknown = earlier.some((one) => shownState(one) === 'unknown');
+  const width = Math.max(
+    unknown.length,
+    ...earlier.map((one) => stateTexts[shownState(one)].length),
+  );
+  const reply = await ui.choose({
+    title: 'Roll back to which revision?',
+    lines: hasUnknown ? [{ text: '?: nobody saw its pods become ready.' }] : [],
+    options: earlier.map(({ revision, updated, state, halfway, change, description }) => ({
+      value: String(revision),
+      label: `Revision ${revision}`,
+      hint: [
+        updated && formatDate(updated),
+        stateTexts[shownState({ state, halfway })].padEnd(width),
+        change,
+        description && `(${joinLines(description)})`,
+      ]
+        .filter(Boolean)
+        .join('  '),
+      onOneLine: true,
+    })),
+    selected: ran === undefined ? undefined : String(ran),
+  });
+  return reply.kind === 'chosen' ? Number(reply.value) : undefined;
+}

@@ -1,0 +1,51 @@
+import { applyRelease } from '../../apply/apply.ts';
+import { makeRestartPlan } from '../../plan/restart.ts';
+import { typedNameFor } from '../../plan/typed-name.ts';
+import { consentGiven } from '../../review/consent.ts';
+import { reviewScreen } from '../../review/review.ts';
+import { problemLines, problemsOf } from '../connect.ts';
+import { act, actionsFor, whyNotYet } from '../fixes.ts';
+import { type Failure, follow } from '../follow.ts';
+import type { Ending, WizardState } from '../state.ts';
+
+const verb = 'restart';
+
+/** Restarts the pods after a review. @returns undefined if the user goes back */
+export async function restartFlow(state: WizardState): Promise<Ending | Failure | undefined> {
+  const { ui, cluster, context, choices } = state;
+  if (!cluster) return undefined;
+  const { session } = cluster;
+  const title = `Restart the pods of ${session.target.release} on ${session.target.context}?`;
+  const plan = await ui.busy('Planning the restart', () =>
+    makeRestartPlan(context, session, new Map(Object.entries(choices.skips))).catch(problemsOf),
+  );
+  if (!('steps' in plan)) {
+    await ui.review({
+      title,
+      lines: plan.flatMap(problemLines),
+      verb,
+      refusal: 'This restart is not possible.',
+    });
+    return undefined;
+  }
+  const failed = plan.findings.filter(({ status }) => status === 'fail');
+  const actions = actionsFor(failed);
+  const typed = typedNameFor([], session.target, plan.preview);
+  const reply = await ui.review({
+    title,
+    lines: reviewScreen(plan),
+    endsWithRisks: true,
+    verb,
+    refusal: whyNotYet(failed, actions),
+    typed,
+    actions,
+  });
+  if (reply.kind === 'action')
+    return restartFlow((await act(state, reply.id, failed, false)) ?? state);
+  if (reply.kind !== 'chosen') return undefined;
+  return follow(
+    state,
+    'Restarting XERV',
+    applyRelease(session.withConsent(consentGiven), plan, context.signal),
+  );
+}

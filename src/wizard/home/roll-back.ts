@@ -1,0 +1,69 @@
+import { applyRelease } from '../../apply/apply.ts';
+import { DeployError } from '../../base/errors.ts';
+import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
+import { typedCommand } from '../../cli/own-command.ts';
+import { makeRollbackPlan } from '../../plan/rollback/rollback.ts';
+import { typedNameFor } from '../../plan/typed-name.ts';
+import { consentGiven } from '../../review/consent.ts';
+import { reviewScreen } from '../../review/review.ts';
+import { problemLines } from '../connect.ts';
+import { contextFor } from '../context-for.ts';
+import { describeDetails, reviewWithDetails } from '../details.ts';
+import { act, actionsFor, whyNotYet } from '../fixes.ts';
+import { type Failure, follow } from '../follow.ts';
+import type { Ending, WizardState } from '../state.ts';
+
+const verb = 'roll back';
+
+/** Rolls back after a review of its own. @returns undefined where the user goes back */
+export async function rollBack(
+  state: WizardState,
+  revision: number,
+): Promise<Ending | Failure | undefined> {
+  const { ui, cluster, context, choices, manualChanges } = state;
+  if (!cluster) return undefined;
+  const typed = { command: 'rollback', operands: [String(revision)], flags: new Map() } as const;
+  const target = { ...cluster.session.target, typed: () => typed };
+  const session = { ...cluster.session, target };
+  const skips = new Map(Object.entries(choices.skips));
+  const title = `Roll back to revision ${revision} on ${session.target.context}?`;
+  const plan = await ui
+    .busy(`Planning the rollback to revision ${revision}`, (onWait) =>
+      makeRollbackPlan(contextFor(context, choices), session, {
+        revision,
+        skips,
+        manualChanges,
+        onWait,
+      }),
+    )
+    .catch((error: unknown) => {
+      if (error instanceof DeployError) return error;
+      throw error;
+    });
+  if (plan instanceof DeployError) {
+    const lines = plan.problems.flatMap(problemLines);
+    await ui.review({ title, lines, verb, refusal: 'This rollback is not possible.' });
+    return undefined;
+  }
+  const { findings, preview } = plan;
+  const failed = findings.filter(({ status }) => status === 'fail');
+  const isManual = failed[0]?.check === manualChangesCheck.id;
+  const fixes = isManual ? actionsFor(failed, { choice: manualChanges }) : [];
+  const screen = {
+    title,
+    lines: reviewScreen(plan, { hasKey: fixes.length > 0 }),
+    endsWithRisks: true,
+    verb,
+    refusal: whyNotYet(failed, fixes),
+    typed: typedNameFor(findings, session.target, preview),
+    actions: fixes,
+  };
+  const reply = await reviewWithDetails(ui, screen, () =>
+    describeDetails(plan, typedCommand(target), context.terminal),
+  );
+  if (reply.kind === 'back') return undefined;
+  if (reply.kind === 'action')
+    return rollBack((await act(state, reply.id, failed)) ?? state, revision);
+  const events = applyRelease(session.withConsent(consentGiven), plan, context.signal);
+  return follow(state, `Rolling back to revision ${revision}`, events);
+}

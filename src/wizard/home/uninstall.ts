@@ -1,0 +1,64 @@
+import { ownClaims, type UninstallPlan } from '../../apply/uninstall/plan-uninstall.ts';
+import { counted } from '../../base/text.ts';
+import { defaultRelease } from '../../cli/flag-table/target.ts';
+import { typedNameFor } from '../../plan/typed-name.ts';
+import { consentGiven } from '../../review/consent.ts';
+import { confirmUninstall } from '../../review/uninstall.ts';
+import { problemLines } from '../connect.ts';
+import { type Failure, follow } from '../follow.ts';
+import type { Ending, WizardState } from '../state.ts';
+
+/** Removes the release, and its data only if the user chooses that. @returns undefined to go back */
+export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {
+  const { ui, cluster, context } = state;
+  if (!cluster) return undefined;
+  const { session } = cluster;
+  const { target } = session;
+  const events = await confirmUninstall(context, session, {
+    busy: (work) => ui.busy('Looking at the release', work),
+    repair: {
+      confirm: async (why, word) => {
+        const reply = await ui.review({
+          title: 'Repair helm’s record?',
+          verb: 'repair',
+          typed: { word, why },
+        });
+        return reply.kind === 'chosen';
+      },
+    },
+    chooseData: (plan) => chooseData(state, plan),
+    confirm: async ({ lines, problems, effects }) => {
+      const reply = await ui.review({
+        title: `Uninstall ${target.release === defaultRelease ? 'XERV' : target.release} from ${target.context}?`,
+        lines: [...problems.flatMap(problemLines), ...lines],
+        verb: 'uninstall',
+        refusal: problems.length === 0 ? undefined : 'This uninstall is not possible yet.',
+        typed: typedNameFor([], target, effects),
+      });
+      return reply.kind === 'chosen' ? consentGiven : 'back';
+    },
+  });
+  return events && follow(state, 'Uninstalling XERV', events);
+}
+
+/** Keeping is the default. */
+async function chooseData(
+  { ui }: WizardState,
+  plan: UninstallPlan,
+): Promise<'keep' | 'delete' | undefined> {
+  const own = ownClaims(plan);
+  const volumes = counted(own.length, 'volume');
+  const reply = await ui.choose({
+    title: 'What should happen to the data?',
+    lines: own.map(({ name, size, storageClass }) => ({
+      label: name,
+      text: `${size} ${storageClass}`,
+    })),
+    options: [
+      { value: 'keep', label: `Keep ${volumes}`, hint: 'A later install uses the data again.' },
+      { value: 'delete', label: `Delete ${volumes}`, hint: 'This cannot be undone.' },
+    ],
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  return reply.value === 'delete' ? 'delete' : 'keep';
+}

@@ -1,0 +1,90 @@
+import { readRecords } from '../../plan/rollback/history.ts';
+import { readStatus } from '../../release/status/status.ts';
+import { isBareVersion, isTag, joinImage, splitImage } from '../../values/image-name.ts';
+import { find } from '../questions/path.ts';
+import { reviewPlan } from '../review-plan.ts';
+import { currentValues, type Ending, type WizardState, withAnswers } from '../state.ts';
+import { type Option, takeOrAsk, type Ui } from '../ui.ts';
+import { imageOf, versionOptions } from './version-options.ts';
+
+const field: Option = { value: 'other', label: 'Another version…', isField: true };
+
+/**
+ * The walk of an upgrade: the version, the review and the rollout.
+ * @returns the ending, or the state without the chosen version if the user goes back
+ */
+export async function upgradeFlow(start: WizardState): Promise<Ending | WizardState | undefined> {
+  const { ui, context } = start;
+  const planned = imageOf(currentValues(start).values);
+  let state = start;
+  let chosen: string | undefined;
+  for (;;) {
+    const { history, session } = state.cluster ?? {};
+    if (!history || !session) return undefined;
+    const [status, revisions] = await ui.busy('Reading the earlier revisions', () =>
+      Promise.all([
+        readStatus(session, session.target, context.signal),
+        readRecords(session, history, context.signal),
+      ]),
+    );
+    const options = versionOptions(planned, status, revisions);
+    chosen = await askVersion(ui, options, planned, chosen);
+    if (chosen === undefined) return state;
+    const result = await reviewPlan(withImage(state, planned, chosen));
+    if ('exitCode' in result) return result;
+    // A failed attempt has made a revision.
+    state = { ...start, cluster: result.cluster };
+  }
+}
+
+/**
+ * @param earlier the answer that the user comes back from
+ * @returns the image, or undefined if the user goes back
+ */
+async function askVersion(
+  ui: Ui,
+  options: readonly Option[],
+  planned: string,
+  earlier: string | undefined,
+): Promise<string | undefined> {
+  const { repository } = splitImage(planned);
+  const isListed = options.some(({ value }) => value === (earlier ?? planned));
+  const typed = earlier === undefined || isListed ? '' : earlier.replace(`${repository}:`, '');
+  let selected = isListed ? (earlier ?? planned) : field.value;
+  for (;;) {
+    const reply = await ui.choose({
+      title: 'Which version?',
+      options: [...options, { ...field, hint: typed || 'type it' }],
+      selected,
+    });
+    if (reply.kind !== 'chosen') return undefined;
+    if (reply.value !== field.value) return reply.value;
+    selected = field.value;
+    const answer = await takeOrAsk(ui, reply.typed, {
+      title: 'Which version?',
+      lines: [{ text: `Type a tag of ${repository}, or the name of another image.` }],
+      value: typed,
+      placeholder: '0.1.2',
+      check: (text) => {
+        const written = find('image').write(completeImage(text.trim(), repository));
+        return written.ok ? undefined : { ...written.problem, message: 'That is not a version' };
+      },
+    });
+    if (answer.kind === 'chosen') return completeImage(answer.value.trim(), repository);
+  }
+}
+
+/** Puts the repository before a tag or a digest that comes alone. */
+function completeImage(text: string, repository: string): string {
+  if (/^sha(?:256|512):/.test(text)) return `${repository}@${text}`;
+  if (isTag(text) || isBareVersion(text.replace(/@.*/, ''))) return `${repository}:${text}`;
+  return text;
+}
+
+/** Changes no value if the image stays, so that a digest stays, too. */
+function withImage(state: WizardState, planned: string, image: string): WizardState {
+  if (image === planned) return state;
+  const { tag } = splitImage(image);
+  const isOnlyTag = image === joinImage({ ...splitImage(planned), tag, digest: '' }) && tag !== '';
+  return withAnswers(state, isOnlyTag ? { 'xerv-version': tag } : { image });
+}

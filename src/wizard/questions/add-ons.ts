@@ -1,0 +1,82 @@
+import type { Finding } from '../../checks/types.ts';
+import type { Line } from '../../plain/line.ts';
+import { questions } from '../../questions/catalogue.ts';
+import { checkAgain, checkAgainKey } from '../connect.ts';
+import type { WizardState } from '../state.ts';
+import { failuresWith } from './blocked-options.ts';
+import { type AddOn, missingAddOns } from './missing-add-ons.ts';
+import type { DecisionOption } from './path.ts';
+
+const namesOf = (addOns: readonly AddOn[]) => addOns.map(({ name }) => name).join(' and ');
+
+/** Why an option cannot work yet, and whether installing an add-on fixes that. */
+export function describeBlocked(label: string, failed: readonly Finding[]) {
+  if (missingAddOns(failed.slice(0, 1)).length === 0)
+    return { blocked: failed[0]?.message, needsAddOn: false };
+  const names = namesOf(missingAddOns(failed));
+  return {
+    blocked: names === label ? 'not installed' : `not installed: ${names}`,
+    needsAddOn: true,
+  };
+}
+
+export const addOnNote: Line = {
+  text: 'Choose a missing add-on to see the commands that install it.',
+  tone: 'faint',
+};
+
+/** The add-ons that these answers lack. None if earlier answers lack them all: the user installs those later. */
+export async function addOnsToShow(
+  state: WizardState,
+  answers: DecisionOption['answers'],
+): Promise<readonly AddOn[]> {
+  const missing = missingAddOns(await failuresWith(state, answers));
+  if (missing.length === 0) return [];
+  const position = questions.findIndex(({ id }) => id in answers);
+  const ids = questions.slice(0, position).map(({ id }) => id);
+  const earlier = Object.entries(state.choices.answers).filter(([id]) => ids.includes(id));
+  const postponed = missingAddOns(await failuresWith(state, Object.fromEntries(earlier)));
+  const isPostponed = ({ name }: AddOn) => postponed.some((one) => one.name === name);
+  return missing.every(isPostponed) ? [] : missing;
+}
+
+/** What the check found, unless the title says the same, and how to install the add-on. */
+function addOnLines({ name, reason, text, command }: AddOn): readonly Line[] {
+  const isInTitle = reason.toLowerCase() === `${name} is not installed.`.toLowerCase();
+  const advice: Line[] = isInTitle
+    ? [{ text, sign: 'warning' }]
+    : [{ text: reason, sign: 'warning' }, { text }];
+  return command ? [...advice, { text: command, tone: 'strong' }] : advice;
+}
+
+/**
+ * Shows how to install what the answers need, until it is there or the user continues without it.
+ * @returns false if the user goes back
+ */
+export async function awaitAddOns(
+  state: WizardState,
+  answers: DecisionOption['answers'],
+): Promise<boolean> {
+  for (let isFirst = true; ; isFirst = false) {
+    const missing = await addOnsToShow(state, answers);
+    if (missing.length === 0) return true;
+    const reply = await state.ui.choose({
+      title: `${isFirst ? 'Not installed' : 'Still not installed'}: ${namesOf(missing)}`,
+      lines: missing.flatMap(addOnLines),
+      options: [
+        {
+          value: 'check',
+          label: 'Check again',
+          hint: 'once you have done this in another terminal',
+        },
+        { value: 'later', label: 'Install it later', hint: 'the review checks again' },
+        { value: 'back', label: 'Choose something else' },
+      ],
+      actions: [checkAgainKey],
+      offersReview: false,
+    });
+    if (reply.kind === 'back') return false;
+    if (reply.kind === 'chosen' && reply.value !== 'check') return reply.value === 'later';
+    await checkAgain(state);
+  }
+}

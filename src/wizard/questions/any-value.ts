@@ -1,0 +1,55 @@
+import type { Problem } from '../../base/errors.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import { parsePath, printPath } from '../../values/path.ts';
+import { applySets } from '../../values/set.ts';
+import { getNode, isTree, leaves } from '../../values/tree.ts';
+import { listOfValues, validateValues } from '../../values/validate.ts';
+import { type WizardState, withChoices } from '../state.ts';
+
+/** Asks for an expression as for `--set`. */
+export async function askAnyValue(state: WizardState): Promise<WizardState | undefined> {
+  const reply = await state.ui.type({
+    title: 'Set a value',
+    lines: [
+      { label: 'A value', text: 'image.pullPolicy=Always' },
+      { label: 'A list', text: 'service.loadBalancerSourceRanges={10.0.0.0/8,192.0.2.7/32}' },
+      { text: listOfValues, tone: 'faint' },
+      { text: '' },
+    ],
+    complete: completePath,
+    check: (text) => findProblem(text.trim()),
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  const edits = [...leaves(read(reply.value.trim()).values)].map(({ path, node }) => [
+    printPath(path),
+    JSON.stringify(node),
+  ]);
+  return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
+}
+
+const read = (expression: string) => applySets({}, [{ kind: 'set', expression }], () => '');
+
+function findProblem(expression: string): Problem | undefined {
+  if (!expression.includes('=')) return { message: 'Write PATH=VALUE.' };
+  const { values, problems } = read(expression);
+  const [problem] = [...problems, ...validateValues(values)];
+  const [name = ''] = expression.split('=');
+  const isList = Array.isArray(getNode(chartDefaults, parsePath(name) ?? []));
+  return problem && isList && !Array.isArray(getNode(values, parsePath(name) ?? []))
+    ? { ...problem, next: `Write a list in braces: ${name}={ONE,TWO}` }
+    : problem;
+}
+
+/** The paths that continue a text by one key; if none does, those that contain it. */
+export function completePath(text: string): readonly string[] {
+  if (text.includes('=')) return [];
+  const typed = text.trim().toLowerCase();
+  const all = [...leaves(chartDefaults)].map(
+    ({ path, node }) => `${printPath(path)}${isTree(node) ? '.' : '='}`,
+  );
+  const continued = all
+    .filter((path) => path.toLowerCase().startsWith(typed))
+    .map((path) => path.slice(0, path.indexOf('.', typed.length) + 1 || undefined));
+  if (continued.length > 0) return [...new Set(continued)].sort();
+  return all.filter((path) => path.toLowerCase().includes(typed));
+}

@@ -1,0 +1,146 @@
+import { isGuardedByIstio } from '../../checks/network/callers.ts';
+import { loginAnnotation } from '../../checks/network/protection.ts';
+import { isExposed } from '../../questions/network.ts';
+import { splitList } from '../../questions/parse.ts';
+import { admitsEveryone } from '../../values/address-ranges.ts';
+import type { Values } from '../../values/schema/index.ts';
+import {
+  currentValues,
+  liveValuesOf,
+  type WizardState,
+  withAnswers,
+  withoutAnswers,
+} from '../state.ts';
+import { problemOf } from './ask-text.ts';
+import { find } from './path.ts';
+
+export const keyQuestion = find('require-api-key');
+const addressQuestion = find('known-addresses');
+
+const labels = {
+  key: 'Callers with the API key',
+  addresses: 'Known addresses',
+  login: 'My own login in front',
+  anyone: 'Anyone',
+} as const;
+
+type Callers = keyof typeof labels;
+
+/** The protection that the values have. A login counts only if XV-701 would see it. */
+function callersIn(values: Values): Callers {
+  if (values.auth.enabled) return 'key';
+  if (seenLogin(values)) return 'login';
+  return rangesOf(values) && !values.ingress.enabled && !values.httpRoute.enabled
+    ? 'addresses'
+    : 'anyone';
+}
+
+function seenLogin(values: Values): string | undefined {
+  const { ingress, httpRoute, service } = values;
+  if (isGuardedByIstio(values)) return 'Istio’s policy';
+  const isOnlyExposure = ingress.enabled && !httpRoute.enabled && service.type === 'ClusterIP';
+  return isOnlyExposure && loginAnnotation(ingress.annotations)
+    ? 'the Ingress’s annotation'
+    : undefined;
+}
+
+/** Empty unless a load balancer keeps others out. */
+function rangesOf({ service: { type, loadBalancerSourceRanges: ranges } }: Values): string {
+  return type === 'LoadBalancer' && !admitsEveryone(ranges) ? ranges.join(',') : '';
+}
+
+export function callersLabel(values: Values): string {
+  if (isExposed(values) || values.auth.enabled) return labels[callersIn(values)];
+  return `${labels.anyone} in the cluster`;
+}
+
+/** Whether the API has an outside address, and only this screen says who may call it. */
+export function lacksProtection(state: WizardState): boolean {
+  const { given } = state;
+  const ids = [keyQuestion.id, addressQuestion.id].filter((id) => !given.answers.includes(id));
+  const { values } = currentValues(withoutAnswers(state, ids));
+  return isExposed(values) && callersIn(values) === 'anyone' && ids.includes(keyQuestion.id);
+}
+
+/** Whether flags or files expose a running release, and the user has not said to whom. */
+export function opensApi(state: WizardState): boolean {
+  const live = liveValuesOf(state);
+  const isAnswered = keyQuestion.id in state.choices.answers;
+  return !isAnswered && !(live && isExposed(live)) && lacksProtection(state);
+}
+
+/** Asks who may call the API. @returns undefined if the user goes back */
+export async function askCallers(state: WizardState): Promise<WizardState | undefined> {
+  const { values } = currentValues(state);
+  const live = state.choices.intent === 'change' ? liveValuesOf(state) : undefined;
+  const current = live && isExposed(live) === isExposed(values) ? callersIn(live) : undefined;
+  let selected: string = preselected(state, values);
+  for (;;) {
+    const reply = await state.ui.choose({
+      title: keyQuestion.title,
+      footer: [{ text: 'Anyone who can call the API can read, add and delete pipelines.' }],
+      options: hintsFor(values).map(([value, hint]) => ({
+        value,
+        label: labels[value],
+        hint,
+        note: value === current ? 'current' : undefined,
+      })),
+      selected,
+    });
+    if (reply.kind !== 'chosen') return undefined;
+    selected = reply.value;
+    const answered = withAnswers(
+      { ...state, hasOwnLogin: selected === 'login' },
+      {
+        [keyQuestion.id]: String(selected === 'key'),
+        // The key and a login keep the known addresses: only this answer widens them.
+        ...(selected === 'anyone' && rangesOf(values) && { [addressQuestion.id]: '' }),
+      },
+    );
+    const complete = selected === 'addresses' ? await askAddresses(answered) : answered;
+    if (complete) return complete;
+  }
+}
+
+function preselected({ choices, hasOwnLogin }: WizardState, values: Values): Callers {
+  const callers = callersIn(values);
+  if (!isExposed(values)) return values.auth.enabled ? 'key' : 'anyone';
+  if (callers !== 'anyone') return callers;
+  if (!(keyQuestion.id in choices.answers)) return 'key';
+  return hasOwnLogin ? 'login' : 'anyone';
+}
+
+/** The answers that these values allow, each with what it means. */
+function hintsFor(values: Values): readonly (readonly [Callers, string])[] {
+  const { existingSecret } = values.auth;
+  const ranges = rangesOf(values);
+  const login = seenLogin(values);
+  const source = existingSecret ? `from Secret ${existingSecret}` : 'generated for you';
+  const key = ['key', ranges ? `${source}; known addresses stay` : source] as const;
+  if (!isExposed(values)) return [key, ['anyone', 'in the cluster, without a key']];
+  return [
+    key,
+    ...(values.service.type === 'LoadBalancer'
+      ? [['addresses', `${ranges || 'IP ranges that you name'}, without a key`] as const]
+      : []),
+    ['login', login ? `${login}, not tested` : 'you set it up; none found yet'],
+    ['anyone', login ? `who gets past ${login}` : 'no protection'],
+  ];
+}
+
+async function askAddresses(state: WizardState): Promise<WizardState | undefined> {
+  const reply = await state.ui.type({
+    title: addressQuestion.title,
+    lines: [{ text: 'IP addresses or ranges, separated by commas.' }],
+    value: rangesOf(currentValues(state).values),
+    placeholder: addressQuestion.example ?? '',
+    check: (text) => {
+      const ranges = splitList(text);
+      return ranges.length === 0 || admitsEveryone(ranges)
+        ? { message: 'That lets everyone in.', next: 'Name your callers’ addresses, or go back.' }
+        : problemOf(state, addressQuestion, text);
+    },
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  return withAnswers(state, { [addressQuestion.id]: splitList(reply.value).join(',') });
+}

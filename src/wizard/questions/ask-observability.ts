@@ -1,0 +1,127 @@
+import { knownFact } from '../../questions/options.ts';
+import type { Values } from '../../values/schema/index.ts';
+import { checkAgain, checkAgainKey } from '../connect.ts';
+import { currentValues, forgetAnswers, type WizardState, withAnswers } from '../state.ts';
+import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
+import { askOption } from './ask-option.ts';
+import { failuresWith } from './blocked-options.ts';
+import { type Decision, decisionOn, find } from './path.ts';
+
+interface Item {
+  /** Its question. */
+  readonly id: string;
+  readonly label: string;
+  readonly hint: string;
+  /** The answers that turn it on. */
+  readonly on: Readonly<Record<string, string>>;
+  readonly off: string;
+}
+
+const tracing = 'tracing-endpoint';
+
+const items: readonly Item[] = [
+  {
+    id: 'service-monitor',
+    label: 'ServiceMonitor',
+    hint: 'Prometheus scrapes the pods',
+    on: { metrics: 'true', 'service-monitor': 'true' },
+    off: 'false',
+  },
+  {
+    id: 'alerts',
+    label: 'Alerts',
+    hint: 'rules for Prometheus, each with a runbook',
+    on: { metrics: 'true', alerts: 'true' },
+    off: 'false',
+  },
+  {
+    id: 'dashboards',
+    label: 'Dashboard',
+    hint: 'for Grafana',
+    on: { dashboards: 'true' },
+    off: 'false',
+  },
+  {
+    id: 'log-format',
+    label: 'JSON logs',
+    hint: 'for log collectors; XERV 0.1.0 may log text',
+    on: { 'log-format': 'json' },
+    off: 'compact',
+  },
+  { id: tracing, label: 'Tracing', hint: 'to an OpenTelemetry collector', on: {}, off: '' },
+];
+
+export const observabilityIds: readonly string[] = items.map(({ id }) => id);
+
+/** The items that are on with these values. */
+export function tickedItems(values: Values): readonly Item[] {
+  return items.filter(({ id, on }) =>
+    id === tracing
+      ? values.monitoring.tracing.enabled
+      : Object.entries(on).every(([one, answer]) => find(one).read(values) === answer),
+  );
+}
+
+const answersOf = (ticked: readonly Item[]): Item['on'] =>
+  Object.fromEntries(ticked.flatMap(({ on }) => Object.entries(on)));
+
+/** One list to tick. @returns undefined if the user goes back */
+export async function askObservability(state: WizardState): Promise<WizardState | undefined> {
+  let ticked = tickedItems(currentValues(state).values);
+  for (;;) {
+    const options = await Promise.all(items.map((item) => optionFor(state, item)));
+    const reply = await state.ui.choose({
+      title: 'How do you want to monitor XERV?',
+      options,
+      ticked: ticked.map(({ id }) => id),
+      actions: options.some(({ blocked }) => blocked) ? [checkAgainKey] : [],
+      footer: options.some(({ needsAddOn }) => needsAddOn) ? [addOnNote] : [],
+    });
+    if (reply.kind === 'back') return undefined;
+    ticked = items.filter(({ id }) => reply.value.split(',').includes(id));
+    if (reply.kind === 'action') await checkAgain(state);
+    else if (await awaitAddOns(state, answersOf(ticked))) {
+      const next = withTicks(state, ticked);
+      const answered = ticked.some(({ id }) => id === tracing)
+        ? await askOption(next, collector)
+        : next;
+      if (answered) return answered;
+    }
+  }
+}
+
+async function optionFor(state: WizardState, { id, label, hint, on }: Item) {
+  const lacksGrafana =
+    id === 'dashboards' && knownFact(state.cluster?.facts ?? {}, 'grafana')?.length === 0;
+  return {
+    value: id,
+    label,
+    // A dashboard waits for its Grafana, so this stops nothing.
+    hint: lacksGrafana ? `${hint}; none was found here` : hint,
+    ...describeBlocked(label, await failuresWith(state, on)),
+  };
+}
+
+/** Answers only what differs from the preset, so that the values and the command stay short. */
+function withTicks(state: WizardState, ticked: readonly Item[]): WizardState {
+  const unticked = items.filter((item) => !ticked.includes(item));
+  const base = forgetAnswers(state, [
+    ...Object.keys(answersOf(items)),
+    ...unticked.map(({ id }) => id),
+  ]);
+  const before = tickedItems(currentValues(base).values);
+  const removed = unticked.filter((item) => before.includes(item));
+  return withAnswers(base, {
+    ...answersOf(ticked.filter((item) => !before.includes(item))),
+    ...Object.fromEntries(removed.map(({ id, off }) => [id, off])),
+  });
+}
+
+const endpoint = decisionOn(find(tracing));
+
+/** Without "nowhere": the user has just ticked tracing. */
+const collector: Decision = {
+  ...endpoint,
+  options: (values, facts) =>
+    endpoint.options(values, facts).filter(({ answers }) => answers[tracing] !== ''),
+};

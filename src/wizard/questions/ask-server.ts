@@ -1,0 +1,156 @@
+import { defaultPort, type ServerName, servers } from '../../base/servers.ts';
+import { findServerHosts } from '../../facts/reads/server-services.ts';
+import { answerOf } from '../../questions/describe.ts';
+import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';
+import { currentValues, type WizardState, withAnswers, withoutAnswers } from '../state.ts';
+import { takeOrAsk } from '../ui.ts';
+import { askOption } from './ask-option.ts';
+import { askText, withText } from './ask-text.ts';
+import { decisionOn, find, lacksAddress } from './path.ts';
+
+/** Each way has a question, such as `redis-url`. */
+const sources = ['bundled', 'secret', 'url'] as const;
+
+/** Asks where Redis or NATS is. @returns undefined if the user goes back */
+export async function askServer(
+  state: WizardState,
+  server: ServerName,
+  title: string,
+): Promise<WizardState | undefined> {
+  const { cluster, choices, ui } = state;
+  const chosen = currentValues(state);
+  const current = lacksAddress(server, chosen)
+    ? undefined
+    : sources.find(
+        (source) => !['', 'false'].includes(find(`${server}-${source}`).read(chosen.values) ?? ''),
+      );
+  const hintOf = (source: string, hint: string) =>
+    source === current ? answerOf(find(`${server}-${source}`), chosen.values) : hint;
+  let selected: string | undefined = current;
+  await refreshFacts(state, ['knownServices']);
+  for (;;) {
+    const hosts = cluster ? await findServerHosts(cluster.reads, server, choices.namespace) : [];
+    const reply = await ui.choose({
+      title,
+      options: [
+        ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
+        {
+          value: 'bundled',
+          label: 'Run one for me',
+          hint: 'for evaluation: one pod, no volume',
+          stays: true,
+        },
+        {
+          value: 'host',
+          label: 'Type its host…',
+          hint: 'then its password, if it has one',
+          isField: true,
+        },
+        {
+          value: 'url',
+          label: 'Type its URL…',
+          hint: hintOf('url', 'a password goes into a Secret'),
+          isField: true,
+          isSecret: true,
+        },
+        {
+          value: 'secret',
+          label: 'Use a Secret…',
+          hint: hintOf('secret', 'one that holds the URL'),
+          isField: true,
+        },
+      ],
+      selected,
+      actions: cluster ? [checkAgainKey] : [],
+    });
+    if (reply.kind === 'back') return undefined;
+    selected = reply.value;
+    if (reply.kind === 'action') {
+      await checkAgain(state);
+      continue;
+    }
+    const { typed } = reply;
+    if (reply.skipsToReview && selected === current && typed === undefined) return state;
+    // Typing on the list leads to the host's field, also for a whole URL.
+    if (typed?.includes('://')) selected = 'url';
+    const answered = await askSource(state, server, selected, typed);
+    if (answered) return answered;
+  }
+}
+
+/** @param source an entry of the list; its answer takes the place of the others */
+async function askSource(
+  state: WizardState,
+  server: ServerName,
+  source: string,
+  typed: string | undefined,
+): Promise<WizardState | undefined> {
+  const bundled = `${server}-bundled`;
+  const others = sources.filter((one) => one !== source).map((one) => `${server}-${one}`);
+  const cleared = withoutAnswers(state, others);
+  if (source === 'bundled') return withAnswers(cleared, { [bundled]: 'true' });
+  const before = currentValues(cleared);
+  const own = before.values.dispatch[server].bundled.enabled
+    ? withAnswers(cleared, { [bundled]: 'false' })
+    : cleared;
+  switch (source) {
+    case 'secret': {
+      const question = find(`${server}-secret`);
+      return typed ? askText(own, question, { typed }) : askOption(own, decisionOn(question));
+    }
+    case 'url':
+      return askText(own, find(`${server}-url`), {
+        value: lacksAddress(server, before) ? '' : undefined,
+        typed,
+      });
+    case 'host':
+      return askHost(own, server, typed);
+    default:
+      return askPassword(own, server, source);
+  }
+}
+
+/** In a URL, any part may turn out to be a password. A field for the host alone can show every letter. */
+async function askHost(
+  state: WizardState,
+  server: ServerName,
+  typed: string | undefined,
+): Promise<WizardState | undefined> {
+  const isHost = (text: string) =>
+    /^[^\s@/?#]+$/.test(text) && find(`${server}-url`).write(`${server}://${text}`).ok;
+  let host = '';
+  for (;;) {
+    const reply = await takeOrAsk(state.ui, host === '' ? typed : undefined, {
+      title: `What is the host of ${servers[server].product}?`,
+      value: host,
+      placeholder: `${server}.data.svc:${defaultPort(server)}`,
+      check: (text) => (isHost(text.trim()) ? undefined : { message: 'Write HOST or HOST:PORT.' }),
+    });
+    if (reply.kind !== 'chosen') return undefined;
+    host = reply.value.trim();
+    const answered = await askPassword(state, server, host);
+    if (answered) return answered;
+  }
+}
+
+async function askPassword(
+  state: WizardState,
+  server: ServerName,
+  host: string,
+): Promise<WizardState | undefined> {
+  const { takesToken } = servers[server];
+  const reply = await state.ui.type({
+    title: `What is the password of ${host}?`,
+    lines: [
+      ...(takesToken ? [{ text: 'Type USER:PASSWORD, or a token.' }] : []),
+      { text: 'It goes into a Secret. Leave it empty if there is none.' },
+    ],
+    isSecret: true,
+    check: () => undefined,
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  const encoded = encodeURIComponent(reply.value);
+  const login = takesToken ? encoded.replace('%3A', ':') : `:${encoded}`;
+  const url = `${server}://${encoded === '' ? '' : `${login}@`}${host}`;
+  return withText(state, find(`${server}-url`), url);
+}

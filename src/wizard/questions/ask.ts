@@ -1,0 +1,46 @@
+import { isExposed } from '../../questions/network.ts';
+import { currentValues, forgetAnswers, type WizardState, withoutAnswers } from '../state.ts';
+import { askCallers, keyQuestion } from './ask-callers.ts';
+import { askOption, optionsOf } from './ask-option.ts';
+import { askServer } from './ask-server.ts';
+import { type Decision, dependentIds, idsOf, lacksAddress } from './path.ts';
+
+/** Whether the decision makes a difference with the other answers. */
+export function isOpen(state: WizardState, decision: Decision): boolean {
+  const { open } = currentValues(withoutAnswers(state, idsOf(decision)));
+  return decision.questions.some((question) => open.has(question));
+}
+
+/** Whether there is something to decide: the decision matters, and several options can work. */
+export async function isWorthAsking(state: WizardState, decision: Decision): Promise<boolean> {
+  if (!isOpen(state, decision)) return false;
+  const before = withoutAnswers(state, idsOf(decision));
+  if (decision.server) return lacksAddress(decision.server, currentValues(before));
+  if (decision.questions.includes(keyQuestion)) return isExposed(currentValues(before).values);
+  if (decision.section === 'scaling') return true;
+  const options = await optionsOf(before, decision);
+  return options.length === 0 || options.filter(({ blocked }) => !blocked).length > 1;
+}
+
+/** Asks for one decision. @returns undefined for the one before it */
+export async function askDecision(
+  state: WizardState,
+  decision: Decision,
+): Promise<WizardState | undefined> {
+  if (decision.server) return askServer(state, decision.server, decision.title);
+  if (decision.questions.includes(keyQuestion)) return askCallers(state);
+  const answered = await askOption(state, decision);
+  if (!answered || !isChanged(state, answered, decision)) return answered;
+  // What was chosen for another answer may not fit this one.
+  return forgetAnswers(answered, dependentIds(decision));
+}
+
+/** Whether the user has changed the decision. */
+export function isChanged(
+  before: WizardState,
+  after: WizardState,
+  { questions: [question] }: Decision,
+): boolean {
+  const [one, other] = [before, after].map((state) => question.read(currentValues(state).values));
+  return one !== other;
+}

@@ -1,0 +1,19 @@
+import { questions } from '../../questions/catalogue.ts';
+import type { Question } from '../../questions/question.ts';
+import { areEqual } from '../../values/tree.ts';
+import { currentValues, liveValuesOf, type WizardState, withChoices } from '../state.ts';
+
+/** The questions whose answers differ from the running release or, in an install, from the preset. */
+export function changedQuestions(state: WizardState): readonly Question[] {
+  const { values, open } = currentValues(state);
+  const live = state.choices.intent === 'change' ? liveValuesOf(state) : undefined;
+  const unanswered = withChoices({ ...state, secrets: {} }, { answers: {}, edits: {} });
+  const before = live ?? currentValues(unanswered).values;
+  return questions.filter((one) => open.has(one) && one.read(values) !== one.read(before));
+}
+
+/** Whether a value that was set by its path makes a difference. */
+export function hasEditedValues(state: WizardState): boolean {
+  const unedited = withChoices(state, { edits: {} });
+  return !areEqual(currentValues(state).effective, currentValues(unedited).effective);
+}

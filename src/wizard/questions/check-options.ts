@@ -1,0 +1,41 @@
+import { DeployError } from '../../base/errors.ts';
+import { byCause } from '../../checks/causes.ts';
+import type { Category, Finding } from '../../checks/types.ts';
+import { endingWith } from '../../facts/reads.ts';
+import { checkDraft, checksFor } from '../../plan/check-draft.ts';
+import { makeDraft } from '../../plan/draft.ts';
+import { type LiveState, readLiveState } from '../../plan/live-state.ts';
+import { contextFor } from '../context-for.ts';
+import { planInput } from '../plan-input.ts';
+import type { WizardState } from '../state.ts';
+
+/** The checks that would fail with an option. The signal aborts when the cursor leaves it. */
+type FindFailures = (withOption: WizardState, signal: AbortSignal) => Promise<readonly Finding[]>;
+
+/** Judges the options of one screen. They share what they read; the next screen reads again. */
+export function checkOptions(
+  { context, cluster, choices }: WizardState,
+  categories: readonly Category[],
+): FindFailures {
+  if (!cluster) return async () => [];
+  // A request outlives the option that started it, because the next one needs its answer.
+  const session = { ...cluster.session, api: endingWith(context.signal, cluster.session.api) };
+  let shared: Promise<LiveState> | undefined;
+  return async (withOption, signal) => {
+    const here = { ...contextFor(context, choices), signal };
+    try {
+      shared ??= readLiveState(session, context.signal);
+      const [input, liveState] = await Promise.all([planInput(withOption), shared]);
+      const draft = await makeDraft(here, session, { ...input, liveState });
+      const checks = checksFor(draft.chart).filter(
+        ({ id, category }) => categories.includes(category) && !(id in choices.skips),
+      );
+      const { findings } = await checkDraft(here, draft, 'install', { dryRun: false, checks });
+      return byCause(findings).filter(({ status }) => status === 'fail');
+    } catch (error) {
+      // The review reports problems of the values as a whole.
+      if (error instanceof DeployError) return [];
+      throw error;
+    }
+  };
+}

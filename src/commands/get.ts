@@ -15,7 +15,7 @@ import { readError } from '../release/pods/read-errors.ts';
 import { isInstalled } from '../release/record/release-state.ts';
 import { readRevisions, stateOf } from '../release/record/working-revisions.ts';
 import type { Target } from '../release/target.ts';
-import { ValuesDocument } from '../values/document.ts';
+import { ValuesDocument } from '../values/file/document.ts';
 import { maskManifest, maskValues } from '../values/masked-manifest.ts';
 import { coalesce } from '../values/merge.ts';
 import { areEqual, type Tree } from '../values/tree.ts';

@@ -17,7 +17,7 @@ import { readPlanFile } from '../plan/plan-file/store.ts';
 import { openSession } from '../plan/session.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
-import { parseDocument } from '../values/parse-document.ts';
+import { parseDocument } from '../values/file/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
 import { plannedPipeline } from './plan-pipeline.ts';
 import { plannedSecrets } from './plan-secrets.ts';

@@ -19,7 +19,7 @@ import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeOther, namedPath } from '../plan/values-file/values-path.ts';
 import type { ReleaseName } from '../release/target.ts';
 import { findCredentials } from '../values/credentials.ts';
-import { ValuesDocument } from '../values/document.ts';
+import { ValuesDocument } from '../values/file/document.ts';
 import { findIgnoredValues } from '../values/foreign-values.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';

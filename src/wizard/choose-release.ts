@@ -3,7 +3,7 @@ import { type FoundReleases, findReleases } from '../plan/find-releases.ts';
 import { findFolderReleases } from '../plan/values-file/folder-releases.ts';
 import { describeFileOwner, findOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeVolumes } from '../release/volumes/kept-data.ts';
-import { parseHeader } from '../values/header.ts';
+import { parseHeader } from '../values/file/header.ts';
 import { correctName, explainBadName } from '../values/target-names.ts';
 import { connect, problemsOf } from './connect.ts';
 import { folderOptions, type ReleaseOption } from './folder-options.ts';

@@ -2,7 +2,7 @@ import { readTextFile } from '../files/read-text.ts';
 import { chartOf } from '../plan/input/chart.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
 import type { PlanInput } from '../plan/plan.ts';
-import { parseValuesFile } from '../values/values-file.ts';
+import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, replacesApiKey, type WizardState } from './state.ts';
 

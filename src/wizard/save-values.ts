@@ -14,7 +14,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { row } from '../release/status/next-steps.ts';
 import type { PlannedFile } from '../release/types.ts';
-import { updateHeader } from '../values/header.ts';
+import { updateHeader } from '../values/file/header.ts';
 import type { Tree } from '../values/tree.ts';
 import { problemLines } from './connect.ts';
 import { endingOf } from './follow.ts';

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { cmd } from '../../src/shell/command.ts';
-import { formatHeader } from '../../src/values/header.ts';
+import { formatHeader } from '../../src/values/file/header.ts';
 import { describeCluster } from '../support/cluster.ts';
 import type { Workplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';

@@ -7,9 +7,15 @@ import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
 import { findCredentials } from '../../values/credentials.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
-import type { ValuesDocument } from '../../values/document.ts';
-import { compareValues, type Drift, findDrift, valueAfter, withEdits } from '../../values/drift.ts';
-import { parseHeader, parseStamp, type Stamp } from '../../values/header.ts';
+import type { ValuesDocument } from '../../values/file/document.ts';
+import {
+  compareValues,
+  type Drift,
+  findDrift,
+  valueAfter,
+  withEdits,
+} from '../../values/file/drift.ts';
+import { parseHeader, parseStamp, type Stamp } from '../../values/file/header.ts';
 import { printPath } from '../../values/path.ts';
 import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';

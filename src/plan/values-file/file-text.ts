@@ -3,10 +3,10 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
-import { ValuesDocument } from '../../values/document.ts';
-import { updateChecksums } from '../../values/drift.ts';
-import { formatHeader, type Stamp, withHeader, withoutHeaders } from '../../values/header.ts';
-import { findComments, maskComments } from '../../values/source-text.ts';
+import { ValuesDocument } from '../../values/file/document.ts';
+import { updateChecksums } from '../../values/file/drift.ts';
+import { formatHeader, type Stamp, withHeader, withoutHeaders } from '../../values/file/header.ts';
+import { findComments, maskComments } from '../../values/file/source-text.ts';
 import type { Tree } from '../../values/tree.ts';
 
 /** The file is meant for Git, so its command is the same on every machine and system. */

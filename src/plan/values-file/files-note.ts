@@ -11,7 +11,7 @@ import {
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
-import { compareValues } from '../../values/drift.ts';
+import { compareValues } from '../../values/file/drift.ts';
 import { type Layer, userValues } from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { parsePath, printPath } from '../../values/path.ts';

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
-import { type FileTarget, parseHeader } from '../../values/header.ts';
+import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import { canReach, findOtherRelease, type Place } from './values-owner.ts';
 import { defaultName, type FileOwner, isOnCluster, pathOf } from './values-path.ts';
 

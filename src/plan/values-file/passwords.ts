@@ -1,7 +1,7 @@
 // Keeps passwords out of the values files that users commit.
 import { type Credential, findCredentials } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
-import { compareValues, valueAfter, valueBefore } from '../../values/drift.ts';
+import { compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { getNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { listPaths } from './list-paths.ts';
 

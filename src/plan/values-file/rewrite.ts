@@ -2,16 +2,16 @@ import { serverNames } from '../../base/servers.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { Target } from '../../release/target.ts';
 import type { Difference } from '../../values/diff.ts';
-import type { ValuesDocument } from '../../values/document.ts';
+import type { ValuesDocument } from '../../values/file/document.ts';
 import {
   carryChanges,
   compareValues,
   findDrift,
   updateChecksums,
   valuesThatRan,
-} from '../../values/drift.ts';
-import { parseHeader, parseStamp, type Stamp, updateHeader } from '../../values/header.ts';
-import { parseDocument } from '../../values/parse-document.ts';
+} from '../../values/file/drift.ts';
+import { parseHeader, parseStamp, type Stamp, updateHeader } from '../../values/file/header.ts';
+import { parseDocument } from '../../values/file/parse-document.ts';
 import { overlap } from '../../values/path.ts';
 import { isPipelineSecret, pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';

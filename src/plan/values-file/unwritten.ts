@@ -4,7 +4,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { Target } from '../../release/target.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Difference } from '../../values/diff.ts';
-import { compareValues } from '../../values/drift.ts';
+import { compareValues } from '../../values/file/drift.ts';
 import { type Layers, userValues } from '../../values/layers.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { extractSecrets } from '../../values/secrets.ts';

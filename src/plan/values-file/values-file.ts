@@ -5,7 +5,7 @@ import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Difference } from '../../values/diff.ts';
-import { parseStamp } from '../../values/header.ts';
+import { parseStamp } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';

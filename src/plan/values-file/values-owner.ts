@@ -6,7 +6,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
-import { type FileTarget, parseHeader } from '../../values/header.ts';
+import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import type { Session } from '../session.ts';
 import { choosePath, defaultName, type FileOwner, isOnCluster, pathOf } from './values-path.ts';
 

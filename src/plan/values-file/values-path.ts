@@ -8,7 +8,7 @@ import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
 import type { ReleaseName, Target } from '../../release/target.ts';
-import { type FileTarget, parseHeader } from '../../values/header.ts';
+import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 
 export const defaultName = 'xerv-values.yaml';
 

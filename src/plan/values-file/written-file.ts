@@ -2,9 +2,9 @@ import { stat } from 'node:fs/promises';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
-import type { ValuesDocument } from '../../values/document.ts';
-import { type FileTarget, parseHeader } from '../../values/header.ts';
-import { parseValuesFile } from '../../values/values-file.ts';
+import type { ValuesDocument } from '../../values/file/document.ts';
+import { type FileTarget, parseHeader } from '../../values/file/header.ts';
+import { parseValuesFile } from '../../values/file/values-file.ts';
 import { isStream } from './edit-files.ts';
 import { choosePath, describeOther, type FileOwner } from './values-path.ts';
 

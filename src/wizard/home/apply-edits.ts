@@ -1,5 +1,5 @@
 import { compareOwnFile, countEdits } from '../../plan/values-file/edits.ts';
-import { valueBefore, withEdits } from '../../values/drift.ts';
+import { valueBefore, withEdits } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
 import { contextFor } from '../context-for.ts';
 import { reviewPlan } from '../review-plan.ts';

@@ -10,7 +10,7 @@ import {
   parseHeader,
   withHeader,
   withoutHeaders,
-} from '../../../src/values/header.ts';
+} from '../../../src/values/file/header.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { ValuesDocument } from '../../../src/values/document.ts';
-import { parseDocument } from '../../../src/values/parse-document.ts';
+import type { ValuesDocument } from '../../../src/values/file/document.ts';
+import { parseDocument } from '../../../src/values/file/parse-document.ts';
 import { deleteNode, setNode, type TreeNode } from '../../../src/values/tree.ts';
 
 function parse(text: string): ValuesDocument {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { fileText } from '../../../src/plan/values-file/file-text.ts';
+import { parseValuesFile } from '../../../src/values/file/values-file.ts';
 import { recognizeAddress } from '../../../src/values/other-file.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { validateValues } from '../../../src/values/validate.ts';
-import { parseValuesFile } from '../../../src/values/values-file.ts';
 import { printed } from '../../support/printed.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ValuesDocument } from '../../../src/values/document.ts';
-import { parseDocument } from '../../../src/values/parse-document.ts';
+import { ValuesDocument } from '../../../src/values/file/document.ts';
+import { parseDocument } from '../../../src/values/file/parse-document.ts';
 import { fuzzRuns, type HelmValues, startHelms } from '../../support/helm-values.ts';
 
 let helms: readonly HelmValues[];

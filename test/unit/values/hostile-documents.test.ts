@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDocument } from '../../../src/values/parse-document.ts';
+import { parseDocument } from '../../../src/values/file/parse-document.ts';
 
 const problemOf = (text: string) => {
   const parsed = parseDocument(text, 'values.yaml');

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../../src/checks/catalogue.ts';
-import { parseDocument } from '../../../src/values/parse-document.ts';
+import { parseDocument } from '../../../src/values/file/parse-document.ts';
 import { comparePresets, parsePreset } from '../../../src/values/presets.ts';
 import { validateValues } from '../../../src/values/validate.ts';
 

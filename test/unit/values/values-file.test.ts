@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { chain, cmd } from '../../../src/shell/command.ts';
-import { parseValuesFile } from '../../../src/values/values-file.ts';
+import { parseValuesFile } from '../../../src/values/file/values-file.ts';
 import { onWindows, pretendWindows } from '../../support/platform.ts';
 import { printed } from '../../support/printed.ts';
 import { runCommand } from '../../support/run-command.ts';

@@ -13,9 +13,9 @@ import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts'
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 
 import type { Target } from '../../../../src/release/target.ts';
-import { ValuesDocument } from '../../../../src/values/document.ts';
-import { editText } from '../../../../src/values/edit-text.ts';
-import { formatYaml, styleOf } from '../../../../src/values/format.ts';
+import { ValuesDocument } from '../../../../src/values/file/document.ts';
+import { editText } from '../../../../src/values/file/edit-text.ts';
+import { formatYaml, styleOf } from '../../../../src/values/file/format.ts';
 import { type Layer, userValues } from '../../../../src/values/layers.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { readYaml } from '../../../../src/values/yaml.ts';

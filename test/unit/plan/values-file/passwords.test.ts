@@ -10,7 +10,7 @@ import { planKeptValues } from '../../../../src/plan/values-file/kept-values.ts'
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { findCredentials } from '../../../../src/values/credentials.ts';
-import { ValuesDocument } from '../../../../src/values/document.ts';
+import { ValuesDocument } from '../../../../src/values/file/document.ts';
 import { type Layer, userValues } from '../../../../src/values/layers.ts';
 import { maskValues } from '../../../../src/values/masked-manifest.ts';
 import type { Tree, TreeNode } from '../../../../src/values/tree.ts';

@@ -17,10 +17,10 @@ import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts'
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { printCommands } from '../../../../src/shell/print.ts';
-import { withEdits } from '../../../../src/values/drift.ts';
+import { withEdits } from '../../../../src/values/file/drift.ts';
+import { parseDocument } from '../../../../src/values/file/parse-document.ts';
 import type { Layer } from '../../../../src/values/layers.ts';
 import { mergeTrees } from '../../../../src/values/merge.ts';
-import { parseDocument } from '../../../../src/values/parse-document.ts';
 import {
   areEqual,
   deleteNode,

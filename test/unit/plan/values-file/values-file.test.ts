@@ -9,8 +9,8 @@ import type { CommandContext } from '../../../../src/command-context.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { cmd } from '../../../../src/shell/command.ts';
+import { parseValuesFile } from '../../../../src/values/file/values-file.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { parseValuesFile } from '../../../../src/values/values-file.ts';
 import { native, pretendWindows } from '../../../support/platform.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 

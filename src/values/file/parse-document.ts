@@ -9,10 +9,10 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
-import type { Problem } from '../base/errors.ts';
+import type { Problem } from '../../base/errors.ts';
+import type { Tree } from '../tree.ts';
+import { helmYaml, maxAliasCount, unreadableCharacter } from '../yaml.ts';
 import { ValuesDocument } from './document.ts';
-import type { Tree } from './tree.ts';
-import { helmYaml, maxAliasCount, unreadableCharacter } from './yaml.ts';
 
 export type ParsedDocument =
   | {

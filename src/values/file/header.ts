@@ -1,4 +1,4 @@
-import { printCommands } from '../shell/print.ts';
+import { printCommands } from '../../shell/print.ts';
 import { lineBreakOf } from './format.ts';
 
 /** The release that a values file belongs to, from the file's first lines. */

@@ -1,14 +1,14 @@
-import type { Problem } from '../base/errors.ts';
-import { type Command, cmd, mapCalls } from '../shell/command.ts';
-import { chartDefaults } from './chart-values.ts';
+import type { Problem } from '../../base/errors.ts';
+import { type Command, cmd, mapCalls } from '../../shell/command.ts';
+import { chartDefaults } from '../chart-values.ts';
+import { mergeTrees } from '../merge.ts';
+import { describeOtherFile, type OtherFile, recognizeOutput } from '../other-file.ts';
+import { findReferences } from '../references.ts';
+import { describeTemplate, findPlaceholders, withoutPlaceholders } from '../template-file.ts';
+import { getNode, isTree, type Path, setNode, type Tree } from '../tree.ts';
+import { findUnusedKeys } from '../unused-keys.ts';
 import { ValuesDocument } from './document.ts';
-import { mergeTrees } from './merge.ts';
-import { describeOtherFile, type OtherFile, recognizeOutput } from './other-file.ts';
 import { type ParsedDocument, parseDocument } from './parse-document.ts';
-import { findReferences } from './references.ts';
-import { describeTemplate, findPlaceholders, withoutPlaceholders } from './template-file.ts';
-import { getNode, isTree, type Path, setNode, type Tree } from './tree.ts';
-import { findUnusedKeys } from './unused-keys.ts';
 
 /** The heading in the default output of `helm get values`, below its warnings and the typed line. */
 const helmHeading =

@@ -1,9 +1,9 @@
 // Tells the user's edits of a values file from the changes that the release has had since. For that,
 // the header holds a checksum of each value that last ran. They outlive helm's revisions.
 import { createHash } from 'node:crypto';
-import type { Difference } from './diff.ts';
-import { mergeTrees } from './merge.ts';
-import { printPath } from './path.ts';
+import type { Difference } from '../diff.ts';
+import { mergeTrees } from '../merge.ts';
+import { printPath } from '../path.ts';
 import {
   areEqual,
   deleteNode,
@@ -14,7 +14,7 @@ import {
   setNode,
   type Tree,
   type TreeNode,
-} from './tree.ts';
+} from '../tree.ts';
 
 /** Where a file differs from its release, from the release's value to the file's. */
 export interface Drift {

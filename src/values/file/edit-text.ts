@@ -11,6 +11,8 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from '../tree.ts';
+import { escapeUnreadable, helmYaml, maxAliasCount } from '../yaml.ts';
 import { formatYaml, lineBreakOf, type Style, styleOf } from './format.ts';
 import {
   applySplices,
@@ -22,8 +24,6 @@ import {
   startsLine,
   withCommentsAbove,
 } from './source-text.ts';
-import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from './tree.ts';
-import { escapeUnreadable, helmYaml, maxAliasCount } from './yaml.ts';
 
 interface Source {
   readonly text: string;

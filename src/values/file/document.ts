@@ -1,10 +1,10 @@
 import { isMap, parseDocument } from 'yaml';
+import { mergeTrees } from '../merge.ts';
+import { deleteNode, getNode, type Path, setNode, type Tree } from '../tree.ts';
+import { helmYaml } from '../yaml.ts';
 import { editText } from './edit-text.ts';
 import { formatYaml, lineBreakOf, styleOf } from './format.ts';
-import { mergeTrees } from './merge.ts';
 import { endOf, findComments, lineStart, nextLine, startOf } from './source-text.ts';
-import { deleteNode, getNode, type Path, setNode, type Tree } from './tree.ts';
-import { helmYaml } from './yaml.ts';
 
 /** The text of a values file, and its values. Immutable. */
 export class ValuesDocument {

@@ -1,5 +1,5 @@
 import { CST, isCollection, isNode, isPair, Lexer } from 'yaml';
-import { maskUrl } from '../base/url-credentials.ts';
+import { maskUrl } from '../../base/url-credentials.ts';
 
 /** Replaces the characters from `start` up to `end`. */
 export type Splice = readonly [start: number, end: number, text: string];

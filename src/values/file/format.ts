@@ -1,6 +1,6 @@
 import { Document, isCollection, Scalar, visit } from 'yaml';
-import type { TreeNode } from './tree.ts';
-import { escapeUnreadable, helmYaml, unreadableCharacter } from './yaml.ts';
+import type { TreeNode } from '../tree.ts';
+import { escapeUnreadable, helmYaml, unreadableCharacter } from '../yaml.ts';
 
 /** The author's YAML formatting, so that new lines look like the others. */
 export interface Style {

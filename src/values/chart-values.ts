@@ -30,7 +30,12 @@ function fill(byDefault: Tree, given: TreeNode | undefined, path: Path): Tree {
 function emptyFor(fallback: TreeNode, path: Path): TreeNode {
   // The schema has no empty amount, but pods can do without a request or a limit.
   if (path[0] === 'resources') return '';
-  const empty =
-    typeof fallback === 'boolean' ? false : isList(fallback) ? [] : isTree(fallback) ? {} : '';
+  const empty = emptyOfSameType(fallback);
   return valuesSchema.safeParse(setNode({}, path, empty)).success ? empty : fallback;
+}
+
+function emptyOfSameType(node: TreeNode): TreeNode {
+  if (typeof node === 'boolean') return false;
+  if (isList(node)) return [];
+  return isTree(node) ? {} : '';
 }

@@ -52,14 +52,18 @@ export function findPasswordsInArguments(argv: readonly string[]): readonly Prob
   return argv.flatMap((argument, index) => {
     const isMasked = argument.includes(secretMask);
     if (!isMasked && !hasPassword(argument)) return [];
-    const before = argv[index - 1];
-    const flag = argument.startsWith('-')
-      ? argument.replace(/=[\s\S]*$/, '')
-      : before?.startsWith('-') && !before.includes('=')
-        ? before
-        : `argument ${index + 1}`;
+    const flag = nameArgument(argv, index);
     return [isMasked ? maskedSecret(flag) : passwordInArgument(flag)];
   });
+}
+
+/** Names an argument by its flag or its position, because its text may hold a password. */
+function nameArgument(argv: readonly string[], index: number): string {
+  const argument = argv[index];
+  if (argument?.startsWith('-')) return argument.replace(/=[\s\S]*$/, '');
+  const previous = argv[index - 1];
+  if (previous?.startsWith('-') && !previous.includes('=')) return previous;
+  return `argument ${index + 1}`;
 }
 
 /** The problem of a printed command that was pasted as it is. */

@@ -78,14 +78,16 @@ function deleteBelow(node: TreeNode, path: Path): TreeNode {
   if (step === undefined || child === undefined) return node;
   const kept = rest.length === 0 ? undefined : deleteBelow(child, rest);
   if (isList(node)) {
-    return node.flatMap((item, index) =>
-      index !== step ? [item] : kept === undefined ? [] : kept,
-    );
+    return node.flatMap((item, index) => {
+      if (index !== step) return [item];
+      return kept === undefined ? [] : kept;
+    });
   }
   return Object.fromEntries(
-    Object.entries(node as Tree).flatMap(([key, item]): [string, TreeNode][] =>
-      key !== step ? [[key, item]] : kept === undefined ? [] : [[key, kept]],
-    ),
+    Object.entries(node as Tree).flatMap(([key, item]): [string, TreeNode][] => {
+      if (key !== step) return [[key, item]];
+      return kept === undefined ? [] : [[key, kept]];
+    }),
   );
 }
 
@@ -112,13 +114,14 @@ export function* leaves(
   node: TreeNode,
   path: Path = [],
 ): Generator<{ path: Path; node: TreeNode }> {
-  const children: [string | number, TreeNode][] = isList(node)
-    ? node.map((item, index) => [index, item])
-    : isTree(node)
-      ? Object.entries(node)
-      : [];
+  const children = childrenOf(node);
   if (children.length === 0) yield { path, node };
   for (const [step, child] of children) yield* leaves(child, [...path, step]);
+}
+
+function childrenOf(node: TreeNode): [step: string | number, child: TreeNode][] {
+  if (isList(node)) return node.map((item, index) => [index, item]);
+  return isTree(node) ? Object.entries(node) : [];
 }
 
 /** A copy without the map keys that are null; lists stay unchanged. */

@@ -77,7 +77,8 @@ export function lastChange(object: Tree, since: string): string | undefined {
 function sorted(node: TreeNode): TreeNode {
   if (Array.isArray(node)) return node.map(sorted);
   if (!isTree(node)) return node;
-  const entries = Object.entries(node).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  // The keys of a map are never equal.
+  const entries = Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1));
   return Object.fromEntries(entries.map(([key, value]) => [key, sorted(value)]));
 }
 

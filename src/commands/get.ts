@@ -9,6 +9,7 @@ import { paths } from '../cluster/api/paths.ts';
 import { secret } from '../cluster/objects/objects.ts';
 import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { findHistory } from '../plan/rollback/history.ts';
 import { openSession, type Session } from '../plan/session.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import { readError } from '../release/pods/read-errors.ts';
@@ -20,7 +21,6 @@ import { maskManifest, maskValues } from '../values/masked-manifest.ts';
 import { coalesce } from '../values/merge.ts';
 import { areEqual, type Tree } from '../values/tree.ts';
 import { readYaml } from '../values/yaml.ts';
-import { findHistory } from './history.ts';
 
 /** A session on the release's namespace, which may be that of the context. */
 type Reader = Pick<Session, 'api' | 'releases' | 'access'> & { readonly target: Target };

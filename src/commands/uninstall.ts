@@ -1,4 +1,4 @@
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';

@@ -42,7 +42,12 @@ import { readDescription, reviewDescription } from './input/description.ts';
 import { type Skips, skipArguments, skipFindings } from './input/skips.ts';
 import type { ValuesInput } from './input/values-input.ts';
 import { ownedProblems } from './owned-release.ts';
-import { keepNewApiKey, type OnFailure, planRemoval, planReturn } from './rollback/on-failure.ts';
+import {
+  keepNewApiKey,
+  type OnFailure,
+  onFailedInstall,
+  onFailedUpgrade,
+} from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { describeChange } from './summary/change.ts';
 import { findEarlierWarnings } from './summary/earlier-warnings.ts';
@@ -202,10 +207,10 @@ export async function makePlan(
     ranBefore: fallback,
     ...(context.flags.isOn('rollback-on-failure') && {
       onFailure: !revisions
-        ? planRemoval(plan, compared.preview)
+        ? onFailedInstall(plan, compared.preview)
         : !makesRevision && plan.secrets.some(({ isReplaced }) => isReplaced)
           ? keepNewApiKey
-          : planReturn(currentRevision(revisions), draft.kept),
+          : onFailedUpgrade(currentRevision(revisions), draft.kept),
     }),
     atRisk: compared.preview.forgotten,
     editedPipeline: compared.pipelines.edited,

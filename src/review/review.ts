@@ -1,4 +1,4 @@
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../base/text.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import { workloadsOf } from '../cluster/objects/manifest.ts';

@@ -3,7 +3,6 @@ import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
 import type { StepContext } from '../apply/steps/step.ts';
-import { planUninstall } from '../apply/uninstall/plan-uninstall.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -16,6 +15,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { OnFailure } from '../plan/rollback/on-failure.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
 import { type TypedName, typedNameFor, uninstallEffects } from '../plan/typed-name.ts';
+import { planUninstall } from '../plan/uninstall.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { holdOutcome, type Outcome } from '../release/outcome.ts';
@@ -75,8 +75,8 @@ export function rollBackOnFailure(
     yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
     const failed = { context, reporter, plan, change };
     const undo = await (onFailure.action === 'rollback'
-      ? planRollback(failed, onFailure)
-      : planRemoval(failed)
+      ? prepareRollback(failed, onFailure)
+      : prepareUninstall(failed)
     ).catch((error: unknown) => {
       if (error instanceof DeployError) return error;
       if (signal.aborted) return undefined;
@@ -103,7 +103,7 @@ export function rollBackOnFailure(
 }
 
 /** @returns undefined if there is nothing to undo */
-async function planRollback(
+async function prepareRollback(
   { context, reporter, plan, change }: FailedChange,
   { revision, kept }: Extract<OnFailure, { action: 'rollback' }>,
 ): Promise<Undo | undefined> {
@@ -136,7 +136,7 @@ async function planRollback(
 }
 
 /** Saves no values: they have not run, and would replace those that fit the kept data. */
-async function planRemoval({ context, reporter, plan, change }: FailedChange): Promise<Undo> {
+async function prepareUninstall({ context, reporter, plan, change }: FailedChange): Promise<Undo> {
   const { deps, signal, done } = change;
   const whole = await planUninstall(plan.session, plan.target, signal);
   refuseProblems(exitCodes.unfit, whole.problems);

@@ -1,12 +1,13 @@
-import { ownClaims, planUninstall, type UninstallPlan } from '../apply/uninstall/plan-uninstall.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
+import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../base/errors.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import type { Consent, Session } from '../plan/session.ts';
 import { type PlannedEffects, uninstallEffects } from '../plan/typed-name.ts';
+import { planUninstall } from '../plan/uninstall.ts';
 import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice, type Outcome } from '../release/outcome.ts';

@@ -9,7 +9,7 @@ import type { ReleaseWriter } from '../../release/types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type Deletion, deleteClaims } from './delete-claims.ts';
-import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** Time for the StatefulSet controller to notice that the StatefulSet is gone. */
 const settleMilliseconds = 1000;

@@ -9,7 +9,7 @@ import {
   readObjectStates,
 } from '../../release/status/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
-import type { UninstallPlan } from './plan-uninstall.ts';
+import type { UninstallPlan } from './uninstall-plan.ts';
 
 /** How long Kubernetes may take to delete the objects, in milliseconds. */
 const deletionTimeoutMilliseconds = 10_000;

@@ -11,7 +11,7 @@ import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Deletion } from './delete-claims.ts';
-import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {

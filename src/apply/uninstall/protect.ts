@@ -5,7 +5,7 @@ import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
 import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
 import type { UninstallChoices } from './messages.ts';
-import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.

@@ -6,7 +6,7 @@ import { notice } from '../../release/outcome.ts';
 import { fileOf } from '../../release/pipelines/manual-commands.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { fetchPipelines, writeDefinition, writeFiles } from '../pipelines/save.ts';
-import type { UninstallPlan } from './plan-uninstall.ts';
+import type { UninstallPlan } from './uninstall-plan.ts';
 
 export interface SavedFiles {
   /** The release's own pipeline comes first. */

@@ -28,10 +28,10 @@ import {
   stateUnderPods,
   type UninstallChoices,
 } from './messages.ts';
-import { ownClaims, type UninstallPlan } from './plan-uninstall.ts';
 import { missingDeletePermission, protect } from './protect.ts';
 import { type SavedFiles, savePipelines } from './save-pipelines.ts';
 import { saveValues } from './save-values.ts';
+import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
 
 /**

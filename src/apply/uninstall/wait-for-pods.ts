@@ -10,7 +10,7 @@ import { isTransient } from '../../release/rollout/read-snapshot.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import type { UninstallPlan } from './plan-uninstall.ts';
+import type { UninstallPlan } from './uninstall-plan.ts';
 
 export type PodsStopped =
   | { readonly kind: 'gone' }

@@ -1,33 +1,18 @@
+import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
+import { refuseProblems } from '../../base/refuse.ts';
 import { maskUrl } from '../../base/url-credentials.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
-import type { Palette } from '../../plain/palette.ts';
-import { formatTable } from '../../plain/table.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { notFoundError } from '../../release/pods/read-errors.ts';
+import { locateRelease } from '../../release/record/context-namespace.ts';
 import { usersDescription } from '../../release/record/description.ts';
-import {
-  isHalfway,
-  type RevisionState,
-  readRevisions,
-  stateOf,
-} from '../../release/record/working-revisions.ts';
+import type { HistoryEntry } from '../../release/record/history-entry.ts';
+import { noRecordError } from '../../release/record/unrecorded.ts';
+import { isHalfway, readRevisions, stateOf } from '../../release/record/working-revisions.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import type { Session } from '../session.ts';
 import { describeRevisions } from './describe-revisions.ts';
-
-/** A row of `history`. Null means that its record could not be read. */
-interface HistoryEntry {
-  readonly revision: number;
-  /** RFC 3339. */
-  readonly updated: string | null;
-  readonly state: RevisionState;
-  /** Whether it is the first of two revisions in one upgrade. */
-  readonly halfway: boolean;
-  /** helm's status. */
-  readonly status: string;
-  readonly chartVersion: string | null;
-  readonly change: string | null;
-  /** `--description` and the skipped checks; also null without them. */
-  readonly description: string | null;
-}
 
 /** How many of helm's records to read at a time. */
 const parallelReads = 5;
@@ -77,35 +62,19 @@ export async function readHistory(
   }));
 }
 
-/** The state as people read it. The first of two revisions gets no mark, although its pods were watched. */
-export function shownState({ state, halfway }: Pick<HistoryEntry, 'state' | 'halfway'>) {
-  return halfway && state === 'unknown' ? 'step 1 of 2' : state;
-}
-
-export function formatHistory(entries: readonly HistoryEntry[], palette: Palette): string {
-  const rows = entries.map(({ revision, updated, state, halfway, status, change, description }) => [
-    String(revision),
-    updated ? formatDate(updated) : '-',
-    /^(?:pending|uninstall)/.test(status) ? status : shownState({ state, halfway }),
-    joinLines(change ?? 'its record could not be read'),
-    joinLines(description ?? ''),
-  ]);
-  const hasUnknown = rows.some(([, , state]) => state === 'unknown');
-  const legend = hasUnknown ? '\nunknown: nobody saw its pods become ready.\n' : '';
-  const last = entries.some(({ description }) => description) ? 'DESCRIPTION' : '';
-  const heading = ['REVISION', 'DATE', 'STATE', 'CHANGE', last];
-  return formatTable(heading, rows, palette) + legend;
-}
-
-export const joinLines = (text: string): string => text.replaceAll(/\s*\n\s*/g, ' ');
-
-/** `23 Dec, 14:07`; of another year without the time. */
-export function formatDate(text: string): string {
-  const date = new Date(text);
-  const isThisYear = date.getFullYear() === new Date().getFullYear();
-  return date.toLocaleString('en-GB', {
-    day: '2-digit',
-    month: 'short',
-    ...(isThisYear ? { hour: '2-digit', minute: '2-digit' } : { year: 'numeric' }),
-  });
+/**
+ * Reads helm's records of the release, also in the namespace of the context.
+ * @throws DeployError (3) if helm has no record of a XERV release
+ */
+export async function findHistory({ signal, showOnStderr }: CommandContext, session: Session) {
+  const { target, state, unrecorded, notice } = await locateRelease(
+    session,
+    session.target,
+    signal,
+  );
+  if (notice) showOnStderr(`${notice}\n`);
+  if (unrecorded && !state.history) throw noRecordError(unrecorded, target);
+  refuseProblems(exitCodes.unfit, state.problems);
+  if (state.history?.newest.chartName !== 'xerv') throw notFoundError(target, 'XERV revisions');
+  return { target, history: state.history };
 }

@@ -24,14 +24,14 @@ export const keepNewApiKey = stay('no rollback brings the old API key back');
  * @param revision the one that runs before the change, or ran last
  * @param kept the manual changes that the change keeps: they run now, but that revision lacks them
  */
-export function planReturn(revision: number | undefined, kept: Tree | undefined): OnFailure {
+export function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): OnFailure {
   if (revision === undefined) return stay('no earlier revision is known to have run');
   const text = `roll back to revision ${revision}, unless that needs separate consent`;
   return { action: 'rollback', revision, kept, text };
 }
 
 /** For a first install. Its removal must not take anything with it that was there before. */
-export function planRemoval(
+export function onFailedInstall(
   { takesOver, copy, manifest }: Pick<InstallPlan, 'takesOver' | 'copy' | 'manifest'>,
   { objects }: Pick<Preview, 'objects'>,
 ): OnFailure {

@@ -3,11 +3,11 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
+import { shownState } from '../../plain/history-lines.ts';
 import { copiedFrom } from '../../release/record/copied-record.ts';
 import { isHalfway, ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
-import { shownState } from './history.ts';
 
 /**
  * Reads the revision to roll back to.

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { type KeptValues, keptClaims, removesPipeline } from '../../apply/uninstall/messages.ts';
-import type { UninstallPlan } from '../../apply/uninstall/plan-uninstall.ts';
+import type { UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import type { Line } from '../../plain/line.ts';

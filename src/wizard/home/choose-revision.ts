@@ -1,4 +1,5 @@
-import { formatDate, joinLines, readHistory, shownState } from '../../plan/rollback/history.ts';
+import { formatDate, joinLines, shownState } from '../../plain/history-lines.ts';
+import { readHistory } from '../../plan/rollback/history.ts';
 import type { WizardState } from '../state.ts';
 
 const unknown = '? unknown';

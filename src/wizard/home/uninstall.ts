@@ -1,4 +1,4 @@
-import { ownClaims, type UninstallPlan } from '../../apply/uninstall/plan-uninstall.ts';
+import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';

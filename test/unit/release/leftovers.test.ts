@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { finalState, nextSteps } from '../../../src/apply/uninstall/messages.ts';
-import type { UninstallPlan } from '../../../src/apply/uninstall/plan-uninstall.ts';
+import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
 import { findReleased } from '../../../src/checks/storage/released-volumes.ts';
 import { type Pod, persistentVolume } from '../../../src/cluster/objects/objects.ts';
 import { describeLeftovers } from '../../../src/release/pods/leftovers.ts';

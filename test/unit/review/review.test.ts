@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { UninstallPlan } from '../../../src/apply/uninstall/plan-uninstall.ts';
+import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
 import type { Finding } from '../../../src/checks/types.ts';
 import { advise, startedAs } from '../../../src/cli/own-command.ts';
 import type { Plan } from '../../../src/plan/plan.ts';

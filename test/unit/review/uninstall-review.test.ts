@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { UninstallPlan } from '../../../src/apply/uninstall/plan-uninstall.ts';
+import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
 import { uninstallLines } from '../../../src/review/review.ts';
 
 test('an uninstall promises no new API key if the release does not use the generated one', () => {

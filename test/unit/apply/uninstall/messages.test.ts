@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { finalState, nextSteps } from '../../../../src/apply/uninstall/messages.ts';
-import type { UninstallPlan } from '../../../../src/apply/uninstall/plan-uninstall.ts';
+import type { UninstallPlan } from '../../../../src/apply/uninstall/uninstall-plan.ts';
 import { printed } from '../../../support/printed.ts';
 
 const entry = (name: string, kind: 'none' | 'known') => ({

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { planUninstall } from '../../../../src/apply/uninstall/plan-uninstall.ts';
-import type { Target } from '../../../../src/release/target.ts';
-import type { ReleaseReader } from '../../../../src/release/types.ts';
-import { emptyApi } from '../../../support/empty-api.ts';
+import { planUninstall } from '../../../src/plan/uninstall.ts';
+import type { Target } from '../../../src/release/target.ts';
+import type { ReleaseReader } from '../../../src/release/types.ts';
+import { emptyApi } from '../../support/empty-api.ts';
 
 test.each([
   ['it runs in the namespace of the context', 'shop', 'team', true, undefined],

@@ -1,98 +1,40 @@
-import type { Problem } from '../../base/errors.ts';
-import { uninstallPermissionProblems } from '../../checks/cluster/permissions.ts';
-import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { findDamage, unservedProblems } from '../apply/repair.ts';
+import { reservationsOf } from '../apply/reserve-secrets.ts';
+import { listOurSecrets } from '../apply/secrets.ts';
+import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import { uninstallPermissionProblems } from '../checks/cluster/permissions.ts';
+import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import {
   allWorkloadsOf,
   isKeptOnUninstall,
   type ManifestObject,
-} from '../../cluster/objects/manifest.ts';
-import type { Pod } from '../../cluster/objects/objects.ts';
-import { describeOwner, findOwner } from '../../cluster/objects/owner.ts';
-import type { ReadApi, Release } from '../../cluster/types.ts';
-import {
-  describeAtRisk,
-  findAtRisk,
-  listIds,
-  readPosted,
-} from '../../release/pipelines/forgotten.ts';
-import {
-  type OwnPipeline,
-  pipelineSourceOf,
-  readOwnPipeline,
-  sourceOfPod,
-} from '../../release/pipelines/own.ts';
-import {
-  describeUnreadable,
-  readStash,
-  type SavedPipeline,
-  stashName,
-} from '../../release/pipelines/stash.ts';
-import { readRunningPods } from '../../release/pods/running-pods.ts';
-import { listTrialPods } from '../../release/pods/trial-pods.ts';
-import type { AtRiskPipelines } from '../../release/preview.ts';
-import { fallbackNamespace } from '../../release/record/context-namespace.ts';
-import { findOtherReleases } from '../../release/record/find-other-releases.ts';
+} from '../cluster/objects/manifest.ts';
+import { describeOwner, findOwner } from '../cluster/objects/owner.ts';
+import type { ReadApi, Release } from '../cluster/types.ts';
+import { describeAtRisk, findAtRisk, listIds, readPosted } from '../release/pipelines/forgotten.ts';
+import { pipelineSourceOf, readOwnPipeline, sourceOfPod } from '../release/pipelines/own.ts';
+import { describeUnreadable, readStash, stashName } from '../release/pipelines/stash.ts';
+import { readRunningPods } from '../release/pods/running-pods.ts';
+import { listTrialPods } from '../release/pods/trial-pods.ts';
+import { fallbackNamespace } from '../release/record/context-namespace.ts';
+import { findOtherReleases } from '../release/record/find-other-releases.ts';
 import {
   isInstalled,
   isPending,
   nothingInstalled,
   releaseStateProblems,
-} from '../../release/record/release-state.ts';
-import { readTargetState } from '../../release/record/target-state.ts';
-import { findWorkloads } from '../../release/record/unrecorded.ts';
-import type { Target } from '../../release/target.ts';
-import type { ReleaseReader } from '../../release/types.ts';
+} from '../release/record/release-state.ts';
+import { readTargetState } from '../release/record/target-state.ts';
+import { findWorkloads } from '../release/record/unrecorded.ts';
+import type { Target } from '../release/target.ts';
+import type { ReleaseReader } from '../release/types.ts';
 import {
   describeFate,
   namespaceEnding,
   type ReleaseClaim,
   readReleaseClaims,
-} from '../../release/volumes/claims.ts';
-import { isPipelineSecret, pipelineKey } from '../../values/pipeline.ts';
-import { findDamage, unservedProblems } from '../repair.ts';
-import { reservationsOf } from '../reserve-secrets.ts';
-import { listOurSecrets } from '../secrets.ts';
-
-/** What an uninstall will do. The user confirms exactly this. */
-export interface UninstallPlan {
-  readonly target: Target;
-  /** undefined if the release is gone and only its leftovers exist. */
-  readonly release: Release | undefined;
-  readonly manifest: readonly ManifestObject[];
-  /** What helm removes, such as "StatefulSet xerv". */
-  readonly removes: readonly string[];
-  /** Objects that the chart tells helm to keep, without PVCs. */
-  readonly leaves: readonly string[];
-  /** Every PVC of the release, and what happens to it. */
-  readonly claims: readonly ReleaseClaim[];
-  /** Secrets that this program created for the release; they are deleted. */
-  readonly secrets: readonly string[];
-  /** Their reservations at the review. The uninstall ignores these, since a killed command leaves some. */
-  readonly reservations?: readonly string[];
-  /** Pipelines that would be lost. They are saved to files if the data is kept. */
-  readonly atRisk: AtRiskPipelines | undefined;
-  /** Pipelines that an unfinished change has saved. */
-  readonly stashed: readonly SavedPipeline[];
-  /** The release's own pipelines, whose Secrets are deleted. They are saved to files, too. */
-  readonly ownPipelines: readonly OwnPipeline[];
-  /** The names of the release's trial pods; they are deleted. */
-  readonly trialPods?: readonly string[];
-  /** The pods that stop. */
-  readonly pods: readonly Pod[];
-  /** Whether the namespace is being deleted, which deletes all PVCs in it. */
-  readonly namespaceEnds: boolean;
-  /** What the user should know before confirming. */
-  readonly warnings: readonly string[];
-  /** Set if nothing of the release exists. That is then the only problem. */
-  readonly isAbsent?: true;
-  /** Why the uninstall is not possible. */
-  readonly problems: readonly Problem[];
-}
-
-/** PVCs that belong to the release, which `--delete-data` deletes. */
-export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
-  return claims.filter(({ owner }) => owner !== 'user');
-}
+} from '../release/volumes/claims.ts';
+import { isPipelineSecret, pipelineKey } from '../values/pipeline.ts';
 
 /** After a hand-over to another tool, the release's leftovers are still in use. */
 async function warnOfRunningXerv(

@@ -1,0 +1,50 @@
+import type { Problem } from '../../base/errors.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { Release } from '../../cluster/types.ts';
+import type { OwnPipeline } from '../../release/pipelines/own.ts';
+import type { SavedPipeline } from '../../release/pipelines/stash.ts';
+import type { AtRiskPipelines } from '../../release/preview.ts';
+import type { Target } from '../../release/target.ts';
+import type { ReleaseClaim } from '../../release/volumes/claims.ts';
+
+/** What an uninstall will do. The user confirms exactly this. */
+export interface UninstallPlan {
+  readonly target: Target;
+  /** undefined if the release is gone and only its leftovers exist. */
+  readonly release: Release | undefined;
+  readonly manifest: readonly ManifestObject[];
+  /** What helm removes, such as "StatefulSet xerv". */
+  readonly removes: readonly string[];
+  /** Objects that the chart tells helm to keep, without PVCs. */
+  readonly leaves: readonly string[];
+  /** Every PVC of the release, and what happens to it. */
+  readonly claims: readonly ReleaseClaim[];
+  /** Secrets that this program created for the release; they are deleted. */
+  readonly secrets: readonly string[];
+  /** Their reservations at the review. The uninstall ignores these, since a killed command leaves some. */
+  readonly reservations?: readonly string[];
+  /** Pipelines that would be lost. They are saved to files if the data is kept. */
+  readonly atRisk: AtRiskPipelines | undefined;
+  /** Pipelines that an unfinished change has saved. */
+  readonly stashed: readonly SavedPipeline[];
+  /** The release's own pipelines, whose Secrets are deleted. They are saved to files, too. */
+  readonly ownPipelines: readonly OwnPipeline[];
+  /** The names of the release's trial pods; they are deleted. */
+  readonly trialPods?: readonly string[];
+  /** The pods that stop. */
+  readonly pods: readonly Pod[];
+  /** Whether the namespace is being deleted, which deletes all PVCs in it. */
+  readonly namespaceEnds: boolean;
+  /** What the user should know before confirming. */
+  readonly warnings: readonly string[];
+  /** Set if nothing of the release exists. That is then the only problem. */
+  readonly isAbsent?: true;
+  /** Why the uninstall is not possible. */
+  readonly problems: readonly Problem[];
+}
+
+/** PVCs that belong to the release, which `--delete-data` deletes. */
+export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
+  return claims.filter(({ owner }) => owner !== 'user');
+}

@@ -49,12 +49,12 @@ export async function* applyRelease(
     plan,
     signal,
     reservation: newReservation(),
-    done: {
-      wroteValues: false,
-      namespaceCreated: false,
-      secrets: [],
-      reserved: new Set(),
-      removedSets: [],
+    progress: {
+      wroteValuesFile: false,
+      createdNamespace: false,
+      createdSecrets: [],
+      reservedSecrets: new Set(),
+      removedStatefulSets: [],
       startedHelm: false,
     },
   };
@@ -73,13 +73,13 @@ async function* runSteps(
   for (const [index, current] of steps.entries()) {
     const { step: name, result, reserves = [], isTrial, run } = current;
     // Check for an abort only between steps, so that every write gets its answer.
-    if (signal.aborted && !change.done.startedHelm) return yield* cancelBeforeHelm(change);
+    if (signal.aborted && !change.progress.startedHelm) return yield* cancelBeforeHelm(change);
     if (signal.aborted && steps.slice(index).some((one) => one.run === runHelm))
       return yield* cancelHalfway(change);
     const missing = await reserveSecrets(change, reserves);
     if (missing) return yield* failBeforeHelm(change, missing);
     yield step(name, 'started');
-    if (reachesPods(current)) change.done.reachedPods = true;
+    if (reachesPods(current)) change.progress.reachedPods = true;
     const running = run(change);
     const end = running instanceof Promise ? await running : yield* running;
     if (!end) {
@@ -91,7 +91,8 @@ async function* runSteps(
     if ('diagnoses' in end) return yield* failInTrial(change, end.diagnoses);
     if ('helm' in end) return yield* failInHelm(change, end.helm);
     if (!('problem' in end)) return end;
-    const fail = change.done.startedHelm || change.done.rollout ? failAfterHelm : failBeforeHelm;
+    const fail =
+      change.progress.startedHelm || change.progress.rollout ? failAfterHelm : failBeforeHelm;
     return yield* fail(change, end.problem);
   }
   return yield* concludeRollout(change);

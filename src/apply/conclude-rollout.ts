@@ -25,7 +25,7 @@ import type { StepContext } from './steps/step.ts';
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
 export async function* concludeRollout(change: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, done } = change;
+  const { deps, plan, progress } = change;
   const { target, manifest } = plan;
   const { objects } = manifest;
   const [replacement, states, addresses, outdated] = await Promise.all([
@@ -53,7 +53,7 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   const notices = [...outdated.notices, ...editedPipeline, ...leftBehind].flatMap((text) =>
     text.split('\n'),
   );
-  const running = (done.pods ?? []).filter(({ status }) => status.phase === 'Running');
+  const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
     objects,
     running.map(({ spec }) => spec),
@@ -63,11 +63,11 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   return yield* concludeDone({
     message: [
       ...(deps.writes.any() ? describeResult(plan) : upToDate),
-      doneMessage(done.rollout, short),
+      doneMessage(progress.rollout, short),
     ].join(' '),
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(change, addresses)],
-    xerv: done.xerv,
+    xerv: progress.xervAnswers,
     brief: withoutKnown(plan, addresses, deployed, callers, notices),
   });
 }
@@ -102,10 +102,10 @@ function withoutKnown(
 /** A running KEDA notes within moments that it has seen a new ScaledObject. */
 const kedaSeconds = 3;
 
-async function awaitAutoscaler({ deps, plan, done, signal }: StepContext) {
-  if (!done.rollout) return undefined;
+async function awaitAutoscaler({ deps, plan, progress, signal }: StepContext) {
+  if (!progress.rollout) return undefined;
   for (let waited = 0; ; waited += 1) {
-    const pods = { wanted: done.rollout.wanted, now: deps.now() };
+    const pods = { wanted: progress.rollout.wanted, now: deps.now() };
     const short = await findShortfall(deps.api, plan.target, plan.manifest.objects, pods);
     if (short?.state !== 'unseen' || waited >= kedaSeconds || signal.aborted) return short;
     await deps.sleep(1000, signal);
@@ -123,13 +123,13 @@ function doneMessage(rollout: RolloutState | undefined, short: Shortfall | undef
 const maxCommands = 4;
 
 function nextSteps(
-  { plan, done }: Pick<StepContext, 'plan' | 'done'>,
+  { plan, progress }: Pick<StepContext, 'plan' | 'progress'>,
   addresses: Addresses,
 ): string[] {
   const { target, manifest, blockedPaths: closed, atRisk } = plan;
-  const hasRunBefore = atRisk !== undefined || hasPipelines(done.xerv ?? []);
+  const hasRunBefore = atRisk !== undefined || hasPipelines(progress.xervAnswers ?? []);
   const first =
-    done.rollout && done.rollout.wanted > 0
+    progress.rollout && progress.rollout.wanted > 0
       ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: hasRunBefore })
       : [];
   const always = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];

@@ -28,11 +28,11 @@ export async function* cancelBeforeHelm(
 /** The running pods have changed; others were still to join them. */
 export function cancelHalfway({
   plan: { target },
-  done,
+  progress,
 }: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
   return concludeCancelled({
     message: 'Stopped before all pods were added.',
-    state: `Release ${target.release} is deployed at revision ${done.halfway}.`,
+    state: `Release ${target.release} is deployed at revision ${progress.halfwayRevision}.`,
     next: [`Finish it: ${ownCommand(target, 'upgrade')}`],
   });
 }
@@ -53,8 +53,8 @@ export async function* failInTrial(
   change: StepContext,
   diagnoses: readonly Diagnosis[],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, done } = change;
-  done.failedTrial = true;
+  const { deps, plan, progress } = change;
+  progress.failedTrial = true;
   const { secrets } = await undoSteps(change);
   const untouched = `XERV was not touched: release ${plan.target.release} is still at revision ${plan.live?.revision}.`;
   return yield* concludeFailed(deps.writes.any(), {
@@ -94,12 +94,12 @@ export async function* failInHelm(
   change: StepContext,
   failure: HelmFailure,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, done } = change;
+  const { deps, plan, progress } = change;
   const { target, live, action } = plan;
   const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
   const history = read.ok ? read.value : undefined;
   const untouched = read.ok && isUntouched(history, live);
-  if (untouched) done.startedHelm = false;
+  if (untouched) progress.helmChangedNothing = true;
   // helm may have started pods from the reviewed revision, so that one protects its Secrets, too.
   const left = await undoSteps(change, live?.revision);
   const state = untouched
@@ -161,16 +161,19 @@ async function undoSteps(
   change: StepContext,
   firstRevision = (change.plan.live?.revision ?? 0) + 1,
 ): Promise<UndoResult> {
-  const { deps, plan, reservation, done } = change;
+  const { deps, plan, reservation, progress } = change;
   const sets = await restoreStatefulSets(change);
-  const secrets = await deleteUnusedSecrets(deps, plan.target, done.secrets, {
+  const secrets = await deleteUnusedSecrets(deps, plan.target, progress.createdSecrets, {
     ignoredReservations: [reservation],
     firstRevision,
   });
   return { secrets, sets };
 }
 
-function describeChange({ deps, plan, done }: StepContext, { secrets, sets }: UndoResult): string {
+function describeChange(
+  { deps, plan, progress }: StepContext,
+  { secrets, sets }: UndoResult,
+): string {
   const { target, live, valuesFile } = plan;
   const release = live
     ? `Release ${target.release} is ${deps.writes.any() ? 'still' : 'unchanged'} at revision ${live.revision}.`
@@ -180,8 +183,8 @@ function describeChange({ deps, plan, done }: StepContext, { secrets, sets }: Un
     ...(deps.writes.any() ? [deps.writes.describe()] : []),
     ...describeSecrets(secrets),
     ...sets,
-    ...(done.namespaceCreated ? [`Namespace ${target.namespace} was created and stays.`] : []),
-    ...(valuesFile && done.wroteValues
+    ...(progress.createdNamespace ? [`Namespace ${target.namespace} was created and stays.`] : []),
+    ...(valuesFile && progress.wroteValuesFile
       ? [
           `${valuesFile.shown} contains the new values, but they are not applied.`,
           // The file refers to a Secret that we created and then removed.

@@ -16,7 +16,7 @@ import {
   ownRevision,
 } from './own-revision.ts';
 import { probeVolume } from './probe-volume.ts';
-import type { StepContext, StepEnd } from './steps/step.ts';
+import { helmMayHaveChangedRelease, type StepContext, type StepEnd } from './steps/step.ts';
 
 /**
  * Watches the rollout until all pods are ready. It never rolls back.
@@ -26,7 +26,7 @@ export async function* watchPods(
   change: StepContext,
   { isLast = true, act }: Pick<WatchOptions, 'act'> & { readonly isLast?: boolean } = {},
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { deps, plan, signal, done } = change;
+  const { deps, plan, signal, progress } = change;
   const { target } = plan;
   const guard = guardRevision(change);
   let replacement: string | undefined;
@@ -55,9 +55,9 @@ export async function* watchPods(
   switch (result.kind) {
     case 'ready':
       if (isLast) await markRevision(change, 'ran');
-      done.rollout = result.state;
-      done.pods = result.pods;
-      if (answers) done.xerv = await answers;
+      progress.rollout = result.state;
+      progress.pods = result.pods;
+      if (answers) progress.xervAnswers = await answers;
       return undefined;
     case 'stopped':
       return yield* concludeCancelled({
@@ -86,7 +86,8 @@ export async function* watchPods(
 /** The record to mark. Undefined for a command that changes nothing: it has no consent to write. */
 export function writableRecord(change: StepContext): RevisionName | undefined {
   const own = ownRevision(change);
-  if (!own || !(change.done.startedHelm || change.deps.writes.any())) return undefined;
+  if (!own || !(helmMayHaveChangedRelease(change.progress) || change.deps.writes.any()))
+    return undefined;
   const { namespace, release: name } = change.plan.target;
   return { namespace, name, revision: own.revision };
 }

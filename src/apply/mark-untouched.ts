@@ -1,7 +1,7 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
 import { runHelm } from './steps/run-helm.ts';
-import type { Step, StepContext } from './steps/step.ts';
+import { helmMayHaveChangedRelease, type Step, type StepContext } from './steps/step.ts';
 
 /** Whether a step besides helm changes or watches the release's pods. */
 export const reachesPods = ({ run, isGuided, stops, members }: Step): boolean =>
@@ -12,10 +12,14 @@ export const reachesPods = ({ run, isGuided, stops, members }: Step): boolean =>
  * were. Scripts run `rollback` after that exit code, and the mark tells it that there is nothing to undo.
  */
 export async function markUntouched(
-  { deps: { releases }, plan, done }: StepContext,
+  { deps: { releases }, plan, progress }: StepContext,
   ended: HeldOutcome,
 ): Promise<HeldOutcome> {
-  const hasTouched = done.startedHelm || done.made || done.reachedPods || done.replacedApiKey;
+  const hasTouched =
+    helmMayHaveChangedRelease(progress) ||
+    progress.createdRevision ||
+    progress.reachedPods ||
+    progress.replacedApiKey;
   if (plan.action !== 'upgrade' || ended.exitCode !== exitCodes.applyFailed || hasTouched)
     return ended;
   const release = { namespace: plan.target.namespace, name: plan.target.release };

@@ -5,11 +5,11 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
-import type { StepContext } from './steps/step.ts';
+import { helmMayHaveChangedRelease, type Progress, type StepContext } from './steps/step.ts';
 
 /** The revision that a change is judged by: the one that it created, or else the existing one. */
-export function ownRevision({ plan, done }: StepContext): StepContext['done']['made'] {
-  return done.made ?? (done.startedHelm ? undefined : plan.live);
+export function ownRevision({ plan, progress }: StepContext): Progress['createdRevision'] {
+  return progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : plan.live);
 }
 
 /** @returns what has replaced the change's revision in helm's records, as a sentence */
@@ -24,7 +24,7 @@ export async function findReplacement(change: StepContext): Promise<string | und
 
 function describeReplacement(
   name: string,
-  own: NonNullable<StepContext['done']['made']>,
+  own: NonNullable<Progress['createdRevision']>,
   history: ReleaseHistory | undefined,
 ): string | undefined {
   const newest = history?.newest;
@@ -42,9 +42,9 @@ function describeReplacement(
  * @param goal 0 for a removal
  */
 export async function isOnlyChange(change: StepContext, goal: number): Promise<boolean> {
-  const { deps, plan, done } = change;
+  const { deps, plan, progress } = change;
   const own = ownRevision(change);
-  if (!own || done.hasRival) return false;
+  if (!own || progress.foundConflict) return false;
   const read = await deps.releases.history({
     namespace: plan.target.namespace,
     name: plan.target.release,
@@ -94,8 +94,8 @@ export function concludeReplaced(
   change: StepContext,
   how: string,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, done } = change;
-  done.hasRival = true;
+  const { deps, plan, progress } = change;
+  progress.foundConflict = true;
   return concludeFailed(deps.writes.any(), {
     message: `The ${plan.action} did not finish. ${how}`,
     state: `The cluster may no longer have this change.${noRollback(plan)}`,

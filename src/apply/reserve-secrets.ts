@@ -50,13 +50,13 @@ export async function reserveSecrets(
         why: 'New pods cannot start without it.',
         next: 'Run the command again.',
       };
-    if (answer.ok) change.done.reserved.add(name);
+    if (answer.ok) change.progress.reservedSecrets.add(name);
   }
   return undefined;
 }
 
 export async function endReservations(change: StepContext): Promise<void> {
-  const names = [...change.done.reserved];
+  const names = [...change.progress.reservedSecrets];
   await Promise.all(names.map((name) => annotate(change, name, { [change.reservation]: null })));
 }
 

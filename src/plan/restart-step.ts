@@ -20,7 +20,7 @@ export function restartStep(
     precondition,
     run: (change) => {
       // New pods need the new Secrets, so a later failure must not delete them.
-      change.done.secrets = [];
+      change.progress.createdSecrets = [];
       return restartWorkload(change, workload);
     },
   };

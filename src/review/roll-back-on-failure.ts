@@ -2,7 +2,7 @@
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
-import type { StepContext } from '../apply/steps/step.ts';
+import { helmMayHaveChangedRelease, type StepContext } from '../apply/steps/step.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -57,7 +57,7 @@ export function rollBackOnFailure(
   const { onFailure } = plan;
   if (!onFailure) return undefined;
   return async function* (change, ended) {
-    const { signal, done, deps } = change;
+    const { signal, progress, deps } = change;
     if (ended.event.outcome === 'done' || !deps.writes.any()) return ended;
     if (signal.aborted || ended.event.outcome === 'cancelled')
       return notUndone(ended, 'the command was cancelled');
@@ -65,11 +65,16 @@ export function rollBackOnFailure(
     const goal = onFailure.action === 'rollback' ? onFailure.revision : 0;
     const untouched = 'this command has not changed what runs';
     // Guided steps change the current revision's objects before helm makes a new revision.
-    const hasChangedCurrent = done.reachedPods && goal === plan.live?.revision;
-    if (!done.startedHelm && !done.made && !done.failedTrial && !hasChangedCurrent)
+    const hasChangedCurrent = progress.reachedPods && goal === plan.live?.revision;
+    if (
+      !helmMayHaveChangedRelease(progress) &&
+      !progress.createdRevision &&
+      !progress.failedTrial &&
+      !hasChangedCurrent
+    )
       return notUndone(ended, untouched);
     if (!(await isOnlyChange(change, goal))) return notUndone(ended, rival);
-    if (done.failedTrial && goal === plan.live?.revision) return stillRuns(ended, goal);
+    if (progress.failedTrial && goal === plan.live?.revision) return stillRuns(ended, goal);
 
     const { message, diagnoses, problems } = ended.event;
     yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
@@ -97,7 +102,7 @@ export function rollBackOnFailure(
     }
     const undone = yield* holdOutcome(undo.start());
     // The rollback has taken over the pipelines that wait in the Secret.
-    if (done.pipelines?.isStashed && undone.event.saved) delete done.pipelines;
+    if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;
     return afterUndo(ended, undone, onFailure, plan.target);
   };
 }
@@ -108,7 +113,7 @@ async function prepareRollback(
   { revision, kept }: Extract<OnFailure, { action: 'rollback' }>,
 ): Promise<Undo | undefined> {
   const { session, live } = plan;
-  const valuesFile = change.done.failedTrial ? undefined : plan.valuesFile;
+  const valuesFile = change.progress.failedTrial ? undefined : plan.valuesFile;
   // A short --timeout may be why the change failed. It must not fail the rollback, too.
   const timeoutSeconds = Math.max(
     plan.timeoutSeconds,
@@ -137,12 +142,12 @@ async function prepareRollback(
 
 /** Saves no values: they have not run, and would replace those that fit the kept data. */
 async function prepareUninstall({ context, reporter, plan, change }: FailedChange): Promise<Undo> {
-  const { deps, signal, done } = change;
+  const { deps, signal, progress } = change;
   const whole = await planUninstall(plan.session, plan.target, signal);
   refuseProblems(exitCodes.unfit, whole.problems);
   const removal = {
     ...whole,
-    secrets: whole.secrets.filter((name) => done.secrets.includes(name)),
+    secrets: whole.secrets.filter((name) => progress.createdSecrets.includes(name)),
   };
   const choices = {
     deleteData: false,

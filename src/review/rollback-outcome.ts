@@ -45,7 +45,7 @@ export function cancelledBeforeUndo({ event }: HeldOutcome): HeldOutcome {
 /** The user has to run the rollback or uninstall, after a consent or a fix. */
 export function refusedUndo(
   ended: HeldOutcome,
-  { plan: { target }, done }: StepContext,
+  { plan: { target }, progress }: StepContext,
   undoing: UndoAction,
   problems: readonly Problem[],
 ): HeldOutcome {
@@ -61,7 +61,7 @@ export function refusedUndo(
       ...event,
       problems: [...event.problems, ...problems],
       // Without a new revision there is nothing to roll back: `status` says how to recover.
-      next: done.made || done.failedTrial ? [command, status] : [status],
+      next: progress.createdRevision || progress.failedTrial ? [command, status] : [status],
       rollback: { result: 'skipped', ...revisionOf(undoing) },
     },
   };

@@ -50,10 +50,10 @@ export async function changePodsFirst(
   change: StepContext,
   replicas: number,
 ): Promise<StepEnd | undefined> {
-  const { plan, done } = change;
+  const { plan, progress } = change;
   if (plan.action !== 'upgrade' || !plan.live) return undefined;
   const revision = plan.live.revision + 1;
-  done.startedHelm = true;
+  progress.startedHelm = true;
   const wanted = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;
   // helm keeps the note, unless a step has removed the StatefulSet.
   await noteChange(change, { replicas: wanted }, revision);
@@ -64,7 +64,7 @@ export async function changePodsFirst(
     await dropStaleNote(change);
     return failed;
   }
-  done.halfway = revision;
+  progress.halfwayRevision = revision;
   const record = writableRecord(change);
   if (record) await change.deps.releases.mark(record, 'halfway');
   return undefined;

@@ -4,12 +4,16 @@ import type { StepContext } from './step.ts';
 
 /** `helm rollback` takes no description, so we add it to the record. The rollback continues without it. */
 export async function* recordDescription(
-  { deps, plan: { target }, done }: StepContext,
+  { deps, plan: { target }, progress }: StepContext,
   text: string,
 ): AsyncGenerator<ReleaseEvent, undefined> {
-  if (!done.made) return;
+  if (!progress.createdRevision) return;
   const changed = await deps.releases.change(
-    { namespace: target.namespace, name: target.release, revision: done.made.revision },
+    {
+      namespace: target.namespace,
+      name: target.release,
+      revision: progress.createdRevision.revision,
+    },
     { description: describeRollback(text) },
   );
   if (changed.ok) return;

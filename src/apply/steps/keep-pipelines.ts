@@ -57,7 +57,7 @@ export function pipelineSteps(
 }
 
 async function* saveAll(
-  { deps, plan: { target, atRisk }, done }: StepContext,
+  { deps, plan: { target, atRisk }, progress }: StepContext,
   answered: readonly string[],
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const [{ fetched, problem }, stash] = await Promise.all([
@@ -72,7 +72,7 @@ async function* saveAll(
   const isStashed = !stash.unreadable && (await writeStash(deps.api, target, saved));
   const written = await writeFiles(deps.cleanup, isStashed ? [] : saved);
   if (written.problem) return { problem: written.problem };
-  done.pipelines = { saved, isStashed };
+  progress.savedPipelines = { saved, isStashed };
   if (isStashed) return undefined;
   const files = [...written.files.values()].join(', ');
   yield notice(
@@ -83,13 +83,13 @@ async function* saveAll(
 }
 
 async function deployAgain(
-  { deps, plan, done }: StepContext,
+  { deps, plan, progress }: StepContext,
   answered: readonly string[],
 ): Promise<StepEnd | undefined> {
   const { target } = plan;
   const { namespace } = target;
   // Without the step before, the Secret held nothing at the review that is still wanted.
-  const { saved, isStashed } = done.pipelines ?? { saved: [], isStashed: true };
+  const { saved, isStashed } = progress.savedPipelines ?? { saved: [], isStashed: true };
   const running = await Promise.all(
     workloadsOf(plan.manifest.objects).map((one) => readRunningPods(deps.api, namespace, one)),
   );
@@ -107,8 +107,8 @@ async function deployAgain(
   );
   const processes = [...answered, ...saved.map(({ process }) => process)];
   if (isStashed) await replaceInStash(deps.api, target, processes, waiting);
-  done.pipelines = { saved: left, isStashed: isStashed && waiting.length > 0 };
-  done.xerv = await askXerv(deps, namespace, pods);
+  progress.savedPipelines = { saved: left, isStashed: isStashed && waiting.length > 0 };
+  progress.xervAnswers = await askXerv(deps, namespace, pods);
   if (failures.length === 0) return undefined;
   return {
     problem: {
@@ -122,11 +122,11 @@ async function deployAgain(
 /** However a change ends, the pipelines that XERV no longer has go to files, and the outcome names them. */
 export async function withSavedPipelines(
   event: ReleaseEvent,
-  { deps, plan, done }: StepContext,
+  { deps, plan, progress }: StepContext,
 ): Promise<ReleaseEvent> {
-  if (event.type !== 'outcome' || !done.pipelines) return event;
+  if (event.type !== 'outcome' || !progress.savedPipelines) return event;
   const { target, atRisk } = plan;
-  const { saved, isStashed } = done.pipelines;
+  const { saved, isStashed } = progress.savedPipelines;
   // After a failed rollout, the old pods still have theirs. After Ctrl+C, they are about to stop.
   const left =
     event.outcome === 'failed' && isStashed

@@ -25,9 +25,9 @@ export async function noteChange(
 }
 
 /** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
-export async function dropStaleNote({ deps, plan, done }: StepContext): Promise<void> {
+export async function dropStaleNote({ deps, plan, progress }: StepContext): Promise<void> {
   const [main] = workloadsOf(plan.manifest.objects);
-  if (!main || !plan.live || done.halfway) return;
+  if (!main || !plan.live || progress.halfwayRevision) return;
   const { namespace, name, revision } = plan.live;
   const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
   const live = await deps.api.get(path, workload);

@@ -29,14 +29,14 @@ export function stepFailure(
  * namespaces, even if the namespace exists.
  */
 export async function createNamespace(change: StepContext): Ended {
-  const { deps, plan, done } = change;
+  const { deps, plan, progress } = change;
   const name = plan.target.namespace;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
   const made = await deps.api.post('/api/v1/namespaces', body, anyObject);
   // Someone else may have created it meanwhile.
   if (!made.ok && made.failure.reason !== 'AlreadyExists')
     return stepFailure(change, made.failure, `create namespace ${name}`);
-  done.namespaceCreated = made.ok;
+  progress.createdNamespace = made.ok;
   return undefined;
 }
 
@@ -92,14 +92,16 @@ export const makeSecrets = (change: StepContext): Ended =>
 
 /** Creates those of the Secrets that do not exist, and that no earlier step has created. */
 export async function createSecrets(change: StepContext, secrets: readonly PlannedSecret[]): Ended {
-  const { done } = change;
-  const missing = secrets.filter(({ exists, name }) => !exists && !done.secrets.includes(name));
+  const { progress } = change;
+  const missing = secrets.filter(
+    ({ exists, name }) => !exists && !progress.createdSecrets.includes(name),
+  );
   for (const secret of missing) {
     const made = await createSecret(change, secret);
     // If the answer was lost, the Secret may exist.
     if (made.ok || made.failure.status === undefined) {
-      done.secrets = [...done.secrets, secret.name];
-      done.reserved.add(secret.name);
+      progress.createdSecrets = [...progress.createdSecrets, secret.name];
+      progress.reservedSecrets.add(secret.name);
     }
     if (made.ok) continue;
     if (made.failure.reason !== 'AlreadyExists')

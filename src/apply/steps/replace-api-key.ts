@@ -16,12 +16,12 @@ export function replaceApiKey({ name, pending: { key, material } }: PlannedSecre
     meanwhile: 'each pod accepts the old key until it restarts',
     writes: true,
     async run(change) {
-      const { deps, plan, done } = change;
+      const { deps, plan, progress } = change;
       const path = ownFields(`${paths.secrets(plan.target.namespace)}/${name}`);
       const body = { data: { [key]: Buffer.from(material.reveal()).toString('base64') } };
       const patched = await retry(() => deps.api.patch(path, body, anyObject), isBusy);
       if (!patched.ok) return stepFailure(change, patched.failure, 'replace the API key');
-      done.replacedApiKey = true;
+      progress.replacedApiKey = true;
       return undefined;
     },
   };
@@ -30,9 +30,9 @@ export function replaceApiKey({ name, pending: { key, material } }: PlannedSecre
 /** However a change ends, the user must learn that callers need another key. */
 export function withNewApiKey(
   event: OutcomeEvent,
-  { plan: { target }, done }: StepContext,
+  { plan: { target }, progress }: StepContext,
 ): OutcomeEvent {
-  if (!done.replacedApiKey) return event;
+  if (!progress.replacedApiKey) return event;
   const isDone = event.outcome === 'done';
   const advice = [
     ...(isDone || event.rollback?.result === 'restored'

@@ -23,7 +23,7 @@ const deleteAttempts = 5;
  * the StatefulSets again right after.
  */
 export async function replaceStatefulSets(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan, done } = change;
+  const { deps, plan, progress } = change;
   const { namespace } = plan.target;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
     if (kind !== 'StatefulSet') continue;
@@ -36,7 +36,7 @@ export async function replaceStatefulSets(change: StepContext): Promise<StepEnd 
     const kept = await keepItsClaims(change, path, live);
     if (!kept.ok) return stepFailure(change, kept.failure, `keep the PVCs of StatefulSet ${name}`);
     // Save the original, to create it again if helm fails.
-    done.removedSets = [...done.removedSets, found.value];
+    progress.removedStatefulSets = [...progress.removedStatefulSets, found.value];
     const removed = await removeWithoutPods(change, path, live.metadata.uid);
     if (!removed.ok) return stepFailure(change, removed.failure, `replace StatefulSet ${name}`);
   }
@@ -93,11 +93,15 @@ const notGone: ApiFailure = {
  * Restores the removed StatefulSets after a failed change.
  * @returns what happened to each, one sentence each
  */
-export async function restoreStatefulSets({ deps, plan, done }: StepContext): Promise<string[]> {
+export async function restoreStatefulSets({
+  deps,
+  plan,
+  progress,
+}: StepContext): Promise<string[]> {
   const { api } = deps;
   const collection = paths.statefulSets(plan.target.namespace);
   const results = await Promise.all(
-    done.removedSets.map(async (set) => {
+    progress.removedStatefulSets.map(async (set) => {
       const { metadata } = z.parse(workload, set);
       const { name, labels, annotations, managedFields } = metadata;
       const found = await optional(api.get(`${collection}/${name}`, anyObject));

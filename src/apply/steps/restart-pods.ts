@@ -75,7 +75,7 @@ export async function restartPod(
   change: StepContext,
   { metadata }: Pod,
 ): Promise<StepEnd | undefined> {
-  const { deps, plan, signal, done } = change;
+  const { deps, plan, signal, progress } = change;
   const { name, uid } = metadata;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
   const end = deps.now() + plan.timeoutSeconds * 1000;
@@ -94,7 +94,9 @@ export async function restartPod(
     if (next.ok && next.value && next.value.metadata.uid !== uid && isPodReady(next.value)) {
       // The restart cleared the pipelines that its earlier answer lists.
       const answers = await askXerv(deps, plan.target.namespace, [next.value], signal);
-      done.xerv = (done.xerv ?? []).flatMap((one) => (one.pod === name ? answers : one));
+      progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((one) =>
+        one.pod === name ? answers : one,
+      );
       return undefined;
     }
     if (isEvicted) causes = await findCauses(change, name);

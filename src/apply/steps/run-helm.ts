@@ -11,7 +11,7 @@ type HelmInput = Pick<InstallPlan, 'chart' | 'values' | 'description'>;
 
 /** Runs helm, which applies the objects but does not wait for pods. */
 export async function runHelm(change: StepContext): Promise<StepEnd | undefined> {
-  change.done.startedHelm = true;
+  change.progress.startedHelm = true;
   await dropStaleNote(change);
   const end = await applyWithHelm(change);
   if (!end) await markValuesAsRunning(change);
@@ -23,7 +23,7 @@ export async function applyWithHelm({
   deps: { helm, releases },
   plan,
   signal,
-  done,
+  progress,
 }: StepContext): Promise<StepEnd | undefined> {
   if (plan.action === 'restart') return undefined;
   const { release, namespace } = plan.target;
@@ -60,7 +60,7 @@ export async function applyWithHelm({
       : helm.rollback({ ...common, revision: plan.revision }));
   const last = (before?.newest ?? plan.live)?.revision ?? 0;
   const [after] = await Promise.all([readHistory(last + 1), markAgain()]);
-  const own = (done.made ?? plan.live)?.revision ?? last;
+  const own = (progress.createdRevision ?? plan.live)?.revision ?? last;
   const hasOthersBelow = (revision: number) =>
     after?.revisions.some(
       (one) => one.revision > own && one.revision < revision && one.status !== 'failed',
@@ -77,9 +77,9 @@ export async function applyWithHelm({
       failed.status === 'failed' &&
       plan.action !== 'rollback' &&
       areEqual(failed.values as Tree, plan.values);
-    if (isOurs) done.made = failed;
+    if (isOurs) progress.createdRevision = failed;
     if (isOurs || (isNew && plan.action === 'rollback')) await noteFiles(failed.revision);
-    done.hasRival ||= isOurs && hasOthersBelow(failed.revision);
+    progress.foundConflict ||= isOurs && hasOthersBelow(failed.revision);
     return { helm: result.failure };
   }
   // `helm rollback` prints no number. Failed revisions on the way are our own attempts.
@@ -89,8 +89,8 @@ export async function applyWithHelm({
   const revision = Number(
     /^REVISION: (\d+)$/m.exec(result.value)?.[1] ?? next?.revision ?? last + 1,
   );
-  done.made = after?.newest.revision === revision ? after.newest : { revision };
-  done.hasRival ||= hasOthersBelow(revision);
+  progress.createdRevision = after?.newest.revision === revision ? after.newest : { revision };
+  progress.foundConflict ||= hasOthersBelow(revision);
   await noteFiles(revision);
   return undefined;
 }

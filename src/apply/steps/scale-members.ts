@@ -52,7 +52,7 @@ export function findMemberChange(
 export async function* scaleMembers(
   change: StepContext,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { deps, plan, signal, done } = change;
+  const { deps, plan, signal, progress } = change;
   const { target, live } = plan;
   const wanted = plan.manifest.objects;
   const set = workloadsOf(wanted).find(({ kind }) => kind === 'StatefulSet');
@@ -61,7 +61,7 @@ export async function* scaleMembers(
   const read = await optional(deps.api.get(path, workload));
   if (!read.ok) return stepFailure(change, read.failure, `read StatefulSet ${set.name}`);
   const after = set.object.spec.replicas ?? 1;
-  const note = changeNote({ replicas: after }, done.halfway ?? live?.revision);
+  const note = changeNote({ replicas: after }, progress.halfwayRevision ?? live?.revision);
   const before = read.value?.spec.replicas ?? after;
   const policy = set.object.spec.persistentVolumeClaimRetentionPolicy;
   if (policy && after < before) {

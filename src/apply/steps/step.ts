@@ -9,39 +9,48 @@ import type { PlanStep } from '../../release/preview.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import type { InstallPlan, ReleaseWriter, RestartPlan, RollbackPlan } from '../../release/types.ts';
 
-/** What the steps of a change have done so far, to report or undo it after a failure. */
-export interface Done {
-  wroteValues: boolean;
-  namespaceCreated: boolean;
-  /** Names of the Secrets that this change has created. */
-  secrets: readonly string[];
-  /** Names of the Secrets that this change has reserved. */
-  readonly reserved: Set<string>;
-  /** Set once the Secret has a new API key. Nothing undoes that. */
+/**
+ * The record of what a change has done so far. Steps write each fact here as it happens, so that
+ * the change can report or undo it even if the step then fails or throws.
+ */
+export interface Progress {
+  wroteValuesFile: boolean;
+  createdNamespace: boolean;
+  /** The names of the Secrets that this change has created. */
+  createdSecrets: readonly string[];
+  /** The names of the Secrets that this change has reserved. */
+  readonly reservedSecrets: Set<string>;
+  /** Set once the Secret has a new API key. No rollback brings the old key back. */
   replacedApiKey?: true;
-  /** The original StatefulSets that were deleted without their pods. */
-  removedSets: readonly Readonly<Record<string, unknown>>[];
+  /** The StatefulSets that were deleted without their pods, as they were before. */
+  removedStatefulSets: readonly Readonly<Record<string, unknown>>[];
   /** Set once a step besides helm has begun to change or watch the release's pods. */
   reachedPods?: true;
-  /** Set if the trial has failed. */
   failedTrial?: true;
-  /** Whether helm may have changed the release. */
   startedHelm: boolean;
-  /** The revision that changed the running pods before others join: see `podsToChangeFirst`. */
-  halfway?: number;
-  /** The last revision that helm made, even a failed one. Has its time: a reinstall reuses numbers. */
-  made?: { readonly revision: number; readonly updated?: string };
-  /** Set once this change has run into a conflict. */
-  hasRival?: boolean;
-  /** Saved pipelines that are not deployed again yet, and whether the cluster has them, too. */
-  pipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
-  /** Set once the pods are ready. */
+  /** Set if helm has failed, and its record shows that the release is as it was before. */
+  helmChangedNothing?: true;
+  /** The revision that changed the running pods before more pods join: see `podsToChangeFirst`. */
+  halfwayRevision?: number;
+  /**
+   * The last revision that helm created for this change, even if it failed. Its time tells it from
+   * a revision with the same number after a reinstall.
+   */
+  createdRevision?: { readonly revision: number; readonly updated?: string };
+  /** Set once it is known that someone else changed the release during this change. */
+  foundConflict?: boolean;
+  /** The saved pipelines that are not deployed again yet, and whether a Secret holds them. */
+  savedPipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
+  /** The state of the rollout when its pods became ready. */
   rollout?: RolloutState;
-  /** The pods at that time. With OnDelete or a partition, some may lack this change. */
+  /** The pods when the rollout became ready. With OnDelete or a partition, some may lack this change. */
   pods?: readonly Pod[];
-  /** What XERV in each ready pod says. */
-  xerv?: readonly XervAnswer[];
+  /** The answer of XERV in each ready pod. */
+  xervAnswers?: readonly XervAnswer[];
 }
+
+export const helmMayHaveChangedRelease = ({ startedHelm, helmChangedNothing }: Progress): boolean =>
+  startedHelm && !helmChangedNothing;
 
 /** A plan with its steps in order. */
 export type SteppedPlan = (InstallPlan | RollbackPlan | RestartPlan) & {
@@ -55,7 +64,7 @@ export interface StepContext {
   readonly signal: AbortSignal;
   /** The key with which this change reserves Secrets. */
   readonly reservation: string;
-  readonly done: Done;
+  readonly progress: Progress;
 }
 
 /** Why a change ends before its last step. */

@@ -9,7 +9,7 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { conclude, notice } from '../../release/outcome.ts';
 import type { Target } from '../../release/target.ts';
 import type { HelmFields, PlannedFile, ReleaseWriter } from '../../release/types.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import type { Progress, StepContext, StepEnd } from './step.ts';
 
 const howToWrite = { mode: 0o600, keepsEncoding: true };
 
@@ -17,7 +17,7 @@ const howToWrite = { mode: 0o600, keepsEncoding: true };
 export async function* writeValues({
   deps,
   plan,
-  done,
+  progress,
 }: StepContext): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const problems = yield* writeValuesFile(deps, plan);
   if (problems)
@@ -29,7 +29,7 @@ export async function* writeValues({
         next: `Choose another path with --values-out, or run it without the file, as in CI:\n${withoutFile(plan.target)}`,
       })),
     });
-  done.wroteValues = true;
+  progress.wroteValuesFile = true;
   return undefined;
 }
 
@@ -74,16 +74,16 @@ async function withLateEdits(file: PlannedFile): Promise<Pick<PlannedFile, 'text
 export async function markValuesAsRunning({
   deps: { cleanup },
   plan: { valuesFile },
-  done: { made },
+  progress: { createdRevision },
 }: {
   readonly deps: Pick<ReleaseWriter, 'cleanup'>;
   readonly plan: Partial<Pick<HelmFields, 'valuesFile'>>;
-  readonly done: Pick<StepContext['done'], 'made'>;
+  readonly progress: Pick<Progress, 'createdRevision'>;
 }): Promise<void> {
-  if (!valuesFile?.markAsRunning || !made) return;
+  if (!valuesFile?.markAsRunning || !createdRevision) return;
   const current = await readCurrent(valuesFile.path);
   if (current === undefined) return;
-  const text = valuesFile.markAsRunning(current, made.revision);
+  const text = valuesFile.markAsRunning(current, createdRevision.revision);
   const options = { ...howToWrite, keepsMode: true, backup: false, cleanup };
   // No reason to stop a rollout: the next change renews the header.
   await writeFileAtomically(valuesFile.path, text, options).catch(() => undefined);

@@ -20,7 +20,7 @@ const step = (name: string, run: Step['run'] = done): Step => ({
   run,
 });
 const helm = step('helm', async (change) => {
-  change.done.startedHelm = true;
+  change.progress.startedHelm = true;
   change.deps.writes.note('release xerv');
   return undefined;
 });

@@ -13,14 +13,14 @@ test.each([
   ['a newer revision', history({ revision: 4 }), {}, false],
   ['a reinstall', history({ updated: 'night' }), {}, false],
   ['a rollout that has succeeded since the review', history({}, [2, 1]), {}, false],
-  ['a change that it met on its way', history({}), { hasRival: true }, false],
+  ['a change that it met on its way', history({}), { foundConflict: true }, false],
   ['a revision that helm may not have made', history({}), { made: undefined }, false],
   ['records that cannot be read', { ok: false }, {}, false],
-])('an automatic rollback over %s', async (_, read, done, isAllowed) => {
+])('an automatic rollback over %s', async (_, read, progress, isAllowed) => {
   const change = {
     deps: { releases: { history: async () => read } },
     plan: { target: { namespace: 'xerv', release: 'xerv' }, live: { revision: 2 } },
-    done: { startedHelm: true, made, ...done },
+    progress: { startedHelm: true, createdRevision: made, ...progress },
   } as unknown as StepContext;
   expect(await isOnlyChange(change, 1)).toBe(isAllowed);
 });

@@ -62,7 +62,7 @@ async function wait(conditions: readonly object[], growsAfter = Infinity) {
     deps,
     plan: { manifest: new Manifest(manifest), target, timeoutSeconds: 60 },
     signal: new AbortController().signal,
-    done: {},
+    progress: {},
   } as unknown as StepContext;
   const events: ReleaseEvent[] = [];
   const run = awaitVolumes(change);

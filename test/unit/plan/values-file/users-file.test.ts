@@ -105,7 +105,7 @@ function openSite(env: Record<string, string> = {}) {
       for await (const _ of writeValuesFile(deps, plan));
       if (!fails && (hasNewChart || !areEqual(live?.values, values))) {
         const made = { revision: revisions.push(values) };
-        await markValuesAsRunning({ deps, plan, done: { made } });
+        await markValuesAsRunning({ deps, plan, progress: { createdRevision: made } });
       }
       return printCommands([...undone, ...planned.notices].join('\n'));
     },

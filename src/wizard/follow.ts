@@ -3,15 +3,9 @@ import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
 import { forTour } from '../review/report.ts';
-import { type Ending, left, type WizardState } from './state.ts';
+import type { Ending, Failure, Quit } from './results.ts';
+import type { WizardState } from './state.ts';
 import type { Followed } from './ui.ts';
-
-/** A change that failed, and the revision to roll back to. */
-export interface Failure extends Followed {
-  /** Such as `Upgrading XERV`. */
-  readonly title: string;
-  readonly ranBefore: number | undefined;
-}
 
 /** Follows a change to its end. */
 export async function follow(
@@ -27,7 +21,13 @@ export async function follow(
   context.concluded(outcome.exitCode);
   // After Ctrl+C the wizard asks nothing more.
   if (event.outcome === 'failed' && !context.signal.aborted)
-    return { title, outcome, event, ranBefore: event.untouched ? undefined : ranBefore };
+    return {
+      kind: 'failed',
+      title,
+      outcome,
+      event,
+      ranBefore: event.untouched ? undefined : ranBefore,
+    };
   return endingOf(context, { outcome, event });
 }
 
@@ -37,14 +37,17 @@ export function endingOf(
   { outcome, event }: Followed,
 ): Ending {
   const lines = createEventFormatter(context.palette)(forTour(context, event));
-  return { exitCode: outcome.exitCode, lines };
+  return { kind: 'ended', exitCode: outcome.exitCode, lines };
 }
 
 /** Reports the ending of the whole run: after a change, quitting shows that change's result. */
-export function completeEnding({ context, ended }: WizardState, ending: Ending): Ending {
+export function completeEnding({ context, ended }: WizardState, result: Ending | Quit): Ending {
   const last = ended.at(-1);
-  if (!last) return ending === left ? { ...left, lines: [context.writes.describe()] } : ending;
-  const { exitCode, lines } = ending === left ? endingOf(context, last) : ending;
+  if (!last) {
+    if (result.kind === 'ended') return result;
+    return { kind: 'ended', exitCode: exitCodes.cancelled, lines: [context.writes.describe()] };
+  }
+  const { exitCode, lines } = result.kind === 'quit' ? endingOf(context, last) : result;
   const earlier = ended
     .slice(0, -1)
     .filter(({ event }) => event.outcome === 'done')
@@ -53,5 +56,5 @@ export function completeEnding({ context, ended }: WizardState, ending: Ending):
       const brief = { ...event, state: '', xerv: [], next: [] };
       return endingOf(context, { outcome, event: brief }).lines;
     });
-  return { exitCode, lines: [...earlier, ...lines] };
+  return { kind: 'ended', exitCode, lines: [...earlier, ...lines] };
 }

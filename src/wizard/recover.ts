@@ -5,25 +5,32 @@ import { nodeArchitecture } from '../release/events.ts';
 import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
 import { buildImage } from './build-image.ts';
 import { evidenceLines } from './evidence.ts';
-import { endingOf, type Failure } from './follow.ts';
+import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall.ts';
 import { askSetting, changeSetting } from './questions/settings.ts';
-import { type Ending, type WizardState, withChoices } from './state.ts';
+import type { Ending, Failure } from './results.ts';
+import { type WizardState, withChoices } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 
-/**
- * After a failure: what happened, whether XERV still serves, and what can be done.
- * @returns the ending, or the state with which the user tries again
- */
-export async function recover(start: WizardState, failed: Failure): Promise<Ending | WizardState> {
-  const state = await refresh(start);
+/** The user wants to try again, either with the same choices or with edited ones. */
+interface NewAttempt {
+  readonly kind: 'retry' | 'edited';
+  readonly state: WizardState;
+}
+
+/** Shows why a change failed and whether XERV still serves, and asks what to do about it. */
+export async function recover(
+  start: WizardState,
+  firstFailure: Failure,
+): Promise<Ending | NewAttempt> {
+  const state = await withCurrentHistory(start);
   // A change comes from the home screen, and returns to it.
   const backLabel = state.choices.intent === 'change' ? 'back' : 'quit';
-  let failure = failed;
+  let failure = firstFailure;
   let selected: string | undefined;
   for (;;) {
     const reply = await state.ui.choose({
@@ -35,43 +42,55 @@ export async function recover(start: WizardState, failed: Failure): Promise<Endi
       selected,
     });
     if (reply.kind === 'back') return endingOf(state.context, failure);
-    const way = reply.kind === 'action' ? reply.id : reply.value;
-    if (way === 'leave') return endingOf(state.context, failure);
-    const next = await recoverBy(way, state, failure);
-    selected = next ? undefined : way;
-    if (next && 'event' in next) failure = next;
-    else if (next) return next;
+    const action = reply.kind === 'action' ? reply.id : reply.value;
+    const result = await recoverBy(action, state, failure);
+    if (result && result.kind !== 'failed') return result;
+    // A rollback or an uninstall can fail, too. The screen then shows the new failure.
+    failure = result ?? failure;
+    selected = result ? undefined : action;
   }
 }
 
-/** Reads the release again. */
-async function refresh(state: WizardState): Promise<WizardState> {
+/** The failed change may have added a revision. */
+async function withCurrentHistory(state: WizardState): Promise<WizardState> {
   const { cluster, context } = state;
   if (!cluster) return state;
   const { state: found } = await readLiveState(cluster.session, context.signal);
   return { ...state, cluster: { ...cluster, history: found.history } };
 }
 
-async function recoverBy(way: string, state: WizardState, { event, ranBefore }: Failure) {
-  switch (way) {
+/** @returns undefined if the user comes back to the failure */
+async function recoverBy(
+  action: string,
+  state: WizardState,
+  failure: Failure,
+): Promise<Ending | Failure | NewAttempt | undefined> {
+  const { event, ranBefore } = failure;
+  const attemptWith = (answered: WizardState | undefined): NewAttempt | undefined =>
+    answered && { kind: answered.choices === state.choices ? 'retry' : 'edited', state: answered };
+  switch (action) {
+    case 'leave':
+      return endingOf(state.context, failure);
     case 'rollback':
       return ranBefore === undefined ? undefined : rollBack(state, ranBefore);
     case 'logs':
       return showLogs(state);
-    case 'build':
-      return buildImage(state, event.diagnoses.find(lacksDefaultImage)?.[nodeArchitecture]);
+    case 'build': {
+      const architecture = event.diagnoses.find(lacksDefaultImage)?.[nodeArchitecture];
+      return attemptWith(await buildImage(state, architecture));
+    }
     case 'image':
-      return askSetting(state, 'image');
+      return attemptWith(await askSetting(state, 'image'));
     case 'own-volume': {
-      const { edits } = state.choices;
-      return withChoices(state, { edits: { ...edits, 'volumePermissions.enabled': 'true' } });
+      const edits = { ...state.choices.edits, 'volumePermissions.enabled': 'true' };
+      return { kind: 'edited', state: withChoices(state, { edits }) };
     }
     case 'edit':
-      return changeSetting(state);
+      return attemptWith(await changeSetting(state));
     case 'uninstall':
       return uninstallFlow(state);
     default:
-      return state;
+      return { kind: 'retry', state };
   }
 }
 

@@ -1,16 +1,17 @@
 import { applyRelease } from '../apply/apply.ts';
-import { DeployError, type Problem } from '../base/errors.ts';
+import type { Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
+import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/review.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
-import { checkAgain, checkAgainKey, problemLines } from './connect.ts';
+import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
 import { reviewOffline } from './first-install/offline.ts';
@@ -20,86 +21,104 @@ import { planInput } from './plan-input.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
 import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
+import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
-import { type Ending, left, type WizardState } from './state.ts';
+import type { WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
-const maxAge = 10 * 60_000;
+const maxPlanAgeMilliseconds = 10 * 60_000;
 
-const edit = { id: 'edit', key: 'e', label: 'edit' };
-const save = { id: 'save', key: 'w', label: 'save' };
+const editKey: KeyAction = { id: 'edit', key: 'e', label: 'edit' };
+const saveKey: KeyAction = { id: 'save', key: 'w', label: 'save' };
+
+/** The review plans again with this state. */
+interface Replan {
+  readonly kind: 'replan';
+  readonly state: WizardState;
+}
+
+type Planning =
+  | { readonly kind: 'planned'; readonly plan: DraftPlan }
+  | { readonly kind: 'refused'; readonly problems: readonly Problem[] };
+
+const replan = (state: WizardState): Replan => ({ kind: 'replan', state });
 
 /**
- * Shows what will happen until the user agrees or goes back. Every change triggers a new plan: only
- * the plan that is on the screen can be applied.
- * @returns the ending, or the state where the user goes back
+ * Shows what will happen until the user agrees or goes back. Every edit leads to a new plan, so
+ * that only the plan on the screen can be applied.
  */
-export async function reviewPlan(start: WizardState): Promise<Ending | WizardState> {
-  let state = start;
-  for (;;) {
-    if (!state.cluster) return reviewOffline(state);
-    const { ui, choices } = state;
-    const plan = await ui.busy('Checking the plan', () => planOf(state));
-    if (!('steps' in plan)) {
-      const next = await showProblems(state, plan);
-      if (!next) return state;
-      state = next;
-      continue;
-    }
-    const madeAt = Date.now();
-    const failed = byCause(plan.findings).filter(({ status }) => status === 'fail');
-    const isInstall = plan.action === 'install';
-    // After a failure, the same values are worth another try: the plan watches the pods again.
-    const isRetry = state.ended.at(-1)?.event.outcome === 'failed';
-    const isIdle = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
-    if (choices.intent === 'change' && isIdle) return { ...left, upToDate: describeIdle(plan) };
-    // Saving ends with exit code 0, which must not hide a failed change.
-    const reply = await showPlan(state, plan, failed, isRetry ? [] : [save]);
-    if (reply.kind === 'back') return state;
-    if (reply.kind === 'chosen') {
-      if (Date.now() - madeAt > maxAge) continue;
-      const events = applyRelease(
-        plan.session.withConsent(consentGiven),
-        plan,
-        state.context.signal,
-      );
-      const title = isInstall ? 'Installing XERV' : 'Upgrading XERV';
-      const result = await follow(state, title, events, plan.ranBefore);
-      const next = 'event' in result ? await recover(state, result) : result;
-      if ('exitCode' in next) return next;
-      state = next;
-      continue;
-    }
-    if (reply.id === save.id) {
-      const ending = await savePlannedValues(state, plan);
-      if (ending) return ending;
-      continue;
-    }
-    if (reply.id === checkAgainKey.id) {
-      await checkAgain(state);
-      continue;
-    }
-    state =
-      (reply.id === 'edit'
-        ? await changeSetting(
-            state,
-            byCause(plan.findings).filter(({ status }) => status === 'warn'),
-          )
-        : await act(state, reply.id, failed)) ?? state;
+export async function reviewPlan(start: WizardState): Promise<ReviewResult> {
+  let result: ReviewResult | Replan = replan(start);
+  while (result.kind === 'replan') result = await reviewOnce(result.state);
+  return result;
+}
+
+/** Makes one plan, shows it, and acts on the user's reply. */
+async function reviewOnce(state: WizardState): Promise<ReviewResult | Replan> {
+  const { ui, cluster, choices } = state;
+  if (!cluster) return reviewOffline(state);
+  const planning = await ui.busy('Checking the plan', () => tryPlan(state, cluster.session));
+  if (planning.kind === 'refused') return showProblems(state, planning.problems);
+  const { plan } = planning;
+  const madeAt = Date.now();
+  const failed = checksWith('fail', plan);
+  // After a failure, the same values are worth another try: the plan watches the pods again.
+  const isRetry = state.ended.at(-1)?.event.outcome === 'failed';
+  const hasNothingToDo = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
+  if (choices.intent === 'change' && hasNothingToDo)
+    return { kind: 'up-to-date', lines: describeUpToDate(plan) };
+  // A retry cannot be saved: saving ends with exit code 0, which would hide the failed change.
+  const reply = await showPlan(state, plan, failed, isRetry ? [] : [saveKey]);
+  if (reply.kind === 'back') return { kind: 'back', state };
+  if (reply.kind === 'action') return handleKey(state, plan, reply.id);
+  if (Date.now() - madeAt > maxPlanAgeMilliseconds) return replan(state);
+  return applyPlan(state, plan);
+}
+
+async function tryPlan(state: WizardState, session: Session): Promise<Planning> {
+  const { context, choices } = state;
+  const target = { ...session.target, typed: () => chosenCommand(state) };
+  try {
+    const plan = await makePlan(
+      contextFor(context, choices),
+      { ...session, target },
+      await planInput(state),
+    );
+    return { kind: 'planned', plan };
+  } catch (error) {
+    return { kind: 'refused', problems: problemsOf(error) };
   }
 }
 
-async function planOf(state: WizardState): Promise<DraftPlan | readonly Problem[]> {
-  const { cluster, context, choices } = state;
-  if (!cluster) return [];
-  const target = { ...cluster.session.target, typed: () => chosenCommand(state) };
-  const session = { ...cluster.session, target };
-  try {
-    return await makePlan(contextFor(context, choices), session, await planInput(state));
-  } catch (error) {
-    if (error instanceof DeployError) return error.problems;
-    throw error;
+function checksWith(status: Finding['status'], { findings }: DraftPlan): readonly Finding[] {
+  return byCause(findings).filter((finding) => finding.status === status);
+}
+
+async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | Replan> {
+  const events = applyRelease(plan.session.withConsent(consentGiven), plan, state.context.signal);
+  const title = plan.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
+  const result = await follow(state, title, events, plan.ranBefore);
+  if (result.kind === 'ended') return result;
+  const recovery = await recover(state, result);
+  return recovery.kind === 'ended' ? recovery : replan(recovery.state);
+}
+
+async function handleKey(
+  state: WizardState,
+  plan: DraftPlan,
+  id: string,
+): Promise<Ending | Replan> {
+  switch (id) {
+    case saveKey.id:
+      return (await savePlannedValues(state, plan)) ?? replan(state);
+    case checkAgainKey.id:
+      await checkAgain(state);
+      return replan(state);
+    case editKey.id:
+      return replan((await changeSetting(state, checksWith('warn', plan))) ?? state);
+    default:
+      return replan((await act(state, id, checksWith('fail', plan))) ?? state);
   }
 }
 
@@ -113,8 +132,8 @@ async function showPlan(
   const { ui, context, manualChanges: choice } = state;
   const { findings, preview, target, action } = plan;
   const fixes = actionsFor(failed, { choice });
-  const isMissing = missingAddOns(failed.slice(0, 1)).length > 0;
-  const keys = isMissing ? [checkAgainKey, ...fixes, edit] : [...fixes, edit, checkAgainKey];
+  const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
+  const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
   const screen = {
     title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
@@ -129,11 +148,11 @@ async function showPlan(
   return reviewWithDetails(ui, screen, () => describeDetails(plan, command, context.terminal));
 }
 
-/** Shows why there is no plan. @returns undefined if the user goes back */
+/** Shows why there is no plan. */
 async function showProblems(
   state: WizardState,
   problems: readonly Problem[],
-): Promise<WizardState | undefined> {
+): Promise<Back | Replan> {
   const reply = await state.ui.choose({
     title: state.context.writes.any()
       ? 'Cannot continue.'
@@ -145,14 +164,14 @@ async function showProblems(
       { value: 'retry', label: 'Try again' },
     ],
   });
-  if (reply.kind === 'back') return undefined;
+  if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'chosen' && reply.value === 'edit')
-    return (await changeSetting(state)) ?? state;
+    return replan((await changeSetting(state)) ?? state);
   await checkAgain(state);
-  return state;
+  return replan(state);
 }
 
-function describeIdle({ notices, outdated }: DraftPlan): readonly Line[] {
+function describeUpToDate({ notices, outdated }: DraftPlan): readonly Line[] {
   return [
     {
       text: `${outdated ? '' : 'Already up to date. '}The release has these settings.`,

@@ -18,7 +18,8 @@ import { updateHeader } from '../values/file/header.ts';
 import type { Tree } from '../values/tree.ts';
 import { problemLines } from './connect.ts';
 import { endingOf } from './follow.ts';
-import type { Ending, WizardState } from './state.ts';
+import type { Ending } from './results.ts';
+import type { WizardState } from './state.ts';
 
 /**
  * Saves the values of a review without applying them, which ends the wizard.
@@ -54,7 +55,7 @@ export async function savePlannedValues(
       // The wizard's ending names all changes but the last, whose own ending this one replaces.
       const last = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
       const { exitCode, lines } = endingOf(context, saved);
-      return { exitCode, lines: [...last, ...lines] };
+      return { kind: 'ended', exitCode, lines: [...last, ...lines] };
     }
     problems = saved.event.problems.flatMap(problemLines);
   }

@@ -1,11 +1,9 @@
-import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { Cluster } from '../facts/reads.ts';
-import type { Line } from '../plain/line.ts';
 import type { Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
 import { addAnswers } from '../questions/image.ts';
@@ -85,16 +83,6 @@ export interface WizardState {
   /** The user wants a new API key. Not saved: a resumed session must not replace it again. */
   readonly newApiKey?: true;
 }
-
-/** The exit code, and the lines to print below the prompt. */
-export interface Ending {
-  readonly exitCode: ExitCode;
-  readonly lines: readonly string[];
-  /** Set if the release already is as the user wants it. The home screen says so in these lines. */
-  readonly upToDate?: readonly Line[];
-}
-
-export const left: Ending = { exitCode: exitCodes.cancelled, lines: ['Nothing was changed.'] };
 
 export function withChoices(state: WizardState, changes: Partial<Choices>): WizardState {
   return { ...state, choices: { ...state.choices, ...changes } };

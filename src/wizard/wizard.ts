@@ -20,12 +20,13 @@ import { connect } from './connect.ts';
 import { readFiles } from './first-install/ask-file.ts';
 import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
-import { manage } from './home/home.ts';
+import { runHome } from './home/home.ts';
 import { uninstallFlow } from './home/uninstall.ts';
 import { readGivenPipeline } from './pipeline.ts';
 import { recover } from './recover.ts';
+import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
 import { offerSession, resumeAsFlagged } from './sessions/resume.ts';
-import { type Ending, left, liveOf, type WizardState } from './state.ts';
+import { liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
 
 /**
@@ -39,19 +40,20 @@ export async function wizard(
   const start = await resumeAsFlagged(await readStart(context));
   const ui = await openUi();
   let state: WizardState = { ...start, ui };
-  let ending: Ending;
+  let ending: Ending | Quit;
   try {
     const connected = await connect(state);
     if (connected) state = connected;
-    let next = (connected && (await confirmRelease(state))) ?? left;
-    while (!('exitCode' in next)) {
-      state = next;
-      next = await guide(state);
+    const confirmed = connected && (await confirmRelease(state));
+    let result: ReleaseResult = confirmed ? { kind: 'switched', state: confirmed } : quit;
+    while (result.kind === 'switched') {
+      state = result.state;
+      result = await guide(state);
     }
-    ending = next;
+    ending = result;
   } catch (error) {
     if (!context.signal.aborted || state.ended.length === 0) throw error;
-    ending = left;
+    ending = quit;
   } finally {
     await ui.close();
     await state.cluster?.session.close();
@@ -72,18 +74,19 @@ async function confirmRelease(state: WizardState): Promise<WizardState | undefin
   return state.isResumed ? state : offerFolderRelease(state);
 }
 
-/** @returns the ending, or another release to guide */
-async function guide(state: WizardState): Promise<Ending | WizardState> {
-  const live = liveOf(state);
-  if (state.choices.intent === 'uninstall') {
-    const result = await uninstallFlow(state);
-    const next = result && 'event' in result ? await recover(state, result) : result;
-    return next && 'exitCode' in next ? next : left;
-  }
+/** Leads the user through the flow that fits the release: uninstall, home screen or first install. */
+async function guide(state: WizardState): Promise<ReleaseResult> {
+  if (state.choices.intent === 'uninstall') return guideUninstall(state);
   // A resumed session continues its take-over.
-  if (live || (state.cluster?.unrecorded && !state.isResumed)) return manage(state);
+  if (liveOf(state) || (state.cluster?.unrecorded && !state.isResumed)) return runHome(state);
   const offered = await offerSession(state);
-  return offered ? installFlow(offered) : left;
+  return offered ? installFlow(offered) : quit;
+}
+
+async function guideUninstall(state: WizardState): Promise<Ending | Quit> {
+  const uninstalled = await uninstallFlow(state);
+  const result = uninstalled?.kind === 'failed' ? await recover(state, uninstalled) : uninstalled;
+  return result?.kind === 'ended' ? result : quit;
 }
 
 /** Reads the invocation: flags of questions become answers, and the --set flags become edits. */

@@ -5,9 +5,10 @@ import { askObservability, observabilityIds } from '../questions/ask-observabili
 import { decisionFor, find, idsOf, lacksAddress } from '../questions/path.ts';
 import { summarise, type Topic, topics } from '../questions/topics.ts';
 import { type Stop, walk } from '../questions/walk.ts';
+import { type Ending, type Quit, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { forgetSession, saveSession } from '../sessions/saved-session.ts';
-import { currentValues, type Ending, left, type WizardState } from '../state.ts';
+import { currentValues, type WizardState } from '../state.ts';
 import type { Ui } from '../ui.ts';
 import { reinstallStops } from './reinstall.ts';
 import { askStart, isComplete } from './start.ts';
@@ -16,7 +17,7 @@ import { askStart, isComplete } from './start.ts';
  * The path of a new install: how to run XERV, the topics, the review, the rollout.
  * @returns the ending, or another release that the user has gone to
  */
-export async function installFlow(start: WizardState): Promise<Ending | WizardState> {
+export async function installFlow(start: WizardState): Promise<ReleaseResult> {
   let moved: WizardState | undefined;
   const stops: readonly Stop[] = [
     {
@@ -46,12 +47,15 @@ export async function installFlow(start: WizardState): Promise<Ending | WizardSt
       return answered;
     },
   }));
-  const ending = await walk(start, saving, async (state) => {
+  const ending = await walk<Ending | Quit>(start, saving, async (state) => {
     const result = await reviewPlan(state);
-    return 'exitCode' in result ? { end: result } : { back: result };
+    if (result.kind === 'back') return { back: result.state };
+    return { end: result.kind === 'ended' ? result : quit };
   });
-  if (ending?.exitCode === exitCodes.done) await forgetSession(start.context);
-  return moved ?? ending ?? left;
+  if (ending?.kind === 'ended' && ending.exitCode === exitCodes.done)
+    await forgetSession(start.context);
+  if (moved) return { kind: 'switched', state: moved };
+  return ending ?? quit;
 }
 
 const hasStart = ({ choices: { presets, files } }: WizardState) =>

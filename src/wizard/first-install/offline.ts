@@ -13,11 +13,12 @@ import { follow } from '../follow.ts';
 import { readTopmostFile } from '../plan-input.ts';
 import { changeSetting } from '../questions/settings.ts';
 import { recover } from '../recover.ts';
+import type { Back, Ending } from '../results.ts';
 import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
-import { currentValues, type Ending, targetOf, type WizardState } from '../state.ts';
+import { currentValues, targetOf, type WizardState } from '../state.ts';
 
 /** Without a cluster the path ends with a values file and the commands to run. */
-export async function reviewOffline(state: WizardState): Promise<Ending | WizardState> {
+export async function reviewOffline(state: WizardState): Promise<Ending | Back> {
   const { context, choices, ui } = state;
   const { values, layers: all } = currentValues(state);
   const { layers, pending } = extractSecrets(all, (backend) => `${choices.release}-${backend}`);
@@ -56,7 +57,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
       problems.length === 0 ? undefined : 'Not yet: the values cannot be written. Press e to edit.',
     actions: [{ id: 'edit', key: 'e', label: 'edit' }],
   });
-  if (reply.kind === 'back') return state;
+  if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'action') return reviewOffline((await changeSetting(state)) ?? state);
   const release = { target: targetOf(state), values: given, objects: [], pending };
   const secrets = pending.map(
@@ -70,5 +71,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Wizard
     }),
   );
   const result = await follow(state, savingTitle, saveValues(state, file, release, secrets));
-  return 'event' in result ? recover(state, result) : result;
+  if (result.kind === 'ended') return result;
+  const recovery = await recover(state, result);
+  return recovery.kind === 'ended' ? recovery : { kind: 'back', state: recovery.state };
 }

@@ -1,8 +1,8 @@
 import { ownCommand } from '../../cli/own-command.ts';
 import { apiKeySecretIn } from '../../values/api-key.ts';
-import type { Failure } from '../follow.ts';
+import type { Ending, Failure, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { type Ending, liveOf, targetOf, type WizardState } from '../state.ts';
+import { liveOf, targetOf, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { restartFlow } from './restart.ts';
 
@@ -23,7 +23,9 @@ const back: Option = { value: 'back', label: 'Back' };
  * appears, because others may see the screen.
  * @returns undefined if the user goes back
  */
-export async function manageApiKey(state: WizardState): Promise<Ending | Failure | undefined> {
+export async function manageApiKey(
+  state: WizardState,
+): Promise<Ending | UpToDate | Failure | undefined> {
   const target = targetOf(state);
   const secret = apiKeySecretIn(liveOf(state)?.values, target.release);
   if (!secret) return undefined;
@@ -44,8 +46,8 @@ export async function manageApiKey(state: WizardState): Promise<Ending | Failure
     if (reply.kind !== 'chosen' || reply.value === back.value) return undefined;
     if (reply.value === restart.value) return restartFlow(state);
     const result = await reviewPlan({ ...state, newApiKey: true });
-    if ('exitCode' in result) return result;
+    if (result.kind !== 'back') return result;
     // After a failed attempt the release is no longer as this screen knew it.
-    if (result.cluster !== state.cluster) return undefined;
+    if (result.state.cluster !== state.cluster) return undefined;
   }
 }

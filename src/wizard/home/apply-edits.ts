@@ -2,8 +2,9 @@ import { compareOwnFile, countEdits } from '../../plan/values-file/edits.ts';
 import { valueBefore, withEdits } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
 import { contextFor } from '../context-for.ts';
+import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { type Ending, type WizardState, withChoices } from '../state.ts';
+import { type WizardState, withChoices } from '../state.ts';
 
 async function compare({ context, cluster, choices }: WizardState) {
   return cluster && compareOwnFile(contextFor(context, choices), cluster.session);
@@ -17,17 +18,16 @@ export async function findEdits(state: WizardState): Promise<string | undefined>
 
 /**
  * Reviews the release with the file's edits. Where the file is merely older, the release's values stay.
- * @returns the ending, or the state where the user goes back
  */
-export async function applyEdits(state: WizardState): Promise<Ending | WizardState> {
+export async function applyEdits(state: WizardState): Promise<ReviewResult | undefined> {
   const file = await compare(state);
-  if (!file?.edits.length) return state;
+  if (!file?.edits.length) return undefined;
   const { shown, live, edits, newer } = file;
   // So that the same change as a command keeps them, too.
   const kept = newer
     .filter((one) => !edits.includes(one) && one.kind !== 'added')
     .map((one) => [printPath(one.path), JSON.stringify(valueBefore(one))]);
-  const result = await reviewPlan({
+  return reviewPlan({
     ...withChoices(state, {
       intent: 'change',
       resetValues: true,
@@ -41,5 +41,4 @@ export async function applyEdits(state: WizardState): Promise<Ending | WizardSta
     secrets: {},
     pipeline: [],
   });
-  return 'exitCode' in result ? result : state;
 }

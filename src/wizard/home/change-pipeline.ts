@@ -9,8 +9,9 @@ import type { OwnPipeline } from '../../release/pipelines/own.ts';
 import { pipelineLayer } from '../../values/layers.ts';
 import type { Pipeline } from '../../values/pipeline.ts';
 import { problemLines } from '../connect.ts';
+import type { Ending, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { currentValues, type Ending, type WizardState, withChoices } from '../state.ts';
+import { currentValues, type WizardState, withChoices } from '../state.ts';
 import { type Option, takeOrAsk } from '../ui.ts';
 
 /** No file of the list has these values: each has a folder. */
@@ -21,7 +22,7 @@ const removeOption = 'remove';
 export async function changePipeline(
   state: WizardState,
   own: OwnPipeline | undefined,
-): Promise<Ending | undefined> {
+): Promise<Ending | UpToDate | undefined> {
   const { ui, context } = state;
   let selected: string | undefined;
   for (;;) {
@@ -50,9 +51,9 @@ export async function changePipeline(
       ...withChoices(state, { pipeline: pipeline?.file ?? false }),
       pipeline: [pipelineLayer(pipeline)],
     });
-    if ('exitCode' in result) return result;
+    if (result.kind !== 'back') return result;
     // After a failed attempt the release is no longer as this screen knew it.
-    if (result.cluster !== state.cluster) return undefined;
+    if (result.state.cluster !== state.cluster) return undefined;
   }
 }
 

@@ -1,11 +1,10 @@
 import { isPending } from '../../release/record/release-state.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { switchRelease } from '../choose-release.ts';
-import type { Failure } from '../follow.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
 import { changeSetting } from '../questions/settings.ts';
+import type { Failure, ReviewResult, Switched } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import type { Ending, WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
@@ -27,6 +26,9 @@ export interface Situation extends ReleaseOverview {
   readonly hasDraft: boolean;
 }
 
+/** How an entry ends. It is undefined if the user goes back and leaves nothing to keep. */
+export type EntryResult = ReviewResult | Failure | Switched | undefined;
+
 /** An entry of the home screen's menu. */
 export interface Entry {
   readonly label: string;
@@ -41,11 +43,7 @@ export interface Entry {
   readonly blocked?: (situation: Situation) => string | undefined;
   /** Whether it continues the user's changes, and keeps them if the user goes back. */
   readonly keepsDraft?: true;
-  /** @returns a state or undefined if the user goes back */
-  readonly run: (
-    state: ConnectedState,
-    overview: ReleaseOverview,
-  ) => Promise<Ending | Failure | WizardState | undefined>;
+  readonly run: (state: ConnectedState, overview: ReleaseOverview) => Promise<EntryResult>;
 }
 
 function whyNoChange({ status: { release } }: Situation): string | undefined {
@@ -63,7 +61,7 @@ function withoutPods({ status }: Situation): string | undefined {
 const rollBackLabel = 'Roll back';
 
 /** The entry that undoes a failed rollout, if an earlier revision ran. */
-export function wayOut({ status: { rollout } }: ReleaseOverview): string | undefined {
+export function suggestedRepair({ status: { rollout } }: ReleaseOverview): string | undefined {
   return rollout?.state === 'failed' && rollout.ranBefore !== undefined ? rollBackLabel : undefined;
 }
 
@@ -175,7 +173,10 @@ export const entries: readonly Entry[] = [
     hint: 'or a new one',
     needsNoRecord: true,
     needsNoRelease: true,
-    run: switchRelease,
+    run: async (state) => {
+      const switched = await switchRelease(state);
+      return switched && { kind: 'switched', state: switched };
+    },
   },
   { label: 'Uninstall', hint: 'you decide about the data', run: uninstallFlow },
 ];

@@ -3,177 +3,168 @@ import { isInstalled } from '../../release/record/release-state.ts';
 import { withoutChoices } from '../choose-release.ts';
 import { checkAgain } from '../connect.ts';
 import { recover } from '../recover.ts';
+import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { isAnyChosen } from '../sessions/resume.ts';
-import { type Ending, left, type WizardState, withChoices } from '../state.ts';
-import type { ChoiceScreen, Followed, KeyAction } from '../ui.ts';
-import { type Entry, entries, menuOptions, wayOut } from './entries.ts';
+import { type ConnectedCluster, type WizardState, withChoices } from '../state.ts';
+import type { Followed } from '../ui.ts';
+import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
-import {
-  type ConnectedState,
-  type ReleaseOverview,
-  readOverview,
-  watchOverview,
-} from './overview.ts';
-import { describeRelease, hasMovedOn, healthSigns, noticesOf, panelOf } from './panel.ts';
+import { type ConnectedState, type ReleaseOverview, readOverview } from './overview.ts';
+import { hasMovedOn, noticesOf } from './panel.ts';
+import { detailsKey, discardKey, showHome } from './screen.ts';
 
-const details: KeyAction = { id: 'details', key: 'd', label: 'details' };
-const refresh: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
-const discard: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
+/** What one round of the home screen passes to the next. */
+interface Home {
+  readonly kind: 'home';
+  readonly cluster: ConnectedCluster;
+  /** The choices of the invocation. Entries start from them, unless they continue the draft. */
+  readonly base: WizardState;
+  /** The base with the settings that the user has changed but not applied. */
+  readonly draft: WizardState;
+  /** The label of the entry under the cursor. */
+  readonly selected?: string | undefined;
+  /** The overview of the last round, which lets the screen open at once. A change clears it. */
+  readonly cachedOverview?: ReleaseOverview | undefined;
+  /** The report of the last change, if it succeeded. */
+  readonly news: readonly Line[];
+  /** Shown instead of the news if the last entry found nothing to change. */
+  readonly upToDateNews?: readonly Line[] | undefined;
+  /** Whether the last round ran a change that did not succeed. */
+  readonly hasFailed?: boolean;
+  /** The ending of the last round's change. The wizard ends with it if the release is gone. */
+  readonly ending?: Ending | undefined;
+}
 
-/**
- * The home of a running release. It comes back after each change, and quitting tells how they ended.
- * @returns the ending, or another release to guide
- */
-export async function manage(start: WizardState): Promise<Ending | WizardState> {
-  const { ui, context, ended } = start;
-  let { cluster } = start;
-  /** What the invocation asks for. Every entry starts from it. */
-  let base = withChoices(start, { intent: 'change' });
-  /** With the settings that the user has changed since. */
-  let draft = base;
-  let selected: string | undefined;
-  let hasFailed = false;
-  let news: readonly Line[] = [];
-  /** Says that the last entry found nothing to change. */
-  let answer: readonly Line[] | undefined;
-  let finished: Ending | undefined;
-  /** What the home showed last, unless a change has run since. */
-  let earlier: ReleaseOverview | undefined;
-  while (cluster) {
-    const state: ConnectedState = { ...draft, cluster };
-    const look = () => ui.busy('Looking at the release', () => readOverview(state, context.signal));
-    const first = earlier ?? (await look());
-    if (finished && !isInstalled(first.history)) return finished;
-    // The options of the next change depend on what this one made, such as volumes.
-    if (finished) await checkAgain(state);
-    finished = undefined;
-    if (hasFailed) selected = wayOut(first) ?? selected;
-    hasFailed = false;
-    const notes = answer ?? news;
-    const { reply, shown } = await showHome(state, first, first === earlier, selected, notes);
-    if (reply.kind === 'back') break;
-    // The user may have been faster than the refresh, and no entry should start from an old state.
-    const overview = shown === earlier ? await look() : shown;
-    if (hasMovedOn(first.status, overview.status)) {
-      news = [];
-      answer = undefined;
-    }
-    // Numbered lines cannot refresh themselves.
-    earlier = context.terminal.draws ? overview : undefined;
-    selected = reply.value;
-    cluster = { ...cluster, history: overview.history, unrecorded: overview.unrecorded };
-    if (reply.kind === 'action') {
-      const status = { ...overview.status, notices: noticesOf(overview) };
-      if (reply.id === details.id) await showStatus(state, status, answer ?? news);
-      if (reply.id === discard.id) draft = base = withoutChanges(base);
-      continue;
-    }
-    const entry = entries.find(({ label }) => label === selected);
-    if (!entry) continue;
-    answer = undefined;
-    const changes = ended.length;
-    const result = await runEntry(
-      entry,
-      { ...(entry.keepsDraft ? draft : base), cluster },
-      overview,
-    );
-    const last = ended.length > changes ? ended.at(-1)?.event : undefined;
-    if (last) {
-      earlier = undefined;
-      hasFailed = last.outcome !== 'done';
-      news = last.outcome === 'done' ? newsOf(last) : [];
-    }
-    if (!result) continue;
-    if ('exitCode' in result && result.upToDate) {
-      // The plan repeats some notices of the home, or continues their last sentence.
-      const known = noticesOf(overview).map((notice) => notice.replace(/\.$/, ''));
-      answer = result.upToDate.filter(({ text }) => !known.some((one) => text.startsWith(one)));
-      if (entry.keepsDraft) draft = base = withoutChanges(base);
-    } else if ('exitCode' in result) {
-      if (!last || last.outcome === 'cancelled' || context.signal.aborted) return result;
-      finished = result;
-      if (last.outcome === 'done') draft = base = withoutChanges(base);
-    } else if (result.cluster?.session !== cluster.session) return result;
-    else if (entry.keepsDraft) {
-      // That choice belongs to one review.
-      const { manualChanges: _, ...kept } = result;
-      draft = kept;
-    }
+/** Runs the home screen of a release, which returns after each change until the user leaves. */
+export async function runHome(start: WizardState): Promise<ReleaseResult> {
+  if (!start.cluster) return quit;
+  const base = withChoices(start, { intent: 'change' });
+  let home: Home = { kind: 'home', cluster: start.cluster, base, draft: base, news: [] };
+  for (;;) {
+    const result: Home | ReleaseResult = await runRound(home);
+    if (result.kind !== 'home') return result;
+    home = result;
   }
-  return left;
 }
 
-function newsOf({ message, problems }: Followed['event']): readonly Line[] {
-  return [
-    { text: message, sign: 'done', tone: 'strong' },
-    ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
-  ];
-}
-
-/**
- * @param isOld whether `first` is from an earlier visit, and must be read again at once
- * @returns the reply, and the overview that was on the screen then
- */
-async function showHome(
-  state: ConnectedState,
-  first: ReleaseOverview,
-  isOld: boolean,
-  selected: string | undefined,
-  news: readonly Line[],
-) {
-  const { ui, context, choices, secrets } = state;
-  const hasDraft = isAnyChosen(choices) || choices.resetValues || Object.keys(secrets).length > 0;
-  let overview = first;
-  const currentNews = () => (hasMovedOn(first.status, overview.status) ? [] : news);
-  const screenOf = (notes = currentNews()): ChoiceScreen => ({
-    title: describeRelease(overview.status),
-    sign: healthSigns[overview.status.health],
-    panel: panelOf(overview, notes),
-    options: menuOptions({ ...overview, hasDraft }),
-    actions: [
-      details,
-      // A screen refreshes itself.
-      ...(context.terminal.draws ? [] : [refresh]),
-      ...(hasDraft && !overview.unrecorded ? [discard] : []),
-    ],
-    backLabel: 'quit',
-    // Changes that the user brings along may be the repair.
-    selected: selected ?? (hasDraft ? undefined : wayOut(first)),
+/** Shows the home screen once, and does what the user chooses there. */
+async function runRound(home: Home): Promise<Home | ReleaseResult> {
+  const state: ConnectedState = { ...home.draft, cluster: home.cluster };
+  const opening = home.cachedOverview ?? (await lookAtRelease(state));
+  if (home.ending) {
+    if (!isInstalled(opening.history)) return home.ending;
+    // The options of the next change depend on what the last change created, such as volumes.
+    await checkAgain(state);
+  }
+  const repair = home.hasFailed ? suggestedRepair(opening) : undefined;
+  const { reply, shown } = await showHome(state, {
+    overview: opening,
+    isStale: home.cachedOverview !== undefined,
+    selected: repair ?? home.selected,
+    news: home.upToDateNews ?? home.news,
   });
-  const live: ChoiceScreen['live'] = async (show, closed) => {
-    const signal = AbortSignal.any([closed, context.signal]);
-    const report = (next: ReleaseOverview) => {
-      if (signal.aborted) return;
-      overview = next;
-      show(screenOf());
-    };
-    try {
-      if (isOld) report(await readOverview(state, signal));
-      await watchOverview(state, report, signal);
-    } catch (error) {
-      show(screenOf([{ text: `This screen no longer updates: ${error}`, sign: 'failed' }]));
-    }
+  if (reply.kind === 'back') return quit;
+
+  // The user may have been faster than the refresh, and no entry should start from an old overview.
+  const overview = shown.isStale ? await lookAtRelease(state) : shown.overview;
+  const current: Home = {
+    ...(hasMovedOn(opening.status, overview.status) ? withoutNews(home) : home),
+    cluster: { ...home.cluster, history: overview.history, unrecorded: overview.unrecorded },
+    selected: reply.value,
+    // Numbered lines cannot refresh themselves, so they read the overview in every round.
+    cachedOverview: state.context.terminal.draws ? overview : undefined,
+    hasFailed: false,
+    ending: undefined,
   };
-  const reply = await ui.choose({ ...screenOf(), live });
-  return { reply, shown: overview };
+  if (reply.kind === 'action') return handleKey(current, reply.id, overview);
+  const entry = entries.find(({ label }) => label === reply.value);
+  return entry ? handleEntry({ ...current, upToDateNews: undefined }, entry, overview) : current;
 }
 
+function lookAtRelease(state: ConnectedState): Promise<ReleaseOverview> {
+  return state.ui.busy('Looking at the release', () => readOverview(state, state.context.signal));
+}
+
+/** The refresh key needs no case here, because the next round reads the release again. */
+async function handleKey(home: Home, id: string, overview: ReleaseOverview): Promise<Home> {
+  if (id === discardKey.id) return withoutDraft(home);
+  if (id === detailsKey.id) {
+    const status = { ...overview.status, notices: noticesOf(overview) };
+    await showStatus(home.draft, status, home.upToDateNews ?? home.news);
+  }
+  return home;
+}
+
+async function handleEntry(
+  before: Home,
+  entry: Entry,
+  overview: ReleaseOverview,
+): Promise<Home | ReleaseResult> {
+  const state = { ...(entry.keepsDraft ? before.draft : before.base), cluster: before.cluster };
+  const earlierChanges = state.ended.length;
+  const result = await runEntry(entry, state, overview);
+  // An entry may have run changes whatever its result is: the user can go back after a failure.
+  const change = state.ended.slice(earlierChanges).at(-1)?.event;
+  const home = change ? afterChange(before, change) : before;
+  if (!result) return home;
+  switch (result.kind) {
+    case 'switched':
+      return result;
+    case 'back':
+      return entry.keepsDraft ? withDraft(home, result.state) : home;
+    case 'up-to-date': {
+      const upToDateNews = withoutKnownNotices(result.lines, overview);
+      return { ...(entry.keepsDraft ? withoutDraft(home) : home), upToDateNews };
+    }
+    case 'ended':
+      // Saving the values ends the wizard without a change, and so does Ctrl+C during a change.
+      if (!change || change.outcome === 'cancelled' || state.context.signal.aborted) return result;
+      return { ...(change.outcome === 'done' ? withoutDraft(home) : home), ending: result };
+  }
+}
+
+/** Runs an entry, and helps the user to recover if its change fails. */
 async function runEntry(
   entry: Entry,
   state: ConnectedState,
   overview: ReleaseOverview,
-): Promise<Ending | WizardState | undefined> {
-  const done = await entry.run(state, overview);
-  if (!done || !('event' in done)) return done;
-  const next = await recover(state, done);
-  if ('exitCode' in next) return next;
-  if (next.choices !== state.choices) return reviewPlan(next);
-  // "Try again".
-  return runEntry(entry, { ...next, cluster: next.cluster ?? state.cluster }, overview);
+): Promise<Exclude<EntryResult, Failure>> {
+  const result = await entry.run(state, overview);
+  if (result?.kind !== 'failed') return result;
+  const recovery = await recover(state, result);
+  if (recovery.kind === 'ended') return recovery;
+  if (recovery.kind === 'edited') return reviewPlan(recovery.state);
+  const cluster = recovery.state.cluster ?? state.cluster;
+  return runEntry(entry, { ...recovery.state, cluster }, overview);
 }
 
-/** The release as it runs. Skipped checks stay skipped. */
-function withoutChanges(state: WizardState): WizardState {
-  return withChoices(withoutChoices(state), { intent: 'change', skips: state.choices.skips });
+function afterChange(home: Home, { outcome, message, problems }: Followed['event']): Home {
+  if (outcome !== 'done') return { ...home, cachedOverview: undefined, hasFailed: true, news: [] };
+  const news: readonly Line[] = [
+    { text: message, sign: 'done', tone: 'strong' },
+    ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
+  ];
+  return { ...home, cachedOverview: undefined, hasFailed: false, news };
+}
+
+function withoutNews(home: Home): Home {
+  return { ...home, news: [], upToDateNews: undefined };
+}
+
+/** A plan repeats some notices of the home screen, or continues their last sentence. */
+function withoutKnownNotices(lines: readonly Line[], overview: ReleaseOverview): readonly Line[] {
+  const known = noticesOf(overview).map((notice) => notice.replace(/\.$/, ''));
+  return lines.filter(({ text }) => !known.some((notice) => text.startsWith(notice)));
+}
+
+/** The next review asks about manual changes again, because there may be new ones by then. */
+function withDraft(home: Home, { manualChanges: _, ...draft }: WizardState): Home {
+  return { ...home, draft };
+}
+
+/** Drops the changes of the user and of the invocation. Skipped checks of the base stay skipped. */
+function withoutDraft(home: Home): Home {
+  const { skips } = home.base.choices;
+  const base = withChoices(withoutChoices(home.base), { intent: 'change', skips });
+  return { ...home, base, draft: base };
 }

@@ -5,8 +5,9 @@ import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/review.ts';
 import { problemLines, problemsOf } from '../connect.ts';
 import { act, actionsFor, whyNotYet } from '../fixes.ts';
-import { type Failure, follow } from '../follow.ts';
-import type { Ending, WizardState } from '../state.ts';
+import { follow } from '../follow.ts';
+import type { Ending, Failure } from '../results.ts';
+import type { WizardState } from '../state.ts';
 
 const verb = 'restart';
 

@@ -10,8 +10,9 @@ import { problemLines } from '../connect.ts';
 import { contextFor } from '../context-for.ts';
 import { describeDetails, reviewWithDetails } from '../details.ts';
 import { act, actionsFor, whyNotYet } from '../fixes.ts';
-import { type Failure, follow } from '../follow.ts';
-import type { Ending, WizardState } from '../state.ts';
+import { follow } from '../follow.ts';
+import type { Ending, Failure } from '../results.ts';
+import type { WizardState } from '../state.ts';
 
 const verb = 'roll back';
 

@@ -1,7 +1,8 @@
 import { describeHandOver } from '../../cluster/objects/owner.ts';
 import type { Line } from '../../plain/line.ts';
 import { installFlow } from '../first-install/install.ts';
-import { type Ending, left, type WizardState, withChoices } from '../state.ts';
+import type { Ending, Switched } from '../results.ts';
+import { withChoices } from '../state.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
 
 /**
@@ -12,7 +13,7 @@ import type { ConnectedState, ReleaseOverview } from './overview.ts';
 export async function takeOver(
   state: ConnectedState,
   { unrecorded }: ReleaseOverview,
-): Promise<Ending | WizardState | undefined> {
+): Promise<Ending | Switched | undefined> {
   const owner = unrecorded?.owner;
   const ownerLines: readonly Line[] = owner
     ? [
@@ -36,5 +37,5 @@ export async function takeOver(
   });
   if (reply.kind !== 'chosen' || reply.value === 'back') return undefined;
   const result = await installFlow(withChoices(state, { intent: 'install' }));
-  return result === left ? undefined : result;
+  return result.kind === 'quit' ? undefined : result;
 }

@@ -5,8 +5,9 @@ import { typedNameFor } from '../../plan/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { confirmUninstall } from '../../review/uninstall.ts';
 import { problemLines } from '../connect.ts';
-import { type Failure, follow } from '../follow.ts';
-import type { Ending, WizardState } from '../state.ts';
+import { follow } from '../follow.ts';
+import type { Ending, Failure } from '../results.ts';
+import type { WizardState } from '../state.ts';
 
 /** Removes the release, and its data only if the user chooses that. @returns undefined to go back */
 export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {

@@ -2,8 +2,9 @@ import { readRecords } from '../../plan/rollback/history.ts';
 import { readStatus } from '../../release/status/status.ts';
 import { isBareVersion, isTag, joinImage, splitImage } from '../../values/image-name.ts';
 import { find } from '../questions/path.ts';
+import type { Ending, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { currentValues, type Ending, type WizardState, withAnswers } from '../state.ts';
+import { currentValues, type WizardState, withAnswers } from '../state.ts';
 import { type Option, takeOrAsk, type Ui } from '../ui.ts';
 import { imageOf, versionOptions } from './version-options.ts';
 
@@ -11,9 +12,9 @@ const field: Option = { value: 'other', label: 'Another version…', isField: tr
 
 /**
  * The walk of an upgrade: the version, the review and the rollout.
- * @returns the ending, or the state without the chosen version if the user goes back
+ * @returns undefined if the user goes back
  */
-export async function upgradeFlow(start: WizardState): Promise<Ending | WizardState | undefined> {
+export async function upgradeFlow(start: WizardState): Promise<Ending | UpToDate | undefined> {
   const { ui, context } = start;
   const planned = imageOf(currentValues(start).values);
   let state = start;
@@ -29,11 +30,11 @@ export async function upgradeFlow(start: WizardState): Promise<Ending | WizardSt
     );
     const options = versionOptions(planned, status, revisions);
     chosen = await askVersion(ui, options, planned, chosen);
-    if (chosen === undefined) return state;
+    if (chosen === undefined) return undefined;
     const result = await reviewPlan(withImage(state, planned, chosen));
-    if ('exitCode' in result) return result;
+    if (result.kind !== 'back') return result;
     // A failed attempt has made a revision.
-    state = { ...start, cluster: result.cluster };
+    state = { ...start, cluster: result.state.cluster };
   }
 }
 

@@ -1,0 +1,74 @@
+import type { Line } from '../../plain/line.ts';
+import { isAnyChosen } from '../sessions/resume.ts';
+import type { ChoiceScreen, KeyAction, Reply } from '../ui.ts';
+import { menuOptions, suggestedRepair } from './entries.ts';
+import {
+  type ConnectedState,
+  type ReleaseOverview,
+  readOverview,
+  watchOverview,
+} from './overview.ts';
+import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
+
+export const detailsKey: KeyAction = { id: 'details', key: 'd', label: 'details' };
+export const discardKey: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
+const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
+
+/** The overview on the screen. */
+interface Shown {
+  readonly overview: ReleaseOverview;
+  /** Whether the overview comes from an earlier round and has not been read again yet. */
+  readonly isStale: boolean;
+}
+
+interface Opening extends Shown {
+  readonly selected: string | undefined;
+  readonly news: readonly Line[];
+}
+
+/**
+ * Shows the home screen, and keeps it current until the user replies.
+ * @returns the reply, and the overview that was on the screen at that moment
+ */
+export async function showHome(
+  state: ConnectedState,
+  opening: Opening,
+): Promise<{ readonly reply: Reply; readonly shown: Shown }> {
+  const { ui, context, choices, secrets } = state;
+  const hasDraft = isAnyChosen(choices) || choices.resetValues || Object.keys(secrets).length > 0;
+  // The user's own changes may be the repair, so the menu suggests no other while there are some.
+  const selected = opening.selected ?? (hasDraft ? undefined : suggestedRepair(opening.overview));
+  const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
+    title: describeRelease(overview.status),
+    sign: healthSigns[overview.status.health],
+    panel: panelOf(overview, news),
+    options: menuOptions({ ...overview, hasDraft }),
+    actions: [
+      detailsKey,
+      // Only numbered lines need this key, because a drawn screen refreshes itself.
+      ...(context.terminal.draws ? [] : [refreshKey]),
+      ...(hasDraft && !overview.unrecorded ? [discardKey] : []),
+    ],
+    backLabel: 'quit',
+    selected,
+  });
+  let shown: Shown = opening;
+  const live: ChoiceScreen['live'] = async (show, closed) => {
+    const signal = AbortSignal.any([closed, context.signal]);
+    const report = (overview: ReleaseOverview) => {
+      if (signal.aborted) return;
+      shown = { overview, isStale: false };
+      const isOutdated = hasMovedOn(opening.overview.status, overview.status);
+      show(screenOf(overview, isOutdated ? [] : opening.news));
+    };
+    try {
+      if (opening.isStale) report(await readOverview(state, signal));
+      await watchOverview(state, report, signal);
+    } catch (error) {
+      const text = `This screen no longer updates: ${error}`;
+      show(screenOf(shown.overview, [{ text, sign: 'failed' }]));
+    }
+  };
+  const reply = await ui.choose({ ...screenOf(opening.overview, opening.news), live });
+  return { reply, shown };
+}

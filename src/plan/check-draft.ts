@@ -33,7 +33,7 @@ export interface CheckReport {
   readonly manifest: Manifest | undefined;
   readonly problems: readonly Problem[];
   /** The API server's answer to the dry run of each object. */
-  readonly tried: readonly ObjectDryRun[];
+  readonly dryRuns: readonly ObjectDryRun[];
   /** Whether helm will apply the objects on the server. */
   readonly serverSide: boolean;
 }
@@ -66,7 +66,8 @@ export async function checkDraft(
   const objects = manifest?.objects ?? [];
   const serverSide = usesServerSideApply(draft.session.helmVersion, revision ?? draft.live);
   const input = { ...toCheckInput(draft, objects, action), serverSide };
-  const tried = manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
+  const getDryRuns =
+    manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
   const cluster = openCluster(
     {
       api: draft.api,
@@ -75,7 +76,7 @@ export async function checkDraft(
     },
     {
       ...releaseReaders(draft, action, objects, signal),
-      ...(tried && dryRunReaders(draft, { objects, tried, serverSide, signal })),
+      ...(getDryRuns && dryRunReaders(draft, { objects, getDryRuns, serverSide, signal })),
     },
   );
   const findings = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
@@ -85,7 +86,7 @@ export async function checkDraft(
     cluster,
     manifest,
     problems,
-    tried: (await tried?.()) ?? [],
+    dryRuns: (await getDryRuns?.()) ?? [],
     serverSide,
   };
 }
@@ -154,7 +155,7 @@ function dryRunOnce(
 
 interface DryRunOptions {
   readonly objects: readonly ManifestObject[];
-  readonly tried: DryRun;
+  readonly getDryRuns: DryRun;
   readonly serverSide: boolean;
   readonly signal: AbortSignal;
 }
@@ -162,20 +163,27 @@ interface DryRunOptions {
 /** What comes from a dry run of the objects. */
 function dryRunReaders(
   draft: Draft,
-  { objects, tried, serverSide, signal }: DryRunOptions,
+  { objects, getDryRuns, serverSide, signal }: DryRunOptions,
 ): Supplied {
   const { session, api, live } = draft;
   const { namespace } = session.target;
   const former = live?.manifest.objects ?? [];
   return {
-    dryRun: async () => (await tried()).map(({ entry }) => entry),
+    dryRun: async () => (await getDryRuns()).map(({ entry }) => entry),
     rollouts: async () => {
-      const input = { namespace, wanted: objects, former, serverSide, tried: tried() };
+      const input = { namespace, wanted: objects, former, serverSide, dryRuns: getDryRuns() };
       return findRollouts(api, input, signal);
     },
     manualChanges: async () => {
       const isDeployed = live?.status === 'deployed';
-      const input = { namespace, wanted: objects, former, serverSide, isDeployed, tried: tried() };
+      const input = {
+        namespace,
+        wanted: objects,
+        former,
+        serverSide,
+        isDeployed,
+        dryRuns: getDryRuns(),
+      };
       const found = await findManualChanges(api, input, signal);
       return found.filter((change) => !isOverriddenByFlag(change, draft));
     },

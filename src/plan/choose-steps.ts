@@ -48,13 +48,13 @@ export interface StepsInput {
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
-  readonly tried: readonly ObjectDryRun[];
+  readonly dryRuns: readonly ObjectDryRun[];
   /** PVCs whose volumes are smaller than the change wants. */
-  readonly small: readonly { readonly name: string; readonly wanted: string }[];
+  readonly smallClaims: readonly { readonly name: string; readonly wanted: string }[];
   readonly pipelines: PipelineInput;
   /** The Secrets that we have already created for the release. */
   readonly ownSecrets: readonly string[];
-  /** Those of them that may be unused after the change. */
+  /** The Secrets among `ownSecrets` that may be unused after the change. */
   readonly superseded: readonly string[];
   /** Whether objects or values change. If not, helm has nothing to do. */
   readonly isChange: boolean;
@@ -68,190 +68,274 @@ export interface StepsInput {
   readonly raft: Workload | undefined;
   /** Workloads that need a restart for a new password or API key. */
   readonly restarts: readonly RunningWorkload[];
-  /** What must still hold for the steps that apply objects or stop pods. */
+  /** The check that runs again before each step that applies objects or stops pods. */
   readonly precondition: NonNullable<Step['precondition']>;
 }
 
-/** The steps of a change in their order, each with its reason. */
+/** Returns the steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
-  const { plan, objects, small, ownSecrets, superseded, stops, raft, precondition } = input;
+  const { plan, ownSecrets } = input;
   const pipelines = pipelineSteps(plan.target, input.pipelines);
-  const { target, createNamespace: isNew, claimsToKeep, live, copy, valuesFile } = plan;
-  const wanted = plan.manifest.objects;
-  const former = live?.manifest.objects ?? [];
-  const secrets = plan.secrets.filter(({ exists }) => !exists);
-  const kept = plan.action === 'rollback' ? keptObjects(live, objects) : [];
-  const namesOf = (need: ObjectDryRun['needs']) =>
-    input.tried
-      .filter(({ needs }) => needs === need)
-      .map(({ entry }) => entry.object.split('/')[1]);
-  const growing = namesOf('growth');
-  const replaced = namesOf('replacement');
-  const first = podsToChangeFirst(input);
-  const members = membersToMove(input, first);
-  const handOvers = findHandOvers(former, wanted).filter(({ kind, name, to }) => {
-    const replicas = input.live(`${kind}/${name}`)?.spec.replicas;
-    // Kubernetes defaults to 1, so 1 needs no step.
-    return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);
-  });
-  const forKeda = autoscalersForKeda(former, wanted);
-  const isStopped = handOvers.length === 0 && startsFromZero(input);
-  const helm = `helm ${plan.action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
-  const applied = (replicas = wantedReplicas(raft)): MemberEffect | undefined =>
-    raft && { kind: 'apply', replicas, spec: raft.spec };
-  // After helm: if it fails, all pods keep the old password.
-  const restarts = input.restarts.map((one) => restartStep(one, precondition));
-  const description = plan.action === 'rollback' && input.isChange ? plan.description : undefined;
-  const addMembers = members !== undefined && {
-    step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
-    why: 'with several at once, raft can lose its majority and XERV goes down',
-    meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
-    writes: true,
-    stops: podNames(stops.surplus),
-    members: { kind: 'scale' as const, replicas: members.after },
-    run: scaleMembers,
-    isGuided: true as const,
-  };
-  const broken = brokenMembers(stops.outdated);
-  const unblock = replaceBrokenPods(broken, input.isChange ? broken : stops.outdated).map(
-    (step) => ({ ...step, precondition }),
+  const interimReplicas = podsToChangeFirst(input);
+  const scaling = scaleMembersSteps(input, interimReplicas);
+  const steps = [
+    ...openingSteps(input),
+    ...pipelines.before,
+    ...preparingSteps(input),
+    ...rollbackRecordSteps(input),
+    ...(interimReplicas === undefined
+      ? oneRevisionSteps(input, scaling)
+      : twoRevisionSteps(input, scaling, interimReplicas)),
+    ...waitingSteps(input),
+    ...pipelines.after,
+    ...deleteSupersededSteps(input),
+  ];
+  return withReservations(
+    steps,
+    ownSecrets.filter((name) => plan.manifest.text.includes(name)),
   );
-  const steps: (Step | false)[] = [
-    input.trial !== undefined && trialStep(input.trial),
-    valuesFile !== undefined && {
+}
+
+function* openingSteps({ trial, plan: { valuesFile } }: StepsInput): Iterable<Step> {
+  if (trial !== undefined) yield trialStep(trial);
+  if (valuesFile !== undefined)
+    yield {
       step: `write the values to ${valuesFile.shown}`,
       why: 'early, so that the install can be repeated whatever happens next',
       writes: false,
       run: writeValues,
-    },
-    ...pipelines.before,
-    isNew && {
-      step: `create namespace ${target.namespace}`,
+    };
+}
+
+/** Yields the steps that prepare the namespace, the live objects and the Secrets for helm. */
+function* preparingSteps(input: StepsInput): Iterable<Step> {
+  const { plan } = input;
+  if (plan.createNamespace)
+    yield {
+      step: `create namespace ${plan.target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
       writes: true,
       run: createNamespace,
-    },
-    plan.takesOver === true && {
+    };
+  if (plan.takesOver)
+    yield {
       step: 'take over the objects that no helm release manages',
       why: 'before helm, which refuses objects that are not its own',
       writes: true,
       run: takeOverObjects,
-    },
-    claimsToKeep.length > 0 && {
-      step: `mark ${claimsToKeep.join(', ')} to be kept`,
+    };
+  if (plan.claimsToKeep.length > 0)
+    yield {
+      step: `mark ${plan.claimsToKeep.join(', ')} to be kept`,
       why: 'before helm, which would delete the PVCs and their data',
       writes: true,
       run: keepClaims,
-    },
-    switchesToRecreate(objects) && {
+    };
+  if (switchesToRecreate(input.objects))
+    yield {
       step: 'set the live Deployment to Recreate',
       why: 'before helm 4, whose apply leaves rolling-update settings that conflict with it',
       writes: true,
       run: allowRecreate,
-    },
-    ...deleteLeftovers(input.leftovers),
-    // An ended pod does no harm, so it makes no change of a command that has nothing else to do.
-    ...deleteEndedTrials(input.isChange ? input.endedTrials : []),
-    ...secretSteps(secrets),
-    ...plan.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey),
-    kept.length > 0 && {
+    };
+  yield* deleteLeftovers(input.leftovers);
+  // An ended trial pod does no harm, so a command that changes nothing else leaves it alone.
+  if (input.isChange) yield* deleteEndedTrials(input.endedTrials);
+  yield* secretSteps(plan.secrets.filter(({ exists }) => !exists));
+  yield* plan.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey);
+}
+
+/** Yields the steps that complete helm's record, so that helm can roll back to it. */
+function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
+  if (plan.action !== 'rollback') return;
+  const kept = keptObjects(plan.live, objects);
+  if (kept.length > 0)
+    yield {
       step: `add ${kept.join(', ')} to helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
       writes: true,
       run: (change) => recordKeptObjects(change, kept),
+    };
+  if (plan.lacksReplicas)
+    yield {
+      step: `add the number of pods to helm’s record of revision ${plan.revision}`,
+      why: 'a later change left it to an autoscaler and took it out',
+      writes: true,
+      run: recordReplicas,
+    };
+}
+
+/** Yields the usual rollout: Raft gets its new number of members, then helm runs once. */
+function* oneRevisionSteps(input: StepsInput, scaling: readonly Step[]): Iterable<Step> {
+  const { plan, objects, stops } = input;
+  yield* scaling;
+  yield* stepsJustBeforeHelm(input);
+  yield* finalHelmSteps(input, {
+    step: `${helmCommand(plan)} (${tally(objects)})`,
+    why: `creates revision ${(plan.live?.revision ?? 0) + 1}`,
+    stops: podNames(scaling.length > 0 ? stops.outdated : [...stops.outdated, ...stops.surplus]),
+  });
+  yield* replacePodsSteps(input);
+}
+
+/**
+ * Yields a rollout that changes the running pods before it adds any: helm runs with `replicas`
+ * pods, and then again with all of them.
+ */
+function* twoRevisionSteps(
+  input: StepsInput,
+  scaling: readonly Step[],
+  replicas: number,
+): Iterable<Step> {
+  const { plan, objects, stops, raft } = input;
+  yield* stepsJustBeforeHelm(input);
+  yield {
+    step: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
+    why: 'new pods join by the new rules only when the running ones have them, too',
+    writes: true,
+    stops: podNames(stops.outdated),
+    members: applyEffect(raft, replicas),
+    run: (change) => changePodsFirst(change, replicas),
+    isGuided: true,
+  };
+  yield* replacePodsSteps(input);
+  yield {
+    step: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
+    why: 'others join only when all are ready',
+    result: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
+    writes: false,
+    members: { kind: 'wait' },
+    run: (change) => watchPods(change, { isLast: false }),
+  };
+  yield* scaling;
+  yield* finalHelmSteps(input, {
+    step: `${helmCommand(plan)} with all replicas`,
+    why: `creates revision ${(plan.live?.revision ?? 0) + 2}`,
+    stops: [],
+  });
+}
+
+/** Returns the step that adds or removes Raft members one at a time, if the change needs it. */
+function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefined): Step[] {
+  const members = membersToMove(input, interimReplicas);
+  if (!members) return [];
+  return [
+    {
+      step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
+      why: 'with several at once, raft can lose its majority and XERV goes down',
+      meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
+      writes: true,
+      stops: podNames(input.stops.surplus),
+      members: { kind: 'scale', replicas: members.after },
+      run: scaleMembers,
+      isGuided: true,
     },
-    plan.action === 'rollback' &&
-      plan.lacksReplicas === true && {
-        step: `add the number of pods to helm’s record of revision ${plan.revision}`,
-        why: 'a later change left it to an autoscaler and took it out',
-        writes: true,
-        run: recordReplicas,
-      },
-    first === undefined && addMembers,
-    forKeda.length > 0 && {
+  ];
+}
+
+/** Yields the changes that helm cannot make itself, and that must precede its first run. */
+function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
+  const { plan } = input;
+  const forKeda = autoscalersForKeda(plan.live?.manifest.objects ?? [], plan.manifest.objects);
+  if (forKeda.length > 0)
+    yield {
       step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
       why: 'KEDA refuses a workload that another autoscaler controls',
       writes: true,
       run: allowKeda,
       isGuided: true,
-    },
-    growing.length > 0 && {
-      step: `grow PVC ${growing.join(', ')}${small[0] ? ` to ${small[0].wanted}` : ''}`,
+    };
+  yield* statefulSetSteps(input);
+  const handOvers = neededHandOvers(input);
+  if (handOvers.length > 0)
+    yield {
+      step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
+      why: 'otherwise helm would reduce the number to 1, or fail',
+      writes: true,
+      run: handOverReplicas,
+      isGuided: true,
+    };
+  if (plan.copy !== undefined)
+    yield {
+      step: 'remove helm’s record, which was copied from another namespace',
+      why: 'before helm, which would change the release there',
+      writes: true,
+      run: removeCopiedRecord,
+    };
+}
+
+/** Yields the steps that work around the immutable fields of a StatefulSet. */
+function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterable<Step> {
+  const namesThatNeed = (need: ObjectDryRun['needs']) =>
+    dryRuns.filter(({ needs }) => needs === need).map(({ entry }) => entry.object.split('/')[1]);
+  const growing = namesThatNeed('growth');
+  if (growing.length > 0)
+    yield {
+      step: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
       why: 'before the StatefulSet, which never changes the size of its PVCs',
       meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
       writes: true,
       run: growVolumes,
       isGuided: true,
-    },
-    replaced.length > 0 && {
+    };
+  const replaced = namesThatNeed('replacement');
+  if (replaced.length > 0)
+    yield {
       step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
       why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
       meanwhile: 'a pod that fails meanwhile comes back when helm is done',
       writes: true,
       run: replaceStatefulSets,
       isGuided: true,
-    },
-    handOvers.length > 0 && {
-      step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
-      why: 'otherwise helm would reduce the number to 1, or fail',
-      writes: true,
-      run: handOverReplicas,
-      isGuided: true,
-    },
-    copy !== undefined && {
-      step: 'remove helm’s record, which was copied from another namespace',
-      why: 'before helm, which would change the release there',
-      writes: true,
-      run: removeCopiedRecord,
-    },
-    first !== undefined && {
-      step: `${helm}, still with ${counted(first, 'replica')} (${tally(objects)})`,
-      why: 'new pods join by the new rules only when the running ones have them, too',
-      writes: true,
-      stops: podNames(stops.outdated),
-      members: applied(first),
-      run: (change) => changePodsFirst(change, first),
-      isGuided: true,
-    },
-    ...(first === undefined ? [] : restarts),
-    ...(first === undefined ? [] : unblock),
-    first !== undefined && {
-      step: `watch ${first === 1 ? 'this pod' : `these ${first} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
-      why: 'others join only when all are ready',
-      result: first === 1 ? 'this pod is ready' : `these ${first} pods are ready`,
-      writes: false,
-      members: { kind: 'wait' },
-      run: (change) => watchPods(change, { isLast: false }),
-    },
-    first !== undefined && addMembers,
-    input.isChange && {
-      step: first === undefined ? `${helm} (${tally(objects)})` : `${helm} with all replicas`,
-      why: `creates revision ${(live?.revision ?? 0) + (first === undefined ? 1 : 2)}`,
-      writes: true,
-      stops:
-        first === undefined ? podNames([...stops.outdated, ...(members ? [] : stops.surplus)]) : [],
-      members: applied(),
-      precondition,
-      run: runHelm,
-    },
-    description !== undefined && {
+    };
+}
+
+/** Yields the run of helm that completes the change, and the description of a rollback. */
+function* finalHelmSteps(
+  { plan, isChange, raft, precondition }: StepsInput,
+  shown: Pick<Step, 'step' | 'why' | 'stops'>,
+): Iterable<Step> {
+  if (!isChange) return;
+  const members = applyEffect(raft, wantedReplicas(raft));
+  yield { ...shown, writes: true, members, precondition, run: runHelm };
+  const { description } = plan;
+  if (plan.action === 'rollback' && description !== undefined)
+    yield {
       step: 'record the description',
       why: 'helm rollback cannot set one',
       writes: true,
       run: (change) => recordDescription(change, description),
-    },
-    ...(first === undefined ? restarts : []),
-    ...(first === undefined ? unblock : []),
-    isStopped && {
+    };
+}
+
+/**
+ * Returns the steps that replace pods with an old password, and broken pods that block the rollout.
+ * They follow helm, so that all pods keep the old password if helm fails.
+ */
+function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInput): Step[] {
+  const broken = brokenMembers(stops.outdated);
+  const unblocking = replaceBrokenPods(broken, isChange ? broken : stops.outdated);
+  return [
+    ...restarts.map((workload) => restartStep(workload, precondition)),
+    ...unblocking.map((step) => ({ ...step, precondition })),
+  ];
+}
+
+/** Yields the steps that end when the pods are ready and the volumes have grown. */
+function* waitingSteps(input: StepsInput): Iterable<Step> {
+  const { plan, smallClaims, stops, precondition } = input;
+  if (neededHandOvers(input).length === 0 && startsFromZero(input))
+    yield {
       step: 'start the first pod',
       why: 'KEDA scaled to zero, and a HorizontalPodAutoscaler cannot scale up from zero',
       writes: true,
       run: startFirstPods,
       isGuided: true,
-    },
-    watchStep(plan.timeoutSeconds),
-    small.length > 0 && {
-      step: `wait until the volumes of PVC ${small.map(({ name }) => name).join(', ')} have grown`,
+    };
+  yield watchStep(plan.timeoutSeconds);
+  if (smallClaims.length > 0)
+    yield {
+      step: `wait until the volumes of PVC ${smallClaims.map(({ name }) => name).join(', ')} have grown`,
       why: 'the driver grows them in the background',
       meanwhile: 'one pod at a time restarts, where the driver needs that',
       writes: true,
@@ -260,27 +344,30 @@ export function chooseSteps(input: StepsInput): Step[] {
       precondition,
       run: awaitVolumes,
       isGuided: true,
-    },
-    ...pipelines.after,
-    superseded.length > 0 && {
+    };
+}
+
+function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
+  if (superseded.length === 0) return [];
+  return [
+    {
       step: `delete Secret ${superseded.join(', ')}, if no revision uses ${superseded.length === 1 ? 'it' : 'them'} afterwards`,
       why: 'last, so that a rollback still has what it needs',
       writes: true,
       run: (change) => removeSupersededSecrets(change, superseded),
     },
   ];
-  return withReservations(
-    steps.filter((step) => step !== false),
-    ownSecrets.filter((name) => plan.manifest.text.includes(name)),
-  );
 }
 
-/** Reserves the Secrets before the first step that leads to new pods. Earlier steps may still stop without a write. */
+/**
+ * Reserves the Secrets at the first step that leads to new pods. A change that stops before that
+ * step has not written to them.
+ */
 function withReservations(steps: readonly Step[], reserves: readonly string[]): Step[] {
-  const first = steps.find(
+  const reserving = steps.find(
     ({ run, isGuided }) => run === makeSecrets || run === runHelm || isGuided,
   );
-  return steps.map((step) => (step === first ? { ...step, reserves } : step));
+  return steps.map((step) => (step === reserving ? { ...step, reserves } : step));
 }
 
 export const watchStep = (seconds: number): Step => ({
@@ -292,7 +379,7 @@ export const watchStep = (seconds: number): Step => ({
   run: watchPods,
 });
 
-/** The step that creates these Secrets, if there are any. */
+/** Returns the step that creates these Secrets, if there are any. */
 export function secretSteps(secrets: readonly PlannedSecret[]): Step[] {
   if (secrets.length === 0) return [];
   const step = `create ${secrets.map(describeSecret).join(', ')}`;
@@ -308,19 +395,36 @@ const podNames = (pods: readonly Pod[]): string[] => [
   ...new Set(pods.map(({ metadata }) => metadata.name)),
 ];
 
-/** The change of Raft members that a step makes, one member at a time. */
-function membersToMove({ plan, live, stops }: StepsInput, first: number | undefined) {
+const helmCommand = ({ action, target }: StepsInput['plan']): string =>
+  `helm ${action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
+
+const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect | undefined =>
+  raft && { kind: 'apply', replicas, spec: raft.spec };
+
+/** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
+function neededHandOvers({ plan, live }: StepsInput) {
+  const handOvers = findHandOvers(plan.live?.manifest.objects ?? [], plan.manifest.objects);
+  return handOvers.filter(({ kind, name, to }) => {
+    const replicas = live(`${kind}/${name}`)?.spec.replicas;
+    // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
+    return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);
+  });
+}
+
+/** Finds the change in the number of Raft members, unless helm should make it at once. */
+function membersToMove({ plan, live, stops }: StepsInput, interimReplicas: number | undefined) {
   const members = findMemberChange(plan.manifest.objects, (name) => live(`StatefulSet/${name}`));
-  if (!members || members.after < members.before || first !== undefined) return members;
-  // After a failed rollout, new members would start from its template. helm repairs and adds at once.
+  if (!members || members.after < members.before || interimReplicas !== undefined) return members;
+  // After a failed rollout, new members would start from the broken template.
+  // So helm repairs the template and adds the members in one step.
   return stops.outdated.every(isPodReady) ? members : undefined;
 }
 
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
 function startsFromZero({ plan, live }: StepsInput): boolean {
   const wanted = plan.manifest.objects;
-  const has = (objects: readonly ManifestObject[], one: string) =>
-    objects.some(({ kind }) => kind === one);
+  const has = (objects: readonly ManifestObject[], kind: string) =>
+    objects.some((object) => object.kind === kind);
   return (
     has(plan.live?.manifest.objects ?? [], 'ScaledObject') &&
     has(wanted, 'HorizontalPodAutoscaler') &&

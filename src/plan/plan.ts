@@ -131,115 +131,80 @@ export async function makePlan(
   session: Session,
   input: PlanInput,
 ): Promise<DraftPlan> {
+  const { signal } = context;
   const draft = await makeKeepingDraft(context, session, input);
+  const { api, live } = draft;
   const { target } = session;
-  const { live, copy, values } = draft;
-  const action = live ? 'upgrade' : 'install';
-  const problems: Problem[] = [];
-  const complete = await findCompleteFiles(context, draft, input.input);
-  const editArguments = skipArguments(input.skips);
-  const base = live ?? copy;
-  const running = base && comparedReleaseOf(session.releases, base, context.signal);
-  const [report, others, written, undoneByHeader, files, former] = await Promise.all([
-    checkDraft(context, draft, input.action ?? action),
-    live || isTargetTyped(context) ? [] : describeOtherInstalls(draft.api, target, context.signal),
-    input.writesValuesFile
-      ? planValuesFile(context, target, input.input, values, problems, {
-          live: running,
-          complete,
-          editArguments,
-        })
-      : undefined,
-    describeUndone(context, target, input.input, running, values),
-    compareUserFiles(context, draft, input),
-    readFormerObjects(draft, context.signal),
-  ]);
-  refuseProblems(exitCodes.usage, [...report.problems, ...problems]);
+  const { report, otherInstalls, written, files, undone, former, changes } = await inspectDraft(
+    context,
+    draft,
+    input,
+  );
   const findings = skipFindings(report.findings, input.skips);
-  const text = readDescription(context.flags);
-  const description = [text, recordSkips(findings)].filter(Boolean).join('; ');
+  const typedDescription = readDescription(context.flags);
+  const description = [typedDescription, recordSkips(findings)].filter(Boolean).join('; ');
   const plan = {
     ...toInstallPlan(draft, report, findings, former, written?.file),
     ...(description && { description: toDescription(description) }),
   };
-  const changes = diffTrees(running?.values ?? {}, values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
-      { ...session, api: draft.api },
+      { ...session, api },
       {
         plan,
-        tried: report.tried,
+        dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: changes.length > 0,
         former,
       },
-      context.signal,
+      signal,
     ),
     input.findsNoEffect ? findNoEffect(context, draft, plan.manifest.objects) : [],
-    live && draft.state.history && readRevisions(session, draft.state.history, context.signal),
+    live && draft.state.history && readRevisions(session, draft.state.history, signal),
   ]);
-  context.signal.throwIfAborted();
-  refuseProblems(
-    exitCodes.unfit,
-    await ownedProblems(draft.api, target, live, compared.steps, context.signal),
-  );
-  const keepsPods =
-    live && !compared.preview.objects.some(changesPods) && compared.restarts.length === 0;
-  const outdated = keepsPods
-    ? await findOutdated(draft.api, target, live, context.signal)
-    : undefined;
-  const fallback = revisions && lastWorkingRevision(revisions);
-  const makesRevision = compared.steps.some(({ run }) => run === runHelm);
-  const change = await describeChange(draft, plan, compared.preview, context.signal);
-  const described = reviewDescription(text, makesRevision);
-  const undone = [...undoneByHeader, ...files.undone];
+  signal.throwIfAborted();
+  const { steps, preview } = compared;
+  refuseProblems(exitCodes.unfit, await ownedProblems(api, target, live, steps, signal));
+  const keepsPods = live && !preview.objects.some(changesPods) && compared.restarts.length === 0;
+  const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
+  const workingRevision = revisions && lastWorkingRevision(revisions);
+  const makesRevision = steps.some(({ run }) => run === runHelm);
+  const change = await describeChange(draft, plan, preview, signal);
+  const described = reviewDescription(typedDescription, makesRevision);
   const risks = [...change.risks, ...compared.notices];
+  const { choices, ...installNotes } = await describeFirstInstall(draft, plan, preview, report);
   return {
     session,
     draft,
     ...plan,
-    steps: compared.steps,
+    steps,
     editFiles: written?.editFiles ?? [],
-    editArguments,
+    editArguments: skipArguments(input.skips),
     nextEdit: written?.nextEdit,
     filesNote: files.filesNote,
     leftBehind: files.leftBehind,
-    ranBefore: fallback,
+    ranBefore: workingRevision,
     ...(context.flags.isOn('rollback-on-failure') && {
-      onFailure: !revisions
-        ? onFailedInstall(plan, compared.preview)
-        : !makesRevision && plan.secrets.some(({ isReplaced }) => isReplaced)
-          ? keepNewApiKey
-          : onFailedUpgrade(currentRevision(revisions), draft.kept),
+      onFailure: chooseOnFailure(draft, plan, preview, revisions, makesRevision),
     }),
-    atRisk: compared.preview.forgotten,
+    atRisk: preview.forgotten,
     editedPipeline: compared.pipelines.edited,
     preview: {
-      ...compared.preview,
+      ...preview,
       upgradeNotes: notesOf(draft, plan.manifest),
-      ...(fallback !== undefined &&
-        (makesRevision || fallback !== live?.revision) && {
-          wayBack: ownCommand(target, 'rollback', String(fallback)),
-        }),
+      ...wayBackOf(draft, workingRevision, makesRevision),
     },
     liveObjects: compared.live,
-    choices: [
-      ...(live ? [] : await describeInstall(draft, plan, compared.preview, report.cluster)),
-      ...described.rows,
-    ],
+    choices: [...choices, ...described.rows],
     ...change,
     risks,
     otherValues: otherValues(draft, live && describeTransition),
     ...(outdated?.isOutdated && { outdated: outdated.notices }),
-    ...(!live && { totals: await describeTotals(plan.manifest.objects, report.cluster) }),
-    ...(!live &&
-      draft.chart.bundled && {
-        limits: limitsNote(typedValuesFor(draft.chart, draft.effective)),
-      }),
+    ...installNotes,
     findings,
     earlierWarnings: await findEarlierWarnings(context, draft, plan.manifest, {
       findings,
-      preview: compared.preview,
+      preview,
     }),
     noEffect,
     changes,
@@ -248,7 +213,7 @@ export async function makePlan(
       ...risks,
       ...undone,
       ...files.leftBehind,
-      ...others,
+      ...otherInstalls,
       ...compared.pipelines.notices,
       ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
       ...describeOlderChart(draft),
@@ -263,6 +228,78 @@ export async function makePlan(
 }
 
 /**
+ * Runs the checks, and compares the draft with the live values and the user's values files.
+ * @throws DeployError (2) if the chart refuses the values, or a values file is wrong
+ */
+async function inspectDraft(context: CommandContext, draft: Draft, input: PlanInput) {
+  const { signal } = context;
+  const { session, api, live, copy, values } = draft;
+  const { target } = session;
+  const fileProblems: Problem[] = [];
+  const complete = await findCompleteFiles(context, draft, input.input);
+  const base = live ?? copy;
+  const running = base && comparedReleaseOf(session.releases, base, signal);
+  const [report, otherInstalls, written, undoneByHeader, files, former] = await Promise.all([
+    checkDraft(context, draft, input.action ?? (live ? 'upgrade' : 'install')),
+    live || isTargetTyped(context) ? [] : describeOtherInstalls(api, target, signal),
+    input.writesValuesFile
+      ? planValuesFile(context, target, input.input, values, fileProblems, {
+          live: running,
+          complete,
+          editArguments: skipArguments(input.skips),
+        })
+      : undefined,
+    describeUndone(context, target, input.input, running, values),
+    compareUserFiles(context, draft, input),
+    readFormerObjects(draft, signal),
+  ]);
+  refuseProblems(exitCodes.usage, [...report.problems, ...fileProblems]);
+  const undone = [...undoneByHeader, ...files.undone];
+  const changes = diffTrees(running?.values ?? {}, values);
+  return { report, otherInstalls, written, files, undone, former, changes };
+}
+
+/** Returns the parts of the review that only a first install has. */
+async function describeFirstInstall(
+  draft: Draft,
+  plan: InstallPlan,
+  preview: Preview,
+  { cluster }: CheckReport,
+): Promise<Pick<Plan, 'choices' | 'totals' | 'limits'>> {
+  const { live, chart, effective } = draft;
+  if (live) return { choices: [] };
+  return {
+    choices: await describeInstall(draft, plan, preview, cluster),
+    totals: await describeTotals(plan.manifest.objects, cluster),
+    ...(chart.bundled && { limits: limitsNote(typedValuesFor(chart, effective)) }),
+  };
+}
+
+/** Decides what `--rollback-on-failure` does if this change fails. */
+function chooseOnFailure(
+  draft: Draft,
+  plan: InstallPlan,
+  preview: Preview,
+  revisions: Revisions | undefined,
+  makesRevision: boolean,
+): OnFailure {
+  if (!revisions) return onFailedInstall(plan, preview);
+  if (!makesRevision && plan.secrets.some(({ isReplaced }) => isReplaced)) return keepNewApiKey;
+  return onFailedUpgrade(currentRevision(revisions), draft.kept);
+}
+
+/** Returns the command that rolls back to the last working revision, unless that one stays live. */
+function wayBackOf(
+  { session, live }: Draft,
+  workingRevision: number | undefined,
+  makesRevision: boolean,
+): Pick<Preview, 'wayBack'> {
+  if (workingRevision === undefined) return {};
+  if (!makesRevision && workingRevision === live?.revision) return {};
+  return { wayBack: ownCommand(session.target, 'rollback', String(workingRevision)) };
+}
+
+/**
  * An explicit namespace or release means that a second install is intended, so do not warn. helm's NAME
  * does not: every such line has one, and helm would look for it in the namespace of the context.
  */
@@ -274,7 +311,7 @@ export function isTargetTyped({ invocation }: Pick<CommandContext, 'invocation'>
 
 function toInstallPlan(
   { session, chart, values, secrets, live, copy, state }: Draft,
-  { manifest = new Manifest(''), tried }: CheckReport,
+  { manifest = new Manifest(''), dryRuns }: CheckReport,
   findings: readonly Finding[],
   former: readonly ManifestObject[],
   valuesFile: InstallPlan['valuesFile'],
@@ -291,7 +328,7 @@ function toInstallPlan(
     copy,
     manifest,
     claimsToKeep: claimsToProtect(former, objects),
-    forceConflicts: tried.some(({ isContested }) => isContested),
+    forceConflicts: dryRuns.some(({ isContested }) => isContested),
     takesOver: findings.some(
       ({ check, status }) => check === takeOverCheck.id && status === 'warn',
     ),

@@ -170,7 +170,7 @@ export async function makePlan(
   const serverSide = usesServerSideApply(version.value, live);
   const { namespace, release } = target;
   const former = live?.manifest.objects ?? [];
-  const tried = await dryRunObjects(deps.api, {
+  const dryRuns = await dryRunObjects(deps.api, {
     namespace,
     release,
     objects,
@@ -180,7 +180,7 @@ export async function makePlan(
   });
   const { steps, preview } = await compareWithLive(deps, {
     plan,
-    tried,
+    dryRuns,
     serverSide,
     changesValues: true,
   });

@@ -33,7 +33,7 @@ import { findChangeSinceReview } from './unchanged-since.ts';
 
 export interface CompareInput {
   readonly plan: InstallPlan | RollbackPlan;
-  readonly tried: readonly ObjectDryRun[];
+  readonly dryRuns: readonly ObjectDryRun[];
   readonly serverSide: boolean;
   /** Whether the release's values change. */
   readonly changesValues: boolean;
@@ -68,8 +68,8 @@ export async function compareWithLive(
     plan.live ? listEndedTrialPods(api, target, signal) : [],
   ]);
   const live = await readLiveObjects(api, target.namespace, [...former, ...wanted], signal);
-  const held = keepReplicas({ wanted, tried: input.tried, former, live });
-  const { tried } = held;
+  const held = keepReplicas({ wanted, dryRuns: input.dryRuns, former, live });
+  const { dryRuns } = held;
   const compared = { ...held, claimsToKeep, serverSide };
   const objects = planObjects(compared);
   const [workloads, [claims, secrets, endedTrials]] = await Promise.all([
@@ -77,7 +77,7 @@ export async function compareWithLive(
     reading,
   ]);
   const sizes = new Map(templateClaims(wanted));
-  const small = (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
+  const smallClaims = (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
     const wanted = sizes.get(name);
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });
@@ -91,8 +91,8 @@ export async function compareWithLive(
     ...(isChange ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
     ...restarts.map(describeRestart),
   ];
-  const stops = podsToStop(workloads, small, isChange);
-  const mayStop = small.length > 0 || disruption.some(({ restarts }) => restarts > 0);
+  const stops = podsToStop(workloads, smallClaims, isChange);
+  const mayStop = smallClaims.length > 0 || disruption.some(({ restarts }) => restarts > 0);
   const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
   const stopping = [...Object.values(stops), ...restarts.map(({ pods }) => pods)].flat();
   const pods = hasUnknownPods ? undefined : [...new Set(stopping)];
@@ -108,8 +108,8 @@ export async function compareWithLive(
     plan,
     live: (object) => parseLiveWorkload(live.get(object)),
     objects,
-    tried,
-    small,
+    dryRuns,
+    smallClaims,
     pipelines,
     ownSecrets,
     superseded,

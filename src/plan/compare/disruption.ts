@@ -20,38 +20,61 @@ export function estimateDisruption(
 ): Disruption[] {
   return objects.flatMap((planned): Disruption[] => {
     const { object, action } = planned;
-    const change = workloads.find((one) => one.object === object);
+    const change = workloads.find((candidate) => candidate.object === object);
     if (!change || action === 'kept') return [];
-    const [live, wanted] = [change.before, change.after].map(asWorkload);
-    const replicas = live?.spec.replicas ?? change.pods?.length ?? 1;
-    if (action === 'removed' || action === 'replaced') {
-      const server = bundledServerOf(live);
-      const stop = server ? `${servers[server].product} stops` : podsWithVerb(replicas, 'stop');
-      const message =
-        action === 'removed' ? `${stop} for good` : `${pods(replicas)} would have to be replaced`;
-      return [{ workload: object, restarts: replicas, atOnce: replicas, message }];
-    }
-    if (!wanted) return [];
-    const next = wanted.spec.replicas ?? replicas;
-    const rolls = changesPods(planned) || change.outdated.length > 0;
-    const { stops, restarts, starts } =
-      (rolls ? countPods(change, wanted, next) : undefined) ?? countReplicas(replicas, next);
-    const isEstimate = !change.pods && (!live || isHalfway(live));
-    const rows: Disruption[] = [];
-    const row = (count: number, message: string) => ({
-      workload: object,
-      restarts: count,
-      atOnce: count,
-      message,
+    if (action === 'removed' || action === 'replaced') return [describeRemoval(change, action)];
+    return describeUpdate(change, {
+      rolls: changesPods(planned) || change.outdated.length > 0,
+      hasRestartRow: restarted.includes(object),
+      isRollback,
     });
-    // Without fewer replicas, only a failed rollout leaves pods that get no successor.
-    const fate = next < replicas ? ' for good' : ` and ${stops === 1 ? 'is' : 'are'} not replaced`;
-    if (stops > 0) rows.push(row(stops, `${podsWithVerb(stops, 'stop')}${fate}`));
-    if (rolls && !restarted.includes(object) && (restarts > 0 || isOnDelete(wanted)))
-      rows.push(describeRolling(object, wanted, restarts, isEstimate));
-    if (isRollback && starts > 0) rows.push(row(0, podsWithVerb(starts, 'start')));
-    return rows;
   });
+}
+
+/** Describes a workload that loses all of its pods. */
+function describeRemoval(change: WorkloadChange, action: 'removed' | 'replaced'): Disruption {
+  const { object } = change;
+  const replicas = currentReplicas(change);
+  if (action === 'replaced')
+    return allAtOnce(object, replicas, `${pods(replicas)} would have to be replaced`);
+  const server = bundledServerOf(asWorkload(change.before));
+  const stop = server ? `${servers[server].product} stops` : podsWithVerb(replicas, 'stop');
+  return allAtOnce(object, replicas, `${stop} for good`);
+}
+
+/** Describes the pods that stop, restart and start in a workload that exists after the change. */
+function describeUpdate(
+  change: WorkloadChange,
+  { rolls, hasRestartRow, isRollback }: Record<'rolls' | 'hasRestartRow' | 'isRollback', boolean>,
+): Disruption[] {
+  const { object } = change;
+  const [live, wanted] = [change.before, change.after].map(asWorkload);
+  if (!wanted) return [];
+  const before = currentReplicas(change);
+  const after = wanted.spec.replicas ?? before;
+  const podCounts = rolls ? countPods(change, wanted, after) : undefined;
+  const { stops, restarts, starts } = podCounts ?? countReplicas(before, after);
+  const isEstimate = !change.pods && (!live || isHalfway(live));
+  const rows: Disruption[] = [];
+  if (stops > 0) rows.push(allAtOnce(object, stops, describeStops(stops, after < before)));
+  if (rolls && !hasRestartRow && (restarts > 0 || isOnDelete(wanted)))
+    rows.push(describeRolling(object, wanted, restarts, isEstimate));
+  if (isRollback && starts > 0) rows.push(allAtOnce(object, 0, podsWithVerb(starts, 'start')));
+  return rows;
+}
+
+function describeStops(count: number, scalesDown: boolean): string {
+  const stop = podsWithVerb(count, 'stop');
+  if (scalesDown) return `${stop} for good`;
+  // A failed rollout has left more pods than replicas, and the extra pods get no successor.
+  return `${stop} and ${count === 1 ? 'is' : 'are'} not replaced`;
+}
+
+const currentReplicas = (change: WorkloadChange): number =>
+  asWorkload(change.before)?.spec.replicas ?? change.pods?.length ?? 1;
+
+function allAtOnce(object: string, count: number, message: string): Disruption {
+  return { workload: object, restarts: count, atOnce: count, message };
 }
 
 /** How many pods stop for good, are replaced, and start in addition. */
@@ -92,12 +115,12 @@ const isOnDelete = ({ spec }: Pick<Workload, 'spec'>) => spec.updateStrategy?.ty
 const partitionOf = ({ spec }: Pick<Workload, 'spec'>) =>
   spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 
-/** After a failed rollout, some pods may already be as wanted. */
+/** Whether a rollout is unfinished, so that some pods may already have the wanted template. */
 function isHalfway({ spec, status }: Workload): boolean {
   return status !== undefined && (status.updatedReplicas ?? 0) < (spec.replicas ?? 1);
 }
 
-/** How a workload's controller replaces this many pods. */
+/** Describes how a workload's controller replaces this many pods. */
 export function describeRolling(
   object: string,
   { metadata, spec }: Workload,
@@ -139,13 +162,13 @@ export function describeRolling(
   );
 }
 
-/** How many pods a Deployment stops before their successors are ready. */
+/** Counts the pods that a Deployment stops before their successors are ready. */
 export function unavailablePods(spec: Workload['spec'], replicas: number): number {
   if (spec.strategy?.type === 'Recreate') return replicas;
   const surge = getNode(spec, ['strategy', 'rollingUpdate', 'maxSurge']);
   // Without room for an extra pod, Kubernetes stops one pod even if none may be unavailable.
-  const least = surge === 0 || surge === '0%' ? 1 : 0;
-  return Math.max(least, maxUnavailable(spec, 'strategy', replicas, 0.25));
+  const minimum = surge === 0 || surge === '0%' ? 1 : 0;
+  return Math.max(minimum, maxUnavailable(spec, 'strategy', replicas, 0.25));
 }
 
 /** Reads maxUnavailable. Like Kubernetes, it rounds a percentage of the replicas down. */
@@ -155,16 +178,16 @@ export function maxUnavailable(
   replicas: number,
   fallback: number,
 ): number {
-  const set = getNode(spec, [strategy, 'rollingUpdate', 'maxUnavailable']);
-  const share = typeof set === 'string' ? Number.parseFloat(set) / 100 : fallback;
-  if (typeof set === 'number') return set;
-  if (set === undefined && fallback >= 1) return fallback;
+  const value = getNode(spec, [strategy, 'rollingUpdate', 'maxUnavailable']);
+  const share = typeof value === 'string' ? Number.parseFloat(value) / 100 : fallback;
+  if (typeof value === 'number') return value;
+  if (value === undefined && fallback >= 1) return fallback;
   return Math.floor(share * replicas);
 }
 
 const pods = (count: number) => counted(count, 'pod');
 
-/** `1 pod stops`, `3 pods stop`. */
+/** Returns a phrase such as `1 pod stops` or `3 pods stop`. */
 const podsWithVerb = (count: number, verb: string) =>
   `${pods(count)} ${verb}${count === 1 ? 's' : ''}`;
 

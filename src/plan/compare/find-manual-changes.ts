@@ -14,7 +14,7 @@ import { readLiveObjects } from './read-live.ts';
 export interface ManualChangesInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
   readonly namespace: string;
   /** The API server's dry-run results. */
-  readonly tried: Promise<ObjectsInput['tried']>;
+  readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
   /** Whether helm has applied all of the former objects. */
   readonly isDeployed: boolean;
 }
@@ -30,18 +30,18 @@ export async function findManualChanges(
 ): Promise<ManualChange[]> {
   const { namespace, wanted, former, serverSide, isDeployed } = input;
   const before = new Map(former.map((object) => [keyOf(object), object as unknown as Tree]));
-  const [live, tried] = await Promise.all([
+  const [live, dryRuns] = await Promise.all([
     readLiveObjects(
       api,
       namespace,
       wanted.filter((object) => before.has(keyOf(object))),
       signal,
     ),
-    input.tried,
+    input.dryRuns,
   ]);
   for (const object of live.values())
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
-  const kept = keepReplicas({ wanted, tried, former, live });
+  const kept = keepReplicas({ wanted, dryRuns, former, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
     const object = live.get(name);

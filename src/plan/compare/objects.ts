@@ -21,7 +21,7 @@ export type LiveObject =
 export interface ObjectsInput {
   readonly wanted: readonly ManifestObject[];
   /** The API server's dry-run results. */
-  readonly tried: readonly ObjectDryRun[];
+  readonly dryRuns: readonly ObjectDryRun[];
   /** Objects in the live release's manifest. */
   readonly former: readonly ManifestObject[];
   /** Keyed by `Kind/name`. */
@@ -71,7 +71,7 @@ function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
 function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject {
   const object = keyOf(source);
   const live = input.live.get(object);
-  const tried = input.tried.find((one) => one.source === source || one.entry.object === object);
+  const dryRun = input.dryRuns.find((one) => one.source === source || one.entry.object === object);
   if (live?.state === 'absent') return { object, action: 'created', changes: [] };
   if (live?.state !== 'present')
     return { object, action: 'unknown', changes: [], because: live?.why ?? 'not checked' };
@@ -81,11 +81,11 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
     action: changes.length > 0 ? 'changed' : 'unchanged',
     changes,
   } as const;
-  if (tried?.stored)
-    return tried.needs === 'replacement'
+  if (dryRun?.stored)
+    return dryRun.needs === 'replacement'
       ? { ...planned, because: 'recreated because immutable fields change; its PVCs stay' }
       : planned;
-  if (tried?.entry.reason === 'immutable')
+  if (dryRun?.entry.reason === 'immutable')
     return {
       ...planned,
       action: 'replaced',
@@ -107,10 +107,10 @@ export function objectAfter(key: string, input: ObjectsInput): Tree | undefined 
   );
   if (!wanted) return undefined;
   const live = input.live.get(key);
-  const tried = input.tried.find(({ entry }) => entry.object === key);
-  const stored = tried?.stored as Tree | undefined;
+  const dryRun = input.dryRuns.find(({ entry }) => entry.object === key);
+  const stored = dryRun?.stored as Tree | undefined;
   if (live?.state !== 'present') return stored ?? wanted;
-  if (stored && (input.serverSide || tried?.needs === 'replacement')) return stored;
+  if (stored && (input.serverSide || dryRun?.needs === 'replacement')) return stored;
   const applied = stored ?? applyLocally(live.object, wanted);
   return former ? dropRemoved(applied, former, wanted) : applied;
 }
@@ -121,9 +121,9 @@ const replicas = ['spec', 'replicas'];
  * If an autoscaler takes over a workload, a step keeps its number of replicas. So the plan must not
  * show the change that helm alone would make.
  */
-export function keepReplicas<T extends Pick<ObjectsInput, 'wanted' | 'tried' | 'former' | 'live'>>(
-  input: T,
-): T {
+export function keepReplicas<
+  T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'former' | 'live'>,
+>(input: T): T {
   const kept = findHandOvers(input.former, input.wanted)
     .filter(({ to }) => to === 'autoscaler')
     .map(({ kind, name }) => `${kind}/${name}`);
@@ -137,7 +137,7 @@ export function keepReplicas<T extends Pick<ObjectsInput, 'wanted' | 'tried' | '
     kept.includes(keyOf(object))
       ? (deleteNode(object as unknown as Tree, replicas) as unknown as ManifestObject)
       : object;
-  return { ...input, tried: input.tried.map(withLive), former: input.former.map(without) };
+  return { ...input, dryRuns: input.dryRuns.map(withLive), former: input.former.map(without) };
 }
 
 function liveReplicas(live: LiveObject | undefined): number | undefined {

@@ -14,7 +14,7 @@ type Rollouts = ValueOf<typeof rollouts>;
 export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
   readonly namespace: string;
   /** The API server's dry-run results. */
-  readonly tried: Promise<ObjectsInput['tried']>;
+  readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
 }
 
 /**
@@ -23,15 +23,15 @@ export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'former' | 
  */
 export async function findRollouts(
   api: ReadApi,
-  { namespace, wanted, former, serverSide, tried }: RolloutsInput,
+  { namespace, wanted, former, serverSide, dryRuns }: RolloutsInput,
   signal?: AbortSignal,
 ): Promise<Rollouts> {
   const workloads = wanted.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
   const [live, answers] = await Promise.all([
     readLiveObjects(api, namespace, workloads, signal),
-    tried,
+    dryRuns,
   ]);
-  return rolloutsOf(workloads, { former, live, serverSide, tried: answers });
+  return rolloutsOf(workloads, { former, live, serverSide, dryRuns: answers });
 }
 
 function rolloutsOf(
@@ -40,7 +40,7 @@ function rolloutsOf(
     former,
     ...input
   }: Pick<ObjectsInput, 'former' | 'live' | 'serverSide'> & {
-    readonly tried: readonly ObjectDryRun[];
+    readonly dryRuns: readonly ObjectDryRun[];
   },
 ): Rollouts {
   const names = new Set(workloads.map(keyOf));

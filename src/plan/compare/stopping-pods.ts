@@ -75,10 +75,10 @@ export function readWorkloadChanges(
 /** The pods that a change may stop, by the reason. */
 export type StoppingPods = Readonly<Record<'surplus' | 'outdated' | 'growing', readonly Pod[]>>;
 
-/** @param small PVCs that grow: some drivers need their pods to restart */
+/** @param smallClaims PVCs that grow: some drivers need their pods to restart */
 export function podsToStop(
   workloads: readonly WorkloadChange[],
-  small: readonly { readonly name: string }[],
+  smallClaims: readonly { readonly name: string }[],
   runsHelm: boolean,
 ): StoppingPods {
   const changed = runsHelm ? workloads : [];
@@ -90,7 +90,7 @@ export function podsToStop(
     ),
     growing: workloads
       .flatMap(({ pods = [] }) => pods)
-      .filter((pod) => small.some(({ name }) => claimsOfPod(pod).includes(name))),
+      .filter((pod) => smallClaims.some(({ name }) => claimsOfPod(pod).includes(name))),
   };
 }
 

@@ -98,7 +98,7 @@ export async function makeRollbackPlan(
   const secrets = await planGeneratedSecrets(api, target, goal.values as Tree, signal);
   const draft = { ...toDraft(read, goal), secrets };
   const { objects } = goal.manifest;
-  const { tried, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
+  const { dryRuns, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
     checks: rollbackChecks,
     revision: goal,
   });
@@ -134,7 +134,7 @@ export async function makeRollbackPlan(
     manifest: goal.manifest,
     lacksReplicas: whole.manifest !== stored.manifest && !kept,
     claimsToKeep: claimsToProtect(live.manifest.objects, objects),
-    forceConflicts: tried.some(({ isContested }) => isContested),
+    forceConflicts: dryRuns.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
     valuesFile: written.file,
     editFiles: written.editFiles,
@@ -145,7 +145,7 @@ export async function makeRollbackPlan(
     { ...session, api },
     {
       plan,
-      tried,
+      dryRuns,
       serverSide,
       // The user asked for this revision, so restore it even if nothing differs, but only once.
       changesValues: !isCurrent && !isRestored(history, goal),

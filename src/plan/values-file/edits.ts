@@ -9,19 +9,24 @@ import { findCredentials } from '../../values/credentials.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import {
+  checksumsOf,
   compareValues,
   type Drift,
   findDrift,
   valueAfter,
   withEdits,
 } from '../../values/file/drift.ts';
-import { parseHeader, parseStamp, type Stamp } from '../../values/file/header.ts';
+import {
+  type Checksums,
+  noChecksums,
+  parseChecksums,
+  parseHeader,
+} from '../../values/file/header.ts';
 import { printPath } from '../../values/path.ts';
 import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
-import { stampOf } from './file-text.ts';
 import { listPaths, listSome } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
 import { describeOther, namedPath } from './values-path.ts';
@@ -52,7 +57,7 @@ export interface ComparedFile extends Drift {
   readonly shown: string;
   readonly values: Tree;
   readonly live: LiveValues;
-  readonly stamp: Stamp;
+  readonly checksums: Checksums;
   /** Whether its header has no checksums, so that an old value may count as an edit. */
   readonly isGuess: boolean;
 }
@@ -64,18 +69,18 @@ export async function compareFile(
 ): Promise<ComparedFile> {
   const text = document.toString();
   const values = document.toTree();
-  const noted = parseStamp(text);
+  const noted = parseChecksums(text);
   // Without a header, the user wrote every value.
-  const stamp = noted ?? (parseHeader(text) ? await guessStamp(values, live) : { checksums: [] });
-  const drift = findDrift(values, live.values, stamp.checksums);
-  return { ...drift, shown, values, live, stamp, isGuess: !noted };
+  const checksums = noted ?? (parseHeader(text) ? await guessChecksums(values, live) : noChecksums);
+  const drift = findDrift(values, live.values, checksums);
+  return { ...drift, shown, values, live, checksums, isGuess: !noted };
 }
 
 /** How many revisions helm keeps by default. */
 const keptRevisions = 10;
 
 /** Releases up to 0.4.0 wrote no checksums: takes the revision that is most like the file. */
-async function guessStamp(file: Tree, live: LiveValues): Promise<Stamp> {
+async function guessChecksums(file: Tree, live: LiveValues): Promise<Checksums> {
   const distance = (values: Tree) => compareValues(values, file).length;
   let { revision, values } = live;
   const oldest = Math.max(1, live.revision - keptRevisions);
@@ -83,7 +88,7 @@ async function guessStamp(file: Tree, live: LiveValues): Promise<Stamp> {
     const other = await live.valuesOf(earlier);
     if (other && distance(other) < distance(values)) [revision, values] = [earlier, other];
   }
-  return stampOf(values, revision);
+  return checksumsOf(values, revision);
 }
 
 /** Compares the release with its file in this folder; undefined if either is missing. */
@@ -230,7 +235,7 @@ export async function findOwnAmong(
   });
 }
 
-function describeAge({ shown, stamp: { revision }, live }: ComparedFile): string {
+function describeAge({ shown, checksums: { revision }, live }: ComparedFile): string {
   // After a reinstall, the numbers start again.
   return revision !== undefined && revision < live.revision
     ? `${shown} is from revision ${revision} of ${live.revision}.`

@@ -4,13 +4,17 @@ import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
 import { ValuesDocument } from '../../values/file/document.ts';
-import { updateChecksums } from '../../values/file/drift.ts';
-import { formatHeader, type Stamp, withHeader, withoutHeaders } from '../../values/file/header.ts';
+import {
+  type Checksums,
+  formatHeader,
+  withHeader,
+  withoutHeaders,
+} from '../../values/file/header.ts';
 import { findComments, maskComments } from '../../values/file/source-text.ts';
 import type { Tree } from '../../values/tree.ts';
 
 /** The file is meant for Git, so its command is the same on every machine and system. */
-export function headerFor(target: Target, shown: string, stamp?: Stamp): string {
+export function headerFor(target: Target, shown: string, checksums?: Checksums): string {
   const name = isAbsolute(shown) ? basename(shown) : portablePath(shown);
   const file = shown === '-' ? 'FILE' : name;
   const { kubeconfig = [], chart = [], 'values-out': out = [], ...others } = target.flags ?? {};
@@ -23,15 +27,9 @@ export function headerFor(target: Target, shown: string, stamp?: Stamp): string 
   return formatHeader(
     { ...target, cluster: formatIdentity(target) },
     ownCommand({ ...target, flags, program: undefined }, 'install', '-f', file),
-    stamp,
+    checksums,
   );
 }
-
-/** The stamp of a file that has exactly the values of a revision. */
-export const stampOf = (values: Tree, revision?: number): Stamp => ({
-  revision,
-  checksums: updateChecksums(values, values),
-});
 
 /**
  * The text of a new file.

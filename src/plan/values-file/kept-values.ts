@@ -6,13 +6,13 @@ import { shownPath } from '../../files/shown-path.ts';
 import type { Line } from '../../plain/line.ts';
 import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
-import { compareValues, valuesThatRan } from '../../values/file/drift.ts';
-import { parseStamp, withHeader } from '../../values/file/header.ts';
+import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
+import { noChecksums, parseChecksums, withHeader } from '../../values/file/header.ts';
 import { isSecretFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
-import { fileText, headerFor, losesComments, stampOf } from './file-text.ts';
+import { fileText, headerFor, losesComments } from './file-text.ts';
 import { describeOutdated, findNewPasswords } from './passwords.ts';
 import { choosePath, describeOther, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
@@ -51,7 +51,7 @@ export async function planKeptValues(
     const unsaved = 'The values hold a password, so they are not saved to a file.';
     return { unsaved: [unsaved, ...outdated].join(' ') };
   }
-  const header = headerFor(target, shown, stampOf(values, release.revision));
+  const header = headerFor(target, shown, checksumsOf(values, release.revision));
   const text = document
     ? withHeader(document.with(values).toString(), header)
     : fileText(undefined, values, header);
@@ -79,7 +79,7 @@ async function findPipelineFile(
 function hasUserEdits(document: ValuesDocument, next: string): boolean {
   const text = document.toString();
   const values = document.toTree();
-  const ran = valuesThatRan(values, parseStamp(text)?.checksums ?? []);
+  const ran = valuesThatRan(values, parseChecksums(text) ?? noChecksums);
   return compareValues(ran, values).length > 0 || losesComments(text, next);
 }
 

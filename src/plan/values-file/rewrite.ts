@@ -4,13 +4,18 @@ import type { Target } from '../../release/target.ts';
 import type { Difference } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import {
-  carryChanges,
   compareValues,
   findDrift,
+  mergeChanges,
   updateChecksums,
   valuesThatRan,
 } from '../../values/file/drift.ts';
-import { parseHeader, parseStamp, type Stamp, updateHeader } from '../../values/file/header.ts';
+import {
+  type Checksums,
+  parseChecksums,
+  parseHeader,
+  updateHeader,
+} from '../../values/file/header.ts';
 import { parseDocument } from '../../values/file/parse-document.ts';
 import { overlap } from '../../values/path.ts';
 import { isPipelineSecret, pipelineSecretPath } from '../../values/pipeline.ts';
@@ -30,8 +35,8 @@ export interface FileChange {
   readonly isExact: boolean;
   /** Whether the command has read its values from this file. */
   readonly isGiven: boolean;
-  /** What is known of the file from before the command. */
-  readonly stamp: Stamp;
+  /** The checksums that the file had before the command. */
+  readonly checksums: Checksums;
 }
 
 interface Rewritten {
@@ -45,25 +50,25 @@ interface Rewritten {
 
 /** The file before helm runs. Its header does not count the new values as running: helm may fail. */
 export function rewrite(document: ValuesDocument, change: FileChange): Rewritten {
-  const { live, values: wanted, stamp, isGiven } = change;
+  const { live, values: wanted, checksums, isGiven } = change;
   const old = document.toString();
   const written = document.toTree();
-  const before = live?.values ?? valuesThatRan(written, stamp.checksums);
+  const before = live?.values ?? valuesThatRan(written, checksums);
   const source = isGiven ? withoutMovedUrls(written, wanted) : written;
-  const values = change.isExact ? wanted : carryChanges(source, before, wanted);
+  const values = change.isExact ? wanted : mergeChanges(source, before, wanted);
   const isSame = areEqual(values, written);
   const isIdle = areEqual(live?.values, wanted) && (isGiven || parseHeader(old) !== undefined);
   if (isSame && isIdle) return { text: old, values, replaced: [], keepsOld: false };
   const changed = compareValues(written, values);
-  const replaced = findDrift(written, before, stamp.checksums).edits.filter(({ path }) =>
+  const replaced = findDrift(written, before, checksums).edits.filter(({ path }) =>
     changed.some((one) => overlap(one.path, path)),
   );
   const body = isSame ? old : document.with(values).toString();
   // Without a release, a second try must be able to tell our values from the user's.
-  const next = live
-    ? advance(stamp, written, live.values, live.revision)
-    : advance(stamp, values, isGiven ? before : wanted);
-  const text = updateHeader(body, headerFor(change.target, change.shown, next));
+  const updated = live
+    ? updateChecksums(checksums, written, live.values, live.revision)
+    : updateChecksums(checksums, values, isGiven ? before : wanted);
+  const text = updateHeader(body, headerFor(change.target, change.shown, updated));
   // Without a release, nothing else has the old values.
   const lost = live
     ? replaced.filter(({ kind }) => kind !== 'removed')
@@ -83,19 +88,12 @@ function losesValue(difference: Difference): boolean {
 export function markAsRunning(text: string, change: FileChange, revision: number): string {
   const parsed = parseDocument(text, change.shown);
   if (!parsed.ok || !parseHeader(text)) return text;
-  const stamp = parseStamp(text) ?? change.stamp;
-  const next = advance(stamp, parsed.document.toTree(), change.values, revision);
+  const checksums = parseChecksums(text) ?? change.checksums;
+  const updated = updateChecksums(checksums, parsed.document.toTree(), change.values, revision);
   // A revision with the same values, such as one for a newer chart, must not show up in Git.
-  const isIdle = areEqual(change.live?.values, change.values) && stamp.revision !== undefined;
-  if (isIdle && next.checksums.join('') === stamp.checksums.join('')) return text;
-  return updateHeader(text, headerFor(change.target, change.shown, next));
-}
-
-/** A file that lacks newer changes keeps the number of its revision. */
-function advance(stamp: Stamp, file: Tree, live: Tree, revision?: number): Stamp {
-  const checksums = updateChecksums(file, live, stamp.checksums);
-  const isBehind = findDrift(file, live, checksums).newer.length > 0;
-  return { revision: isBehind ? stamp.revision : revision, checksums };
+  const isIdle = areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
+  if (isIdle && areEqual(updated.entries, checksums.entries)) return text;
+  return updateHeader(text, headerFor(change.target, change.shown, updated));
 }
 
 /** A URL with a password has moved to a Secret. */

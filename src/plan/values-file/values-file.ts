@@ -5,13 +5,14 @@ import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Difference } from '../../values/diff.ts';
-import { parseStamp } from '../../values/file/header.ts';
+import { checksumsOf } from '../../values/file/drift.ts';
+import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { includesFile, isStream } from './edit-files.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
-import { describePasswordComments, fileText, headerFor, stampOf } from './file-text.ts';
+import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, findNewPasswords } from './passwords.ts';
 import { type FileChange, markAsRunning, rewrite } from './rewrite.ts';
@@ -111,11 +112,14 @@ async function planText(
   context: CommandContext,
   { document, text: before }: WrittenFile,
   topmostFile: ValuesInput['topmostFile'],
-  wanted: Omit<FileChange, 'stamp'> & Pick<FileOptions, 'live'>,
+  wanted: Omit<FileChange, 'checksums'> & Pick<FileOptions, 'live'>,
 ) {
   const { target, shown, live, values, isGiven, isExact } = wanted;
   const compared = live && document && (await compareFile(shown, document, live));
-  const change = { ...wanted, stamp: compared?.stamp ?? parseStamp(before) ?? { checksums: [] } };
+  const change = {
+    ...wanted,
+    checksums: compared?.checksums ?? parseChecksums(before) ?? noChecksums,
+  };
   const later = {
     markAsRunning: (current: string, revision: number) => markAsRunning(current, change, revision),
     revise: (current: string) => {
@@ -127,8 +131,8 @@ async function planText(
     },
   };
   if (!document) {
-    const stamp = stampOf(live?.values ?? values, live?.revision);
-    const text = fileText(topmostFile?.document, values, headerFor(target, shown, stamp));
+    const checksums = checksumsOf(live?.values ?? values, live?.revision);
+    const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
     return { values, notices: [], file: { text, before, ...later } };
   }
   const { text, keepsOld, replaced, values: written } = rewrite(document, change);

@@ -1,5 +1,5 @@
-// Tells the user's edits of a values file from the changes that the release has had since. For that,
-// the header holds a checksum of each value that last ran. They outlive helm's revisions.
+// A value can differ between a values file and its release for two reasons: the user edited the
+// file, or the release changed. The checksums in the file's header tell the two apart.
 import { createHash } from 'node:crypto';
 import type { Difference } from '../diff.ts';
 import { mergeTrees } from '../merge.ts';
@@ -15,119 +15,177 @@ import {
   type Tree,
   type TreeNode,
 } from '../tree.ts';
+import type { Checksums } from './header.ts';
 
-/** Where a file differs from its release, from the release's value to the file's. */
+/** The value at a path, or undefined if the path has no value. */
+type OptionalNode = TreeNode | undefined;
+
+/** The differences of a file from its release. Each has the release's value as `before`. */
 export interface Drift {
-  /** What the user wrote or deleted. */
+  /** The values that the user wrote or deleted. */
   readonly edits: readonly Difference[];
-  /** What changed in the release. If the user changed the same value, it is in both lists. */
+  /** The values that changed in the release. A value that changed on both sides is in both lists. */
   readonly newer: readonly Difference[];
 }
 
-export function findDrift(file: Tree, live: Tree, checksums: readonly string[]): Drift {
+export function findDrift(file: Tree, live: Tree, checksums: Checksums): Drift {
   const differences = compareValues(live, file);
   return {
-    edits: differences.filter((one) => !hasRun(checksums, one.path, valueAfter(one))),
-    newer: differences.filter((one) => !hasRun(checksums, one.path, valueBefore(one))),
+    edits: differences.filter((change) => !hasRun(checksums, change.path, valueAfter(change))),
+    newer: differences.filter((change) => !hasRun(checksums, change.path, valueBefore(change))),
   };
 }
 
-/** The checksums after a comparison with the release: a value that differs keeps its old one. */
-export function updateChecksums(file: Tree, live: Tree, old: readonly string[] = []): string[] {
-  const differing = compareValues(live, file).map(({ path }) => hash(path));
-  const differs = (checksum: string) => differing.some((start) => checksum.startsWith(start));
-  const own = [...flatten(file).values()].map(({ path, node }) => checksumOf(path, node));
-  return [...own.filter((one) => !differs(one)), ...old.filter(differs)].sort();
+/** Returns the checksums of a file that has exactly the values of a revision. */
+export function checksumsOf(values: Tree, revision?: number): Checksums {
+  const entries = [...flatten(values).values()].map(({ path, node }) => entryOf(path, node));
+  return { revision, entries: entries.sort() };
 }
 
-/** The file's values without its edits. */
-export function valuesThatRan(file: Tree, checksums: readonly string[]): Tree {
-  const ran = compareValues({}, file).filter((one) => hasRun(checksums, one.path, valueAfter(one)));
-  return withEdits({}, ran);
+/**
+ * Records each value on which the file and the release agree. A value that differs keeps its old
+ * checksum, and a file that lacks newer changes keeps its old revision.
+ */
+export function updateChecksums(
+  old: Checksums,
+  file: Tree,
+  live: Tree,
+  revision?: number,
+): Checksums {
+  const differingPaths = compareValues(live, file).map(({ path }) => hash(path));
+  const differs = (entry: string) => differingPaths.some((prefix) => entry.startsWith(prefix));
+  const agreed = checksumsOf(file).entries.filter((entry) => !differs(entry));
+  const entries = [...agreed, ...old.entries.filter(differs)].sort();
+  const isBehind = findDrift(file, live, { entries }).newer.length > 0;
+  return { revision: isBehind ? old.revision : revision, entries };
 }
 
-export function withEdits(values: Tree, edits: readonly Difference[]): Tree {
-  const removed = edits.flatMap(({ kind, path }) => (kind === 'removed' ? [path] : []));
-  return edits.reduce(
-    (all, edit) =>
-      edit.kind === 'removed' ? all : mergeTrees(all, setNode({}, edit.path, edit.after)),
-    removed.reduce(deleteWithEmptyParents, values),
+/** Returns the file's values without the user's edits. */
+export function valuesThatRan(file: Tree, checksums: Checksums): Tree {
+  const unedited = compareValues({}, file).filter((addition) =>
+    hasRun(checksums, addition.path, valueAfter(addition)),
   );
+  return withEdits({}, unedited);
+}
+
+/** Applies the edits. Removals come first, because a new value may replace a removed map. */
+export function withEdits(values: Tree, edits: readonly Difference[]): Tree {
+  const removedPaths = edits.filter((edit) => edit.kind === 'removed').map(({ path }) => path);
+  return edits
+    .filter((edit) => edit.kind !== 'removed')
+    .map((edit) => setNode({}, edit.path, edit.after))
+    .reduce(mergeTrees, removedPaths.reduce(deleteWithEmptyParents, values));
 }
 
 function deleteWithEmptyParents(values: Tree, path: Path): Tree {
-  const rest = deleteNode(values, path);
+  const remaining = deleteNode(values, path);
   const parent = path.slice(0, -1);
-  const isEmpty = parent.length > 0 && areEqual(getNode(rest, parent), {});
-  return isEmpty ? deleteWithEmptyParents(rest, parent) : rest;
+  const isParentEmpty = parent.length > 0 && areEqual(getNode(remaining, parent), {});
+  return isParentEmpty ? deleteWithEmptyParents(remaining, parent) : remaining;
 }
 
-/** Makes a command's changes in the file's values, and no others. */
-export function carryChanges(file: Tree, before: Tree, after: Tree): Tree {
-  return (carry(file, before, after) ?? {}) as Tree;
+/**
+ * Merges a command's changes, from `before` to `after`, into the file's values. The user's edits
+ * stay, unless the command changes the same value.
+ */
+export function mergeChanges(file: Tree, before: Tree, after: Tree): Tree {
+  return mergeNode(file, before, after) as Tree;
 }
 
-type Slot = TreeNode | undefined;
+function mergeNode(file: OptionalNode, before: OptionalNode, after: OptionalNode): OptionalNode {
+  const commandChangesIt = !areEqual(before, after);
+  const userEditedIt = !areEqual(before, file);
+  if (!commandChangesIt) return file;
+  if (!userEditedIt) return after;
+  // Both sides have changed the node. Maps merge key by key, and elsewhere the command wins.
+  if (isTree(after)) return mergeChangedMap(file, before, after);
+  if (isTree(before) && after === undefined) return mergeRemovedMap(file, before);
+  return after;
+}
 
-function carry(file: Slot, before: Slot, after: Slot): Slot {
-  if (areEqual(before, after)) return file;
-  if (areEqual(file, before) || !isTree(after === undefined ? before : after)) return after;
-  const keys = [file, before, after].flatMap((node) => (isTree(node) ? Object.keys(node) : []));
-  const entries = [...new Set(keys)].flatMap((key) => {
-    const node = carry(getChild(file, key), getChild(before, key), getChild(after, key));
+function mergeChangedMap(file: OptionalNode, before: OptionalNode, after: Tree): OptionalNode {
+  const merged = mergeKeys(file, before, after);
+  if (isTree(file) || hasKeys(merged)) return merged;
+  // The user has removed or replaced the map, and the command sets no value in it.
+  if (isTree(before)) return file;
+  // The command replaces a scalar or a list with a map that holds no value.
+  return after;
+}
+
+/** Keeps only what the user has added to a map that the command removes. */
+function mergeRemovedMap(file: OptionalNode, before: Tree): OptionalNode {
+  if (!isTree(file)) return file;
+  const addedByUser = mergeKeys(file, before, undefined);
+  return hasKeys(addedByUser) ? addedByUser : undefined;
+}
+
+function mergeKeys(file: OptionalNode, before: OptionalNode, after: OptionalNode): Tree {
+  const keys = new Set([file, before, after].filter(isTree).flatMap(Object.keys));
+  const entries = [...keys].flatMap((key) => {
+    const node = mergeNode(getChild(file, key), getChild(before, key), getChild(after, key));
     return node === undefined ? [] : [[key, node] as const];
   });
-  if (entries.length > 0) return Object.fromEntries(entries);
-  // An empty map means the same as none.
-  return isTree(file) ? after && {} : isTree(before) ? file : after;
+  return Object.fromEntries(entries);
 }
 
-/** Unlike `diffTrees`, it never compares a whole map with something else, and ignores empty maps. */
+const hasKeys = (map: Tree): boolean => Object.keys(map).length > 0;
+
+/** Compares scalars and lists. Unlike `diffTrees`, it reports no whole map and ignores empty maps. */
 export function compareValues(before: Tree, after: Tree): Difference[] {
-  const old = flatten(before);
-  const now = flatten(after);
-  return [...new Map([...now, ...old])].flatMap(([name, { path, node }]): Difference[] => {
-    const wanted = now.get(name)?.node;
-    if (wanted === undefined) return [{ kind: 'removed', path, before: node }];
-    if (!old.has(name)) return [{ kind: 'added', path, after: node }];
-    return areEqual(node, wanted) ? [] : [{ kind: 'changed', path, before: node, after: wanted }];
+  const oldLeaves = flatten(before);
+  const newLeaves = flatten(after);
+  const allLeaves = new Map([...newLeaves, ...oldLeaves]);
+  return [...allLeaves].flatMap(([name, { path, node }]): Difference[] => {
+    const newNode = newLeaves.get(name)?.node;
+    if (newNode === undefined) return [{ kind: 'removed', path, before: node }];
+    if (!oldLeaves.has(name)) return [{ kind: 'added', path, after: node }];
+    if (areEqual(node, newNode)) return [];
+    return [{ kind: 'changed', path, before: node, after: newNode }];
   });
 }
 
-export const valueBefore = (one: Difference): Slot =>
-  one.kind === 'added' ? undefined : one.before;
-export const valueAfter = (one: Difference): Slot =>
-  one.kind === 'removed' ? undefined : one.after;
+export function valueBefore(difference: Difference): OptionalNode {
+  return difference.kind === 'added' ? undefined : difference.before;
+}
+
+export function valueAfter(difference: Difference): OptionalNode {
+  return difference.kind === 'removed' ? undefined : difference.after;
+}
 
 interface Leaf {
   readonly path: Path;
   readonly node: TreeNode;
 }
 
-/** Scalars and lists by their printed path. helm replaces a list as a whole. */
-function flatten(tree: Tree, at: Path = []): Map<string, Leaf> {
+/** Returns the leaves by their printed path. A list is one leaf, because helm replaces it whole. */
+function flatten(tree: Tree, parent: Path = []): Map<string, Leaf> {
   return new Map(
     Object.entries(tree).flatMap(([key, node]): [string, Leaf][] => {
-      const path = [...at, key];
+      const path = [...parent, key];
       return isTree(node) ? [...flatten(node, path)] : [[printPath(path), { path, node }]];
     }),
   );
 }
 
-/** @param node undefined asks whether the path had no value */
-function hasRun(checksums: readonly string[], path: Path, node: Slot): boolean {
-  if (node !== undefined) return checksums.includes(checksumOf(path, node));
-  const start = hash(path);
-  return !checksums.some((one) => one.startsWith(start));
+/** Whether the path had this value when it last ran. For undefined, it must have had no value. */
+function hasRun({ entries }: Checksums, path: Path, node: OptionalNode): boolean {
+  if (node !== undefined) return entries.includes(entryOf(path, node));
+  const prefix = hash(path);
+  return !entries.some((entry) => entry.startsWith(prefix));
 }
 
-const checksumOf = (path: Path, node: TreeNode): string => hash(path) + hash(node);
+const entryOf = (path: Path, node: TreeNode): string => hash(path) + hash(node);
 
-/** Stored in users' files: never change it. Keys are sorted, because helm sorts them. */
+/** Users' files store these hashes, so the algorithm must never change. */
 function hash(node: TreeNode): string {
-  const sorted = (_: string, one: unknown) =>
-    isTree(one)
-      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : one;
-  return createHash('sha256').update(JSON.stringify(node, sorted)).digest('base64url').slice(0, 3);
+  return createHash('sha256')
+    .update(JSON.stringify(node, sortKeys))
+    .digest('base64url')
+    .slice(0, 3);
+}
+
+/** helm sorts the keys of a map, so their order must not change a hash. */
+function sortKeys(_key: string, value: unknown): unknown {
+  if (!isTree(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -8,6 +8,7 @@ import {
   isSeq,
   type Pair,
   parseDocument,
+  type Scalar,
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
@@ -32,12 +33,12 @@ interface Source {
   readonly lineBreak: string;
 }
 
-/** A further pass edits list items that moved, and writes out aliases whose anchor changed. */
+/** One pass may not be enough: a later pass edits moved list items and aliases of changed anchors. */
 const maxPasses = 20;
 
 /**
- * Gives a YAML text other values. The yaml package would reformat the whole text, so this only
- * takes positions from it, and replaces the characters of the values that differ.
+ * Changes the values of a YAML text. The yaml package would reformat the whole text, so this function
+ * only takes positions from the package, and replaces the characters of the values that differ.
  * @returns undefined unless the result parses to exactly these values
  */
 export function editText(original: string, wanted: Tree): string | undefined {
@@ -64,7 +65,7 @@ export function editText(original: string, wanted: Tree): string | undefined {
   return undefined;
 }
 
-/** Undefined if an alias has lost its anchor. */
+/** Returns the value of a node, or undefined if an alias in it has lost its anchor. */
 function read({ document }: Source, node: unknown): TreeNode | undefined {
   try {
     return isNode(node) ? (node.toJS(document, { maxAliasCount }) as TreeNode) : null;
@@ -78,7 +79,10 @@ function editRoot(source: Source, wanted: Tree): Splice[] {
   const root = document.contents;
   if (isMap(root) && root.items.length > 0) return editMap(source, root, wanted);
   const lines = indent(source, formatYaml(wanted, style), 0);
-  if (!root) return [[text.length, text.length, (/#.*\r?\n$/.test(text) ? lineBreak : '') + lines]];
+  if (!root) {
+    const endsWithComment = /#.*\r?\n$/.test(text);
+    return [[text.length, text.length, endsWithComment ? lineBreak + lines : lines]];
+  }
   const below = nextLine(text, endOf(root));
   const isAlone = startsLine(text, startOf(root)) && !text.slice(endOf(root), below).trim();
   return [
@@ -95,49 +99,94 @@ function indent({ text, lineBreak }: Source, lines: string, offset: number): str
 
 type Collection = YAMLMap | YAMLSeq;
 
-/** @param tokens those before the node, with its colon or dash */
-function editValue(
-  source: Source,
-  parent: Collection,
-  node: unknown,
-  wanted: TreeNode,
-  tokens: readonly CST.SourceToken[] = [],
-): Splice[] {
-  const { text, style, lineBreak } = source;
+/** A node of the text, with its surroundings. */
+interface PlacedNode {
+  readonly node: unknown;
+  readonly parent: Collection;
+  /** The tokens before the node: its colon or dash, and its tag. */
+  readonly tokens?: readonly CST.SourceToken[] | undefined;
+}
+
+/** Edits a map or a list item by item where that is possible, and replaces any other node. */
+function editValue(source: Source, placed: PlacedNode, wanted: TreeNode): Splice[] {
+  const { node, parent } = placed;
   if (areEqual(read(source, node), wanted)) return [];
-  const start = startOf(node);
+  const itemEdits = editItems(source, node, wanted);
+  if (itemEdits) return itemEdits;
+  if (parent.flow) return [replaceInFlow(source, placed, wanted)];
+  return [replaceInBlock(source, placed, wanted)];
+}
+
+/** Returns undefined unless both values are maps, or both are lists, and neither is empty. */
+function editItems(source: Source, node: unknown, wanted: TreeNode): Splice[] | undefined {
+  if (!isCollection(node) || node.items.length === 0) return undefined;
+  if (isMap(node) && isTree(wanted) && Object.keys(wanted).length > 0)
+    return editMap(source, node, wanted);
+  if (!isSeq(node) || !isList(wanted) || wanted.length === 0) return undefined;
+  if (node.flow) return editFlowList(source, node, wanted);
+  if (startsLine(source.text, startOf(node))) return editBlockList(source, node, wanted);
+  // The list shares its first line with its parent, as in `- - a`, so its lines cannot move.
+  return undefined;
+}
+
+/** Replaces a node that stands inside brackets. */
+function replaceInFlow({ style }: Source, placed: PlacedNode, wanted: TreeNode): Splice {
+  const { node } = placed;
+  const item = formatYaml([wanted], style, { flow: true, quotes: quotesToKeep(node, wanted) });
+  const gap = isOmitted(node) ? ' ' : '';
+  return [startWithTag(placed), endOf(node), gap + withoutBrackets(item)];
+}
+
+/** Replaces a node that stands outside brackets, and keeps the comment on its first line. */
+function replaceInBlock(source: Source, placed: PlacedNode, wanted: TreeNode): Splice {
+  const { text, lineBreak } = source;
+  const { node, tokens } = placed;
+  const { firstLine, linesBelow } = formatInBlock(source, placed, wanted);
+  // The yaml package calls a colon or a dash an indicator.
+  const afterIndicator = (tokens?.find((token) => token.type.endsWith('-ind'))?.offset ?? 0) + 1;
   const end = endOf(node);
-  if (isCollection(node) && node.items.length > 0) {
-    if (isMap(node) && isTree(wanted) && Object.keys(wanted).length > 0)
-      return editMap(source, node, wanted);
-    if (isSeq(node) && isList(wanted) && wanted.length > 0) {
-      if (node.flow) return editFlowList(source, node, wanted);
-      if (startsLine(text, start)) return editBlockList(source, node, wanted);
-    }
-  }
-  const type = isScalar(node) ? node.type : undefined;
-  const quotes = typeof wanted === 'string' && type?.startsWith('QUOTE') ? type : undefined;
-  const from = tokens.find((token) => token.type === 'tag')?.offset ?? start;
-  if (parent.flow) {
-    const item = formatYaml([wanted], style, { flow: true, quotes });
-    return [[from, end, (start === end ? ' ' : '') + withoutBrackets(item)]];
-  }
-  const entry = formatYaml(isMap(parent) ? { k: wanted } : [wanted], style, { quotes });
-  const [, head = '', rest = ''] = /^(?:k:|-)(.*)\n([\s\S]*)$/.exec(entry) ?? [];
-  const lines = indent(source, rest, startOf(parent));
-  const afterSign = (tokens.find((token) => token.type.endsWith('-ind'))?.offset ?? 0) + 1;
   const below = nextLine(text, end);
-  const isBlock = isCollection(node) ? !node.flow : type?.startsWith('BLOCK');
-  if (isBlock) {
-    const comment = /\s+#.*/.exec(text.slice(afterSign, nextLine(text, afterSign)))?.[0] ?? '';
-    return [[afterSign, below, head + comment + lineBreak + lines]];
+  if (isBlock(node)) {
+    const oldFirstLine = text.slice(afterIndicator, nextLine(text, afterIndicator));
+    const comment = /\s+#.*/.exec(oldFirstLine)?.[0] ?? '';
+    return [afterIndicator, below, firstLine + comment + lineBreak + linesBelow];
   }
-  if (rest === '' && start < end) return [[from, end, head.trimStart()]];
+  if (linesBelow === '' && !isOmitted(node))
+    return [startWithTag(placed), end, firstLine.trimStart()];
   const gap = text[end] === '#' ? ' ' : '';
-  return [[afterSign, below, head + gap + text.slice(end, below) + lines]];
+  return [afterIndicator, below, firstLine + gap + text.slice(end, below) + linesBelow];
+}
+
+/** Formats a value as the text that follows its colon or dash. */
+function formatInBlock(source: Source, { node, parent }: PlacedNode, wanted: TreeNode) {
+  const wrapped = isMap(parent) ? { key: wanted } : [wanted];
+  const entry = formatYaml(wrapped, source.style, { quotes: quotesToKeep(node, wanted) });
+  const [, firstLine = '', lines = ''] = /^(?:key:|-)(.*)\n([\s\S]*)$/.exec(entry) ?? [];
+  return { firstLine, linesBelow: indent(source, lines, startOf(parent)) };
+}
+
+/** A new string gets the quotes of the string that it replaces. */
+function quotesToKeep(node: unknown, wanted: TreeNode): Scalar.Type | undefined {
+  if (typeof wanted !== 'string' || !isScalar(node)) return undefined;
+  return node.type?.startsWith('QUOTE') ? node.type : undefined;
+}
+
+/** Whether the node is a map or list without brackets, or a text that begins with `|` or `>`. */
+function isBlock(node: unknown): boolean {
+  if (isCollection(node)) return !node.flow;
+  return isScalar(node) && node.type?.startsWith('BLOCK') === true;
+}
+
+/** Whether the node has no characters, as the value in `key:`. */
+const isOmitted = (node: unknown): boolean => startOf(node) === endOf(node);
+
+/** A tag such as `!!str` describes the old value, so a replacement covers the tag too. */
+function startWithTag({ node, tokens }: PlacedNode): number {
+  return tokens?.find((token) => token.type === 'tag')?.offset ?? startOf(node);
 }
 
 const withoutBrackets = (flow: string): string => flow.trim().slice(1, -1).trim();
+/** Whether the key is `<<`, which the yaml package reads as a symbol. */
 const isMerge = ({ key }: Pair): boolean => isScalar(key) && typeof key.value === 'symbol';
 
 function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
@@ -146,20 +195,20 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
   const mergedBy = (pair: Pair) => [read(source, pair.value)].flat();
   const kept = map.items.filter((pair) =>
     isMerge(pair)
-      ? mergedBy(pair).every((one) => isTree(one) && Object.keys(one).every(isWanted))
+      ? mergedBy(pair).every((merged) => isTree(merged) && Object.keys(merged).every(isWanted))
       : isWanted(pair.key),
   );
   const inherited: Tree = Object.assign({}, ...kept.filter(isMerge).flatMap(mergedBy).reverse());
-  const own = new Map(
+  const ownPairs = new Map(
     kept.filter((pair) => !isMerge(pair)).map((pair) => [String(pair.key), pair]),
   );
-  const changes = [...own].flatMap(([key, { value, srcToken }]) =>
-    editValue(source, map, value, wanted[key] ?? null, srcToken?.sep),
+  const changes = [...ownPairs].flatMap(([key, { value, srcToken }]) =>
+    editValue(source, { node: value, parent: map, tokens: srcToken?.sep }, wanted[key] ?? null),
   );
   const missing = Object.entries(wanted).filter(
-    ([key, value]) => !own.has(key) && !areEqual(getNode(inherited, [key]), value),
+    ([key, value]) => !ownPairs.has(key) && !areEqual(getNode(inherited, [key]), value),
   );
-  // Add first and remove in the next pass, so that the map is never empty.
+  // This pass adds keys and the next pass removes keys, so that the map is never empty.
   if (missing.length > 0) {
     const added = Object.fromEntries(missing);
     if (map.flow) return [...changes, ...appendInFlow(source, map, added)];
@@ -167,43 +216,56 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
     return [...changes, [below, below, indent(source, formatYaml(added, style), startOf(map))]];
   }
   if (map.flow) return [...changes, ...removeInFlow(source, map, kept)];
-  const removals = map.items.flatMap((pair): Splice[] => {
-    if (kept.includes(pair)) return [];
-    const start = startOf(pair);
-    // The first key of a list item leaves its dash to the next one.
-    if (!startsLine(text, start)) return [[start, Math.max(start, startOf(kept[0])), '']];
-    const above = withCommentsAbove(text, start);
-    const line = lineStart(text, start);
-    const below = nextLine(text, endOf(pair));
-    // Comments above the first key may be about the whole file: a blank line sets them apart.
-    if (start === startOf(source.document.contents))
-      return [
-        [line, below, above < line && /^[^\r\n]/.test(text.slice(below)) ? source.lineBreak : ''],
-      ];
-    return [[above, below, '']];
-  });
-  return [...changes, ...removals];
+  const removed = map.items.filter((pair) => !kept.includes(pair));
+  return [...changes, ...removed.map((pair) => removeInBlock(source, pair, kept))];
 }
 
-/** For each wanted item, the index of the old one with its value, name or place; else -1. */
+/** Removes a key with its value and the comments above it. */
+function removeInBlock(source: Source, pair: Pair, kept: readonly Pair[]): Splice {
+  const { text, document, lineBreak } = source;
+  const start = startOf(pair);
+  // The first key of a list item leaves its dash to the first key that stays.
+  if (!startsLine(text, start)) return [start, Math.max(start, startOf(kept[0])), ''];
+  const above = withCommentsAbove(text, start);
+  const below = nextLine(text, endOf(pair));
+  if (start !== startOf(document.contents)) return [above, below, ''];
+  // Comments above the file's first key may be about the whole file, so they stay.
+  // A blank line sets them apart from the next key.
+  const line = lineStart(text, start);
+  const needsBlankLine = above < line && /^[^\r\n]/.test(text.slice(below));
+  return [line, below, needsBlankLine ? lineBreak : ''];
+}
+
+/**
+ * Returns for each wanted item the index of its old item, or -1 if it is new. An equal value matches
+ * before an equal name, and an item at the same position matches before an item that would move.
+ */
 function matchItems(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): number[] {
-  const old = list.items.map((item) => read(source, item));
+  const oldItems = list.items.map((item) => read(source, item));
   const matches = wanted.map(() => -1);
   const taken = new Set<number>();
-  const hasSameName = (a: unknown, b: unknown) =>
-    areEqual(getNode(a, ['name']), getNode(b, ['name']));
-  for (const fits of [areEqual, hasSameName])
-    for (const mayMove of [false, true])
-      for (const [place, value] of wanted.entries()) {
-        if (matches[place] !== -1) continue;
-        const index = old.findIndex(
-          (item, at) => (mayMove || at === place) && !taken.has(at) && fits(item, value),
-        );
-        matches[place] = index;
-        taken.add(index);
-      }
+  for (const { fits, mayMove } of matchRules)
+    for (const [position, value] of wanted.entries()) {
+      if (matches[position] !== -1) continue;
+      const match = oldItems.findIndex(
+        (item, index) => (mayMove || index === position) && !taken.has(index) && fits(item, value),
+      );
+      matches[position] = match;
+      taken.add(match);
+    }
   return matches;
 }
+
+/** Two items without a name also count as having the same name. */
+const hasSameName = (a: unknown, b: unknown): boolean =>
+  areEqual(getNode(a, ['name']), getNode(b, ['name']));
+
+const matchRules = [
+  { fits: areEqual, mayMove: false },
+  { fits: areEqual, mayMove: true },
+  { fits: hasSameName, mayMove: false },
+  { fits: hasSameName, mayMove: true },
+];
 
 function editBlockList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
   const { text, style } = source;
@@ -211,26 +273,28 @@ function editBlockList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[
   const matches = matchItems(source, list, wanted);
   if (areEqual(matches, [...items.keys()])) {
     const tokens = srcToken?.type === 'block-seq' ? srcToken.items : [];
-    return wanted.flatMap((value, at) =>
-      editValue(source, list, items[at], value, tokens[at]?.start),
+    return wanted.flatMap((value, index) =>
+      editValue(source, { node: items[index], parent: list, tokens: tokens[index]?.start }, value),
     );
   }
   // An item moves with the comments above it.
-  const first = withCommentsAbove(text, startOf(list));
-  const borders = [first, ...items.map((item) => nextLine(text, endOf(item)))];
+  const start = withCommentsAbove(text, startOf(list));
+  const borders = [start, ...items.map((item) => nextLine(text, endOf(item)))];
   const parts = matches.map((index, place) =>
     index === -1
       ? indent(source, formatYaml([wanted[place] ?? null], style), startOf(list))
       : text.slice(borders[index], borders[index + 1]),
   );
-  return [[first, nextLine(text, endOf(list)), parts.join('')]];
+  return [[start, nextLine(text, endOf(list)), parts.join('')]];
 }
 
 function editFlowList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
   const { items } = list;
   if (items.length < wanted.length) return appendInFlow(source, list, wanted.slice(items.length));
   if (items.length === wanted.length)
-    return wanted.flatMap((value, at) => editValue(source, list, items[at], value));
+    return wanted.flatMap((value, index) =>
+      editValue(source, { node: items[index], parent: list }, value),
+    );
   const matches = matchItems(source, list, wanted);
   return removeInFlow(
     source,

@@ -10,102 +10,125 @@ export interface FileTarget {
   readonly release: string;
 }
 
-/** What the header knows of the values that last ran. Releases up to 0.4.0 wrote none. */
-export interface Stamp {
-  /** The last revision whose changes are all in the file, unless later ones changed no value. */
+/**
+ * The header's record of the values that last ran, which outlives helm's revisions. It is stored in
+ * the line `applied:`. Versions up to 0.4.0 wrote no checksums.
+ */
+export interface Checksums {
+  /** The last revision whose changes are all in the file, unless later revisions changed no value. */
   readonly revision?: number | undefined;
-  /** See `drift.ts`. */
-  readonly checksums: readonly string[];
+  /** One checksum for each value: the hash of its path, followed by the hash of the value. */
+  readonly entries: readonly string[];
 }
 
-const stampLine = /^# {3}applied: (?:revision (\d+), )?checksum ([\w-]+)\s*$/;
-const checksumPattern = /[\w-]{6}/g;
+/** The checksums of a file in which no value has run, so that every value counts as an edit. */
+export const noChecksums: Checksums = { entries: [] };
+
+const checksumsLine = /^# {3}applied: (?:revision (\d+), )?checksum ([\w-]+)\s*$/;
+const entryPattern = /[\w-]{6}/g;
 
 const marker = 'create-xerv-deploy:';
 const fields = ['context', 'cluster', 'namespace', 'release'] as const;
 
 /**
- * The header of the values files that this program writes.
+ * Formats the header of the values files that this program writes.
  * @param command installs the release with this file
  */
-export function formatHeader(target: FileTarget, command: string, stamp?: Stamp): string {
-  const revision = stamp?.revision === undefined ? '' : `revision ${stamp.revision}, `;
-  return [
+export function formatHeader(target: FileTarget, command: string, checksums?: Checksums): string {
+  const lines = [
     `# ${marker} values of this release. To use them: ${printCommands(command)}`,
     ...fields.map((field) => `#   ${field}: ${target[field]}`),
-    ...(stamp ? [`#   applied: ${revision}checksum ${stamp.checksums.join('') || 'none'}`] : []),
-  ].join('\n');
+  ];
+  if (checksums) lines.push(formatChecksums(checksums));
+  return lines.join('\n');
+}
+
+function formatChecksums({ revision, entries }: Checksums): string {
+  const prefix = revision === undefined ? '' : `revision ${revision}, `;
+  return `#   applied: ${prefix}checksum ${entries.join('') || 'none'}`;
 }
 
 interface Header {
   readonly target: FileTarget | undefined;
-  /** The indexes of its lines. The user's comments may appear between them. */
+  /** The indexes of the header's lines. The user's comments may appear between them. */
   readonly lines: readonly number[];
 }
 
 const splitLines = (text: string): string[] => text.split(/(?<=\n)/);
+const startsHeader = (line: string): boolean => line.startsWith('#') && line.includes(marker);
 
-/** Releases up to 0.3.0 could write several headers. The first is the newest. */
+/** Versions up to 0.3.0 could write several headers into one file. The first is the newest. */
 function findHeaders(text: string): Header[] {
   const lines = splitLines(text).map((line) => line.trimEnd());
-  const isFirst = (line: string) => line.startsWith('#') && line.includes(marker);
-  return lines.flatMap((first, start) => {
-    if (!isFirst(first)) return [];
-    const found = new Map<string, { value: string; index: number; isIndented: boolean }>();
-    const stamps: number[] = [];
-    for (let index = start + 1; index < lines.length; index += 1) {
-      const line = lines[index] ?? '';
-      if (isFirst(line) || /^\s*[^\s#]/.test(line)) break;
-      if (stampLine.test(line)) stamps.push(index);
-      const [, gap = '', field = '', value = ''] = /^#(\s+)(\w+):(.*)$/.exec(line) ?? [];
-      // Our indented line wins over a note such as "# release: on Fridays".
-      const isIndented = gap.length > 1;
-      if (!found.has(field) || (isIndented && !found.get(field)?.isIndented))
-        found.set(field, { value: value.replace(/\s# .*/, '').trim(), index, isIndented });
-    }
+  return lines.flatMap((line, start) => {
+    if (!startsHeader(line)) return [];
+    const { found, checksumsIndexes } = readFields(lines, start);
     const [context, cluster, namespace, release] = fields.map((field) => found.get(field)?.value);
-    const isWhole = context !== undefined && cluster !== undefined && namespace && release;
-    if (!isWhole && !first.includes('values of this release')) return [];
+    const isComplete = context !== undefined && cluster !== undefined && namespace && release;
+    if (!isComplete && !line.includes('values of this release')) return [];
+    const fieldIndexes = fields.flatMap((field) => found.get(field)?.index ?? []);
     return {
-      target: isWhole ? { context, cluster, namespace, release } : undefined,
-      lines: [start, ...fields.flatMap((field) => found.get(field)?.index ?? []), ...stamps],
+      target: isComplete ? { context, cluster, namespace, release } : undefined,
+      lines: [start, ...fieldIndexes, ...checksumsIndexes],
     };
   });
 }
 
-/** Reads the header; undefined if the file has none and so belongs to no release. */
+/** Reads the comments below a header's first line, up to the next header or the first value. */
+function readFields(lines: readonly string[], start: number) {
+  const found = new Map<string, { value: string; index: number; isIndented: boolean }>();
+  const checksumsIndexes: number[] = [];
+  for (let index = start + 1; index < lines.length; index += 1) {
+    const line = lines[index] ?? '';
+    if (startsHeader(line) || /^\s*[^\s#]/.test(line)) break;
+    if (checksumsLine.test(line)) checksumsIndexes.push(index);
+    const [, gap = '', field = '', value = ''] = /^#(\s+)(\w+):(.*)$/.exec(line) ?? [];
+    // The header's indented line wins over a user's comment such as "# release: on Fridays".
+    const isIndented = gap.length > 1;
+    if (!found.has(field) || (isIndented && !found.get(field)?.isIndented))
+      found.set(field, { value: value.replace(/\s# .*/, '').trim(), index, isIndented });
+  }
+  return { found, checksumsIndexes };
+}
+
+/** Returns undefined if the file has no complete header, and so belongs to no release. */
 export function parseHeader(text: string): FileTarget | undefined {
   return findHeaders(text)[0]?.target;
 }
 
-export function parseStamp(text: string): Stamp | undefined {
+export function parseChecksums(text: string): Checksums | undefined {
   const lines = splitLines(text);
-  const [found] = (findHeaders(text)[0]?.lines ?? []).flatMap((index) => {
-    const match = stampLine.exec(lines[index] ?? '');
-    return match ? [match] : [];
-  });
-  if (!found) return undefined;
-  const [, revision, checksums = ''] = found;
+  const match = findHeaders(text)[0]
+    ?.lines.map((index) => checksumsLine.exec(lines[index] ?? ''))
+    .find((result) => result !== null);
+  if (!match) return undefined;
+  const [, revision, entries = ''] = match;
   return {
     revision: revision === undefined ? undefined : Number(revision),
-    checksums: checksums.match(checksumPattern) ?? [],
+    entries: entries.match(entryPattern) ?? [],
   };
 }
 
-/** Updates the command and the stamp in place. A text without a header gets this one. */
+/** Updates the command and the checksums in place. A text without a header gets the whole header. */
 export function updateHeader(text: string, header: string): string {
-  const single = withoutHeaders(text, 1);
-  const [old] = findHeaders(single);
+  const withOneHeader = withoutHeaders(text, 1);
+  const [old] = findHeaders(withOneHeader);
   if (!old?.target) return withHeader(text, header);
-  const [first = '', ...rest] = header.split('\n');
-  const stamp = rest.filter((line) => stampLine.test(line));
-  const last = Math.max(...old.lines);
+  const [commandLine = '', ...fieldLines] = header.split('\n');
+  const newChecksums = fieldLines.filter((line) => checksumsLine.test(line));
+  const lastIndex = Math.max(...old.lines);
   const lineBreak = lineBreakOf(text);
-  return splitLines(single)
+  const updateLine = (line: string, index: number): string[] => {
+    if (index === old.lines[0]) return [commandLine];
+    if (checksumsLine.test(line)) return [];
+    return [line.trimEnd()];
+  };
+  return splitLines(withOneHeader)
     .flatMap((line, index) => {
       if (!old.lines.includes(index)) return [line];
-      const kept = index === old.lines[0] ? [first] : stampLine.test(line) ? [] : [line.trimEnd()];
-      return [...kept, ...(index === last ? stamp : [])].map((one) => one + lineBreak);
+      const updated = updateLine(line, index);
+      if (index === lastIndex) updated.push(...newChecksums);
+      return updated.map((headerLine) => headerLine + lineBreak);
     })
     .join('');
 }
@@ -122,8 +145,8 @@ export function withoutHeaders(text: string, kept = 0): string {
     .join('');
 }
 
-/** Replaces the header of a text; without a new one, the file belongs to no release. */
+/** Replaces the header of a text. Without a new header, the file belongs to no release. */
 export function withHeader(text: string, header: string | undefined): string {
-  const rest = withoutHeaders(text).replace(/^\r?\n/, '');
-  return header === undefined ? rest : `${header}\n\n`.replaceAll('\n', lineBreakOf(text)) + rest;
+  const body = withoutHeaders(text).replace(/^\r?\n/, '');
+  return header === undefined ? body : `${header}\n\n`.replaceAll('\n', lineBreakOf(text)) + body;
 }

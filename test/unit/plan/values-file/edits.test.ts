@@ -110,7 +110,7 @@ const savedFiles = fc
     return { before: save(false), after: save(true), encoding };
   });
 
-const withoutStamp = (text: string) =>
+const withoutChecksums = (text: string) =>
   text.replace(/(?<=values of this release).*/, '').replace(/# {3}applied: .*\r?\n/, '');
 
 describe('a values file as people save it', () => {
@@ -136,8 +136,8 @@ describe('a values file as people save it', () => {
           await writeValuesFile({ cleanup: createCleanup() }, { valuesFile: file }).next();
           const written = readFileSync(path, encoding);
           // Only a change renews the header's command and adds its checksums.
-          expect(wanted === before ? written : withoutStamp(written)).toBe(
-            wanted === before ? wanted : withoutStamp(wanted),
+          expect(wanted === before ? written : withoutChecksums(written)).toBe(
+            wanted === before ? wanted : withoutChecksums(wanted),
           );
           expect(readdirSync(workingDirectory)).toEqual(['xerv-values.yaml']);
         }
@@ -183,7 +183,7 @@ describe('a values file as people save it', () => {
       [],
       { live: running({ a: 1, b: 2 }) },
     );
-    expect(withoutStamp(file?.text ?? '')).toBe(withoutStamp(`${header}a: 1\n`));
+    expect(withoutChecksums(file?.text ?? '')).toBe(withoutChecksums(`${header}a: 1\n`));
     expect(file?.keepsOld).toBe(true);
   });
 });

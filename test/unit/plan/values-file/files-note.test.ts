@@ -8,11 +8,12 @@ import type { FilesNote } from '../../../../src/cluster/helm/storage/files-note.
 import { parseFilesNote } from '../../../../src/cluster/helm/storage/record.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import type { Draft } from '../../../../src/plan/draft.ts';
-import { fileText, headerFor, stampOf } from '../../../../src/plan/values-file/file-text.ts';
+import { fileText, headerFor } from '../../../../src/plan/values-file/file-text.ts';
 import { compareUserFiles } from '../../../../src/plan/values-file/files-note.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { chartDefaults } from '../../../../src/values/chart-values.ts';
+import { checksumsOf } from '../../../../src/values/file/drift.ts';
 import { type Layer, userValues } from '../../../../src/values/layers.ts';
 import { coalesce } from '../../../../src/values/merge.ts';
 import { extractSecrets } from '../../../../src/values/secrets.ts';
@@ -95,7 +96,7 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
     upgrade: (command: Command) => run(command, true),
     save: (name: string, values: Tree) => writeFileSync(join(home, name), stringify(values)),
     saveWritten(values: Tree) {
-      const header = headerFor(target, 'xerv-values.yaml', stampOf(values, 1));
+      const header = headerFor(target, 'xerv-values.yaml', checksumsOf(values, 1));
       writeFileSync(join(home, 'xerv-values.yaml'), fileText(undefined, values, header));
     },
   };

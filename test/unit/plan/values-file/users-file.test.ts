@@ -163,26 +163,27 @@ describe('whatever the user wrote, and whichever command follows', () => {
             'apply my edits': live ? withEdits(live, edits) : file,
           }[kind];
           const isGiven = kind.endsWith('-f') || kind === 'apply my edits';
-          const said = await site.run(values, { isGiven, fails });
+          const warnings = await site.run(values, { isGiven, fails });
           const after = site.values();
           for (const path of paths) {
-            const [wrote, was, wanted] = [file, live, values].map((one) => getNode(one, path));
+            const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
             // Without a release, an install replaces the values that an earlier one had.
-            const before = live ? was : isEdited(path) ? undefined : wrote;
+            const unedited = isEdited(path) ? undefined : wrote;
+            const before = live ? was : unedited;
             expect(getNode(after, path)).toEqual(areEqual(before, wanted) ? wrote : wanted);
             if (!live || areEqual(wrote, was)) continue;
             const isNewer = !areEqual(was, ran.get(path));
             if (kind === 'apply my edits') expect(wanted).toEqual(isEdited(path) ? wrote : was);
-            if (isGiven && isNewer && areEqual(wanted, wrote)) expect(said).toContain('It undoes');
-            if (isEdited(path) && areEqual(wanted, was)) expect(said).toContain('not run yet');
+            if (isGiven && isNewer && areEqual(wanted, wrote))
+              expect(warnings).toContain('It undoes');
+            if (isEdited(path) && areEqual(wanted, was)) expect(warnings).toContain('not run yet');
           }
           for (const comment of comments) expect(site.text()).toContain(comment);
           const isIdle = areEqual(live, values);
           if (isIdle) expect(site.text()).toBe(text);
-          const agree = (one: Tree, other: Tree) => {
+          const agree = (a: Tree, b: Tree) => {
             for (const path of paths)
-              if (areEqual(getNode(one, path), getNode(other, path)))
-                ran.set(path, getNode(one, path));
+              if (areEqual(getNode(a, path), getNode(b, path))) ran.set(path, getNode(a, path));
           };
           if (live && !isIdle) agree(file, live);
           if (!isIdle && !fails) agree(after, values);

@@ -2,7 +2,7 @@
 export interface ServiceAddress {
   readonly namespace: string;
   readonly name: string;
-  /** Undefined if the address has none. */
+  /** Undefined if the address has no port. */
   readonly port: number | undefined;
 }
 
@@ -23,12 +23,14 @@ export function servicesOf(address: string, namespace: string): ServiceAddress[]
     if (!host || host === 'localhost' || /^[\d.]+$/.test(host)) return [];
     const port = match?.[2] === undefined ? undefined : Number(match[2]);
     const labels = host.split('.');
-    const [first = '', second] = labels;
-    if (second === undefined) return [{ namespace, name: first, port }];
-    if (labels.length === 2) return [{ namespace: second, name: first, port }];
-    const svc = labels.lastIndexOf('svc');
-    const [name, space] = labels.slice(svc - 2, svc);
-    return svc >= 2 && name && space ? [{ namespace: space, name, port }] : [];
+    const [name = '', namespaceLabel] = labels;
+    if (namespaceLabel === undefined) return [{ namespace, name, port }];
+    if (labels.length === 2) return [{ namespace: namespaceLabel, name, port }];
+    const svcIndex = labels.lastIndexOf('svc');
+    const [service, serviceNamespace] = labels.slice(svcIndex - 2, svcIndex);
+    return svcIndex >= 2 && service && serviceNamespace
+      ? [{ namespace: serviceNamespace, name: service, port }]
+      : [];
   });
 }
 

@@ -16,25 +16,25 @@ export const apiKeySecretName = (release: string): string => `${release}-api-key
 export interface ApiKeySecret {
   readonly name: string;
   readonly key: string;
-  /** The values name no Secret, so the program makes it. */
+  /** Whether this program generates the Secret, because the values name none. */
   readonly isGenerated: boolean;
 }
 
-/** Where the pods read the API key; undefined if these values require none. */
+/** Returns the Secret from which the pods read the API key, or undefined if no key is required. */
 export function apiKeySecretIn(values: unknown, release: string): ApiKeySecret | undefined {
   if (!isApiKeyEnabled(values)) return undefined;
-  const own = getNode(values, apiKeyPath('existingSecret'));
+  const existingSecret = getNode(values, apiKeyPath('existingSecret'));
   return {
-    name: String(own || apiKeySecretName(release)),
+    name: String(existingSecret || apiKeySecretName(release)),
     key: String(getNode(values, apiKeyPath('existingSecretKey')) || defaultApiKeyKey),
-    isGenerated: !own,
+    isGenerated: !existingSecret,
   };
 }
 
 /** The key that callers send. The proxy ignores white space around it, such as a file's last line break. */
 export const trimApiKey = (stored: string): string => stored.replace(/^[\t-\r ]+|[\t-\r ]+$/g, '');
 
-/** Why the proxy would refuse to start with what a Secret holds, as the end of a sentence. */
+/** Says why the proxy would refuse to start with a stored key, as the end of a sentence. */
 export function findApiKeyFault(stored: string): string | undefined {
   const key = trimApiKey(stored);
   if (key === '') return 'is empty';

@@ -40,19 +40,22 @@ export function defaultPasswordSecret(
 export const passwordSecretName = (release: string, server: ServerName): string =>
   `${release}-bundled-${server}`;
 
-/** The paths at which values name a server of the user's. */
+/** Returns the paths at which the values name the user's own server. */
 export function addressPaths(values: Tree, server: ServerName): Path[] {
   return ['url', 'existingSecret']
     .map((key) => ['dispatch', server, key])
     .filter((path) => getNode(values, path));
 }
 
-/** The later choice wins: an address turns the bundled server off, and the reverse. */
+/**
+ * Clears the choice of server that a later layer replaces: an address turns the bundled server off,
+ * and the bundled server removes the address.
+ */
 export function withoutReplacedServer(below: Tree, later: Tree): Tree {
   return serverNames.reduce((values, server) => {
     if (isBundled(later, server))
       return addressPaths(values, server).reduce<Tree>(
-        (rest, path) => setNode(rest, path, ''),
+        (cleared, path) => setNode(cleared, path, ''),
         values,
       );
     return isBundled(values, server) && addressPaths(later, server).length > 0
@@ -61,6 +64,6 @@ export function withoutReplacedServer(below: Tree, later: Tree): Tree {
   }, below);
 }
 
-/** Where the values set the resources of a bundled server or, without one, of XERV. */
+/** Returns the path of a bundled server's resources, or of XERV's if no server is given. */
 export const resourcesPath = (server: ServerName | undefined): Path =>
   server ? bundledPath(server, 'resources') : ['resources'];

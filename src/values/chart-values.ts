@@ -9,17 +9,17 @@ export const chartDefaults: Tree = valuesSchema.parse({}) as object as Tree;
  * not its default.
  */
 export function typedValues(effective: Tree): Values {
-  return fill(chartDefaults, effective, []) as object as Values;
+  return fillMissing(chartDefaults, effective, []) as object as Values;
 }
 
-function fill(byDefault: Tree, given: TreeNode | undefined, path: Path): Tree {
+function fillMissing(defaults: Tree, given: TreeNode | undefined, path: Path): Tree {
   const filled: Record<string, TreeNode> = isTree(given) ? { ...given } : {};
-  for (const [key, fallback] of Object.entries(byDefault)) {
-    const inner = [...path, key];
+  for (const [key, fallback] of Object.entries(defaults)) {
+    const childPath = [...path, key];
     const node = filled[key] ?? undefined;
     if (isTree(fallback) && Object.keys(fallback).length > 0)
-      setKey(filled, key, fill(fallback, node, inner));
-    else if (node === undefined) setKey(filled, key, emptyFor(fallback, inner));
+      setKey(filled, key, fillMissing(fallback, node, childPath));
+    else if (node === undefined) setKey(filled, key, emptyFor(fallback, childPath));
   }
   return filled;
 }

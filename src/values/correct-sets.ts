@@ -15,38 +15,38 @@ interface Assignment {
   readonly value: string;
 }
 
-/** Maps whose keys often contain dots. */
+/** Matches a key below one of the maps whose keys often contain dots. */
 const dottedKey = /(?<=(?:annotations|labels|nodeSelector|limits|requests|Attributes)\.).*/i;
 
-/** Each undoes a common mistake. The first one that helps wins. */
+/** Each correction undoes a common mistake. Of those that help equally, the first wins. */
 const corrections: readonly ((given: Assignment) => Partial<Assignment>)[] = [
-  // The path as in a template or a parent chart, or with an index as a key.
+  // The path is written as in a template or a parent chart, or with an index as a key.
   ({ key }) => ({ key: key.replace(/^(?:\.?Values|xerv)?\./, '') }),
   ({ key }) => ({ key: key.replace(/\.(\d+)(?=\.|$)/g, '[$1]') }),
   ({ key }) => ({
     key: key.replace(dottedKey, (name) => name.replace(/["']/g, '').replace(/\\*\./g, '\\.')),
   }),
   ({ key }) => ({ key: withKnownName(key) }),
-  // Another type than the flag gives.
+  // The flag gives the value the wrong type.
   () => ({ kind: 'set' }),
   () => ({ kind: 'set-json' }),
   () => ({ kind: 'set-string' }),
   ({ value }) => ({
     value: value.replace(/^(?:yes|on)$/i, 'true').replace(/^(?:no|off)$/i, 'false'),
   }),
-  // A list without braces, or text with commas or braces.
+  // A list lacks its braces, or a text has unescaped commas or braces.
   ({ value }) =>
     /^$|[{"]|^\[\]$/.test(value)
       ? {}
       : { value: `{${value.replace(/^\[(.*)\]$/, '$1').replaceAll(', ', ',')}}` },
   ({ value }) => ({ value: value.replace(/^\{|(?<!\\),/g, '\\$&') }),
   ({ key, value }) => {
-    const [isSecrets, first = 0] = /^imagePullSecrets(?:\[(\d+)\])?$/.exec(key) ?? [];
+    const [isSecrets, firstIndex = 0] = /^imagePullSecrets(?:\[(\d+)\])?$/.exec(key) ?? [];
     if (!isSecrets || !/^\{?[\w.,-]+\}?$/.test(value)) return {};
     const names = value.replace(/[{}]/g, '').split(',');
-    return split(
+    return parseAssignment(
       names
-        .map((name, index) => `imagePullSecrets[${Number(first) + index}].name=${name}`)
+        .map((name, index) => `imagePullSecrets[${Number(firstIndex) + index}].name=${name}`)
         .join(','),
     );
   },
@@ -70,8 +70,8 @@ export function correctSets(
 ): readonly SetExpression[] | undefined {
   const isPrintable = ({ expression }: SetExpression) =>
     expression.length <= maxExpressionLength && maskExpression(expression) === expression;
-  const countProblems = (tried: readonly SetExpression[]): number => {
-    const { values, problems } = applySets(base, tried, () => '');
+  const countProblems = (candidate: readonly SetExpression[]): number => {
+    const { values, problems } = applySets(base, candidate, () => '');
     return problems.length + validateValues(values).length;
   };
   if (!sets.every(isPrintable) || countProblems(sets) === 0) return undefined;
@@ -80,11 +80,11 @@ export function correctSets(
   let best = { sets: given, problems: countProblems(given) };
   for (const [index, set] of given.entries()) {
     if (set.kind === 'set-file' || countProblems([set]) === 0) continue;
-    const once = variantsOf(set);
-    for (const variant of [...once, ...once.flatMap(variantsOf)]) {
-      const tried = best.sets.with(index, variant);
-      const problems = countProblems(tried);
-      if (problems < best.problems) best = { sets: tried, problems };
+    const correctedOnce = variantsOf(set);
+    for (const variant of [...correctedOnce, ...correctedOnce.flatMap(variantsOf)]) {
+      const candidate = best.sets.with(index, variant);
+      const problems = countProblems(candidate);
+      if (problems < best.problems) best = { sets: candidate, problems };
     }
   }
   return best.problems === 0 ? best.sets : undefined;
@@ -98,20 +98,20 @@ function splitAssignments({ kind, expression }: SetExpression): SetExpression[] 
     : parts.map((part) => ({ kind, expression: part }));
 }
 
-/** Also reads `key: value`, as in YAML. */
-function split(expression: string): Partial<Assignment> {
+/** Reads `key=value`, and also `key: value` as in YAML. */
+function parseAssignment(expression: string): Partial<Assignment> {
   const [, key, value = ''] = /^([^=:]+)[=:](.*)$/s.exec(expression) ?? [];
   return key === undefined ? {} : { key: key.trim(), value: value.trim() };
 }
 
 function variantsOf({ kind, expression }: SetExpression): SetExpression[] {
-  const { key, value = '' } = split(expression);
+  const { key, value = '' } = parseAssignment(expression);
   if (key === undefined) return [];
   const given = { kind, key, value };
   const variants = corrections
     .map((correct) => ({ ...given, ...correct(given) }))
-    .map((one) => ({ kind: one.kind, expression: `${one.key}=${one.value}` }));
-  return [...new Map(variants.map((one) => [JSON.stringify(one), one])).values()];
+    .map((variant) => ({ kind: variant.kind, expression: `${variant.key}=${variant.value}` }));
+  return [...new Map(variants.map((variant) => [JSON.stringify(variant), variant])).values()];
 }
 
 /** Replaces the first unknown key of a path with the one that the user probably meant. */

@@ -66,7 +66,7 @@ function nameArgument(argv: readonly string[], index: number): string {
   return `argument ${index + 1}`;
 }
 
-/** The problem of a printed command that was pasted as it is. */
+/** Describes the mask in a printed command that the user pasted unchanged. */
 function maskedSecret(flag: string): Problem {
   return {
     message: `${secretMask} is a placeholder for a secret that printed commands leave out.`,
@@ -86,14 +86,14 @@ export function findMaskedValues(layers: Layers): readonly Problem[] {
     return {
       message: `${printPath(path)} holds ${secretMask} in place of a password.`,
       why: `It comes from ${describeOrigin(origin)}.`,
-      next: `Put the password there. Or remove ${printPath(path.slice(0, firstList(path)))} and use upgrade, which keeps the current values.`,
+      next: `Put the password there. Or remove ${printPath(path.slice(0, firstListIndex(path)))} and use upgrade, which keeps the current values.`,
       where: printPath(path),
     };
   });
 }
 
-/** helm replaces a list as a whole. */
-function firstList(path: Path): number | undefined {
+/** Finds where a path enters a list, because helm can replace a list only as a whole. */
+function firstListIndex(path: Path): number | undefined {
   const index = path.findIndex((step) => typeof step === 'number');
   return index === -1 ? undefined : index;
 }

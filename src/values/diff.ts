@@ -22,13 +22,16 @@ export function diffTrees(before: Tree, after: Tree, at: Path = []): Difference[
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   return keys.flatMap((key): Difference[] => {
     const path = [...at, key];
-    const old = Object.hasOwn(before, key) ? before[key] : undefined;
-    const now = Object.hasOwn(after, key) ? after[key] : undefined;
-    if (old === now) return [];
-    if (isTree(old) && isTree(now)) return diffTrees(old, now, path);
-    if (old === undefined) return now === undefined ? [] : addedOrRemoved('added', path, now);
-    if (now === undefined) return addedOrRemoved('removed', path, old);
-    return areEqual(old, now) ? [] : [{ kind: 'changed', path, before: old, after: now }];
+    const oldNode = getChild(before, key);
+    const newNode = getChild(after, key);
+    if (oldNode === newNode) return [];
+    if (isTree(oldNode) && isTree(newNode)) return diffTrees(oldNode, newNode, path);
+    if (oldNode === undefined)
+      return newNode === undefined ? [] : addedOrRemoved('added', path, newNode);
+    if (newNode === undefined) return addedOrRemoved('removed', path, oldNode);
+    return areEqual(oldNode, newNode)
+      ? []
+      : [{ kind: 'changed', path, before: oldNode, after: newNode }];
   });
 }
 
@@ -68,8 +71,8 @@ function showNode(node: TreeNode, path: Path): string {
 }
 
 /** Longer values are cut: the review is no place to read a whole object. */
-const longest = 100;
-/** Of the changes within one list, the others are counted. */
+const maxValueLength = 100;
+/** The number of changes that are shown for one list. Further changes are only counted. */
 const maxParts = 3;
 
 /** A change in words, such as `replicaCount: 5 (was 3)`, with secrets masked. */
@@ -79,7 +82,7 @@ export function describeValue(change: Difference): string {
   );
 }
 
-/** The same from old to new: `replicaCount: 3 → 5`. */
+/** Describes a change from old to new, such as `replicaCount: 3 → 5`, with secrets masked. */
 export function describeTransition(change: Difference): string {
   return describeParts(change, (before, after) => `${before} → ${after}`);
 }
@@ -87,7 +90,10 @@ export function describeTransition(change: Difference): string {
 /** A place in a value on one side of a change. */
 interface Side {
   readonly node: TreeNode | undefined;
-  /** It comes from the whole value, because an entry's name may make its neighbour secret. */
+  /**
+   * The node with its secrets masked. The whole value is masked at once, because the `name` of an
+   * entry can make its `value` secret.
+   */
   readonly masked: TreeNode | undefined;
 }
 
@@ -110,7 +116,7 @@ function describeParts(
   }).map((part) => {
     const before = textOf(part.before);
     const after = textOf(part.after);
-    const start = firstShown(before, after, longest);
+    const start = firstShown(before, after, maxValueLength);
     return `${printPath(part.path)}: ${describe(shorten(before, start), shorten(after, start))}`;
   });
   return cut(parts, maxParts).join(', ');
@@ -139,9 +145,9 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   if (!isList(before.masked) || !isList(after.masked)) return [];
   if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
   // Entries that only move up or down are no change.
-  const onlyIn = ({ node }: Side, { node: others }: Side) =>
-    isList(node) && isList(others)
-      ? [...node.keys()].filter((index) => !others.some((one) => areEqual(one, node[index])))
+  const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
+    isList(node) && isList(otherList)
+      ? [...node.keys()].filter((index) => !otherList.some((entry) => areEqual(entry, node[index])))
       : [];
   return [
     ...onlyIn(before, after).map((index) => ({ ...partAt(index), after: absent })),
@@ -156,5 +162,5 @@ function textOf({ masked }: Side): string {
 
 function shorten(text: string, start: number): string {
   const shown = start > 0 ? `…${text.slice(start)}` : text;
-  return shown.length > longest ? `${shown.slice(0, longest - 1)}…` : shown;
+  return shown.length > maxValueLength ? `${shown.slice(0, maxValueLength - 1)}…` : shown;
 }

@@ -166,13 +166,16 @@ interface IgnoredValue {
   readonly next: string;
 }
 
-/** `global` accepts any key, because a parent chart shares it with other charts. */
+/**
+ * Finds the values under `global` that the chart does not read. The schema accepts any key there,
+ * because a parent chart shares `global` with other charts.
+ */
 export function findIgnoredValues(values: Tree): readonly IgnoredValue[] {
   if (!isTree(values.global)) return [];
   const found = [...leaves(values.global)]
     .filter(({ node }) => !isEmpty(node))
     .flatMap(({ path }) => describeGlobal(path, values) ?? []);
-  return [...new Map(found.map((one) => [one.message, one])).values()];
+  return [...new Map(found.map((ignored) => [ignored.message, ignored])).values()];
 }
 
 /** Whether a value holds nothing, at any depth. */
@@ -186,22 +189,24 @@ function describeGlobal(path: Path, values: Tree): IgnoredValue | undefined {
     message: `${printPath(['global', ...part])} has no effect on XERV.`,
     next,
   });
-  const top = path.slice(0, 1);
-  const whole = getNode(values, ['global', ...top]);
+  const topPath = path.slice(0, 1);
+  const topValue = getNode(values, ['global', ...topPath]);
   if (path[0] === 'imageRegistry')
-    return typeof whole === 'string' ? undefined : ignored(top, 'Write the registry as text.');
-  if (path[0] === 'imagePullSecrets')
-    return [whole].flat().every(pullSecretName)
+    return typeof topValue === 'string'
       ? undefined
-      : ignored(top, 'Write a list of Secret names.');
-  for (const part of [path.slice(0, 2), top]) {
-    const ours = ourNameForGlobal(part, values);
-    if (!ours) continue;
+      : ignored(topPath, 'Write the registry as text.');
+  if (path[0] === 'imagePullSecrets')
+    return [topValue].flat().every(pullSecretName)
+      ? undefined
+      : ignored(topPath, 'Write a list of Secret names.');
+  for (const part of [path.slice(0, 2), topPath]) {
+    const ourPath = ourNameForGlobal(part, values);
+    if (!ourPath) continue;
     // The user has followed the advice, and keeps the global value for other charts.
-    if (!isEmpty(getNode(values, ours) ?? null)) return undefined;
-    return ignored(part, `Set ${printPath(ours)} instead.`);
+    if (!isEmpty(getNode(values, ourPath) ?? null)) return undefined;
+    return ignored(part, `Set ${printPath(ourPath)} instead.`);
   }
-  return ignored(top, 'Remove it, unless other charts or your own templates read it.');
+  return ignored(topPath, 'Remove it, unless other charts or your own templates read it.');
 }
 
 function ourNameForGlobal(path: Path, values: Tree): Path | undefined {

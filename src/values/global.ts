@@ -2,15 +2,15 @@ import { registryOf } from './image-name.ts';
 import type { Values } from './schema/index.ts';
 import { getNode } from './tree.ts';
 
-// The chart does the same in _image.tpl.
+// These functions must agree with the chart's _image.tpl.
 
 /** The name under which the nodes pull an image. */
 export function mirroredImage(image: string, { global }: Pick<Values, 'global'>): string {
   const given = typeof global.imageRegistry === 'string' ? global.imageRegistry : '';
   const mirror = given.replace(/^https?:\/\/|\/+$/g, '');
   if (mirror === '' || image.startsWith(`${mirror}/`)) return image;
-  const own = registryOf(image);
-  return `${mirror}/${own ? image.slice(own.length + 1) : image}`;
+  const registry = registryOf(image);
+  return `${mirror}/${registry ? image.slice(registry.length + 1) : image}`;
 }
 
 /** Other charts accept both `NAME` and `name: NAME`. */

@@ -1,13 +1,13 @@
 /**
  * Image names that the kubelet accepts. The API server accepts any text, but the pod is then stuck
- * with InvalidImageName. No look-around: helm checks these patterns too, with Go's RE2.
+ * with InvalidImageName. The patterns avoid look-around, because helm checks them with Go's RE2.
  * Source: https://pkg.go.dev/github.com/distribution/reference
  */
 const word = '[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*';
 const label = '[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?';
 const registry = `(${label}(\\.${label})*|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?`;
 
-/** Without tag and digest. */
+/** A repository with its registry, without tag and digest. */
 export const repositoryPattern = `(${registry}/)?${word}(/${word})*`;
 export const tagPattern = '[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}';
 export const digestPattern = '(sha256:[a-f0-9]{64}|sha512:[a-f0-9]{128})';
@@ -16,12 +16,12 @@ export const imagePattern = `${repositoryPattern}(:${tagPattern})?(@${digestPatt
 /** Maximum length of a repository name, including the registry. */
 export const maxRepositoryLength = 255;
 
-const whole = new RegExp(`^${imagePattern}$`);
+const imageName = new RegExp(`^${imagePattern}$`);
 
 /** Whether the text is a valid image name, such as `ghcr.io/ml-rust/xerv:0.1.0`. */
 export function isImageName(text: string): boolean {
   const repository = text.replace(/@.*$/s, '').replace(/:[^/]*$/, '');
-  return repository.length <= maxRepositoryLength && whole.test(text);
+  return repository.length <= maxRepositoryLength && imageName.test(text);
 }
 
 /** XERV's own chart names this image. Nothing shows that it was ever published. */
@@ -34,7 +34,7 @@ export function registryOf(image: string): string | undefined {
 
 export interface ImageParts {
   readonly repository: string;
-  /** Empty if there is none; so is the digest. */
+  /** The tag and the digest are empty if the name has none. */
   readonly tag: string;
   readonly digest: string;
 }
@@ -56,9 +56,9 @@ export function joinImage({
 }: Omit<ImageParts, 'tag'> & { readonly tag: string | number }): string {
   // The chart also takes a digest in place of the tag.
   if (/^sha(?:256|512):/.test(String(tag))) return `${repository}@${tag}`;
-  const own = splitTag(tag);
-  const tagged = own.tag === '' ? repository : `${repository}:${own.tag}`;
-  const pinned = digest || own.digest;
+  const fromTag = splitTag(tag);
+  const tagged = fromTag.tag === '' ? repository : `${repository}:${fromTag.tag}`;
+  const pinned = digest || fromTag.digest;
   return pinned ? `${tagged}@${pinned}` : tagged;
 }
 
@@ -68,7 +68,7 @@ export function splitTag(value: string | number): Omit<ImageParts, 'repository'>
   return { tag, digest };
 }
 
-/** What to call the version in an image: its tag, or else the beginning of its digest. */
+/** Returns the version to show for an image: its tag, or else the beginning of its digest. */
 export function imageVersion(image: string): string {
   const { tag, digest } = splitImage(image);
   return tag || digest.slice(0, 'sha256:'.length + 12) || 'latest';
@@ -76,6 +76,9 @@ export function imageVersion(image: string): string {
 
 export const isTag = (text: string): boolean => new RegExp(`^${tagPattern}$`).test(text);
 
-/** `0.1.2`, `v0.2` or `1.0-rc1`: also a valid repository, but nobody means that. */
+/**
+ * Whether the text is only a version, such as `0.1.2`, `v0.2` or `1.0-rc1`. Such a text is also a
+ * valid repository, but users mean a tag.
+ */
 export const isBareVersion = (text: string): boolean =>
   isTag(text) && /^v?\d+(?:$|\.\d)/.test(text);

@@ -17,8 +17,8 @@ export function kedaParameters(
   const [user] = findUserInfo(url);
   const [scheme = ''] = url.trim().split('://');
   const from = user ? user.end + 1 : url.indexOf('://') + 3;
-  const [place = ''] = url.slice(from).split(/[,/?#\s]/);
-  const [, name = '', port] = /^(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(place) ?? [];
+  const [hostAndPort = ''] = url.slice(from).split(/[,/?#\s]/);
+  const [, name = '', port] = /^(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(hostAndPort) ?? [];
   const host = /^[^.[]+$/.test(name) ? `${name}.${namespace}.svc` : name;
   if (server === 'nats') return { natsServerMonitoringEndpoint: `${host}:${natsMonitoringPort}` };
   const userInfo = user ? url.slice(user.start, user.end) : '';
@@ -35,6 +35,6 @@ export function kedaParameters(
 /** The number of the Redis database in a URL. KEDA reads it only from the trigger, not from a Secret. */
 export function databaseOf(url: string): string {
   const [user] = findUserInfo(url);
-  const place = user ? url.slice(user.end + 1) : url.replace(/^[^:]*:\/\//, '');
-  return /^[^,/?#\s]*\/(\d+)(?=[,/?#\s]|$)/.exec(place)?.[1] ?? '0';
+  const afterUserInfo = user ? url.slice(user.end + 1) : url.replace(/^[^:]*:\/\//, '');
+  return /^[^,/?#\s]*\/(\d+)(?=[,/?#\s]|$)/.exec(afterUserInfo)?.[1] ?? '0';
 }

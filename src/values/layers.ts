@@ -19,7 +19,7 @@ export interface Layer {
   readonly values: Tree;
   /** Maps that this layer replaces instead of merging into them, as `--set-json 'a={…}'` does. */
   readonly replaces?: readonly Path[];
-  /** Never among the values: `extractSecrets` turns it into a Secret and a reference. */
+  /** The pipeline stays out of the values: `extractSecrets` turns it into a Secret. */
   readonly pipeline?: Pipeline;
 }
 
@@ -36,7 +36,7 @@ export function pipelineLayer(pipeline?: Pipeline): Layer {
   };
 }
 
-/** All layers merged: exactly what helm gets, which adds the chart's defaults itself. */
+/** Merges all layers into the values that helm gets. helm adds the chart's defaults itself. */
 export function userValues(layers: Layers): Tree {
   return layers.reduce<Tree>((below, { values, replaces = [] }) => {
     const cleared = replaces.reduce<Tree>(deleteNode, below);
@@ -49,16 +49,16 @@ export function userValues(layers: Layers): Tree {
  * a list or null. Undefined if no layer does.
  */
 export function originOf(layers: Layers, path: Path): Origin | undefined {
-  return layers.findLast((layer) => sets(layer, path))?.origin;
+  return layers.findLast((layer) => setsPath(layer, path))?.origin;
 }
 
-function sets(layer: Layer, path: Path): boolean {
+function setsPath(layer: Layer, path: Path): boolean {
   if (getNode(layer.values, path) !== undefined) return true;
   return path.some((_, length) => {
-    const above = path.slice(0, length);
-    const node = getNode(layer.values, above);
+    const parent = path.slice(0, length);
+    const node = getNode(layer.values, parent);
     const replaced = layer.replaces?.some(
-      (replacedPath) => JSON.stringify(replacedPath) === JSON.stringify(above),
+      (replacedPath) => JSON.stringify(replacedPath) === JSON.stringify(parent),
     );
     return (node !== undefined && !isTree(node)) || replaced === true;
   });

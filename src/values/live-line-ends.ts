@@ -7,15 +7,15 @@ import { getNode, isList, isTree, type Path, type Tree, type TreeNode } from './
  * @param files the contents that `--set-file` has put into the values
  */
 export function withLiveLineEnds(values: Tree, live: Tree, files: readonly string[]): Tree {
-  const keep = (node: TreeNode, path: Path): TreeNode => {
-    if (isList(node)) return node.map((item, index) => keep(item, [...path, index]));
+  const keepLive = (node: TreeNode, path: Path): TreeNode => {
+    if (isList(node)) return node.map((item, index) => keepLive(item, [...path, index]));
     if (isTree(node))
       return Object.fromEntries(
-        Object.entries(node).map(([key, child]) => [key, keep(child, [...path, key])]),
+        Object.entries(node).map(([key, child]) => [key, keepLive(child, [...path, key])]),
       );
     if (typeof node !== 'string' || !files.includes(node)) return node;
     const current = getNode(live, path);
     return typeof current === 'string' && isSameText(current, node) ? current : node;
   };
-  return keep(values, []) as Tree;
+  return keepLive(values, []) as Tree;
 }

@@ -12,7 +12,9 @@ import { isList, isTree, type TreeNode } from './tree.ts';
 export function redact(text: string, secrets: readonly (string | SecretMaterial)[]): string {
   const forms = new Set(secrets.flatMap((secret) => formsOf(toText(secret))));
   const longestFirst = [...forms].sort((a, b) => b.length - a.length);
-  return maskUrl(longestFirst.reduce((rest, form) => rest.replaceAll(form, secretMask), text));
+  return maskUrl(
+    longestFirst.reduce((redacted, form) => redacted.replaceAll(form, secretMask), text),
+  );
 }
 
 function toText(secret: string | SecretMaterial): string {
@@ -56,13 +58,16 @@ export function definesSecretVariable(text: string): boolean {
 /**
  * A `--set` expression with its secrets masked: passwords in URLs, values of keys such as
  * `password`, the values of secret environment variables, and the data of Secrets.
- * @param all the expressions of the whole command, which may name a variable or an object's kind
+ * @param allExpressions the expressions of the whole command, which may name a variable or an object's kind
  */
-export function maskExpression(expression: string, all: readonly string[] = [expression]): string {
+export function maskExpression(
+  expression: string,
+  allExpressions: readonly string[] = [expression],
+): string {
   const isSecret = secretKeysOf(expression);
   const isSecretPath = (path: string) =>
-    isSecret(/[^.\]]*$/.exec(path)?.[0] ?? '') || leadsToSecret(path, all);
-  return maskUrl(maskObjects(expression, all))
+    isSecret(/[^.\]]*$/.exec(path)?.[0] ?? '') || leadsToSecret(path, allExpressions);
+  return maskUrl(maskObjects(expression, allExpressions))
     .replace(/([^=,]*)=((?:\\[\s\S]|[^,\\])*)/g, (whole, path: string, value: string) =>
       value !== '' && isSecretPath(path) ? `${path}=${secretMask}` : whole,
     )
@@ -72,11 +77,11 @@ export function maskExpression(expression: string, all: readonly string[] = [exp
 }
 
 /** Whether an assignment to this path sets a secret variable, or the data of what may be a Secret. */
-function leadsToSecret(path: string, all: readonly string[]): boolean {
+function leadsToSecret(path: string, allExpressions: readonly string[]): boolean {
   const assigned = (to: string) =>
-    all
+    allExpressions
       .flatMap((expression) => expression.split(','))
-      .findLast((one) => one.startsWith(`${to}=`))
+      .findLast((assignment) => assignment.startsWith(`${to}=`))
       ?.slice(to.length + 1)
       .replaceAll('"', '');
   const [, object] = dataAssignment.exec(`${path}=`) ?? [];
@@ -85,22 +90,22 @@ function leadsToSecret(path: string, all: readonly string[]): boolean {
 }
 
 /** Masks JSON or a template with a Secret up to the expression's end, because it may hold commas. */
-function maskObjects(expression: string, all: readonly string[]): string {
+function maskObjects(expression: string, allExpressions: readonly string[]): string {
   for (const { 0: start, index } of expression.matchAll(/\bextraObjects[^=:,]*[=:]/g)) {
     const end = index + start.length;
-    const rest = expression.slice(end);
-    const isData = /^\s*[{["]/.test(rest) && leadsToSecret(start.slice(0, -1), all);
-    if (isData || definesSecretData(rest) || definesSecretVariable(rest))
+    const value = expression.slice(end);
+    const isData = /^\s*[{["]/.test(value) && leadsToSecret(start.slice(0, -1), allExpressions);
+    if (isData || definesSecretData(value) || definesSecretVariable(value))
       return expression.slice(0, end) + secretMask;
   }
   return expression;
 }
 
-/** Tells the keys of an expression whose values are secret. */
+/** Returns a test of whether a key in this expression has a secret value. */
 function secretKeysOf(expression: string): (key: string) => boolean {
   const names = [...expression.matchAll(/\bname"?\s*[=:]\s*"?([\w-]+)/g)];
-  const secretVariable = names.some(([, name = '']) => isSecretName(name));
-  return (key) => isSecretName(key) || (secretVariable && key === 'value');
+  const isSecretVariable = names.some(([, name = '']) => isSecretName(name));
+  return (key) => isSecretName(key) || (isSecretVariable && key === 'value');
 }
 
 const serverScheme = new RegExp(
@@ -108,12 +113,15 @@ const serverScheme = new RegExp(
     .flatMap(({ schemes }) => Object.keys(schemes))
     .join('|')})://`,
 );
-/** A web address in which no password has begun, unless it has a whole one. */
+/**
+ * Matches a web address that cannot end in a half-typed password. `hasPassword` finds complete
+ * passwords.
+ */
 const webAddress = /^https?:\/\/[\w.-]*(?::\d{0,5})?(?:[/?#][^:]*)?$/;
 
 /**
- * A text that is still being typed, as dots from where a password may begin: where it ends, nobody knows
- * yet.
+ * Masks a text that the user is still typing. Dots replace everything from where a password may
+ * begin, because the password's end is not known yet.
  * @param isSecret whether the whole text may be a password or the URL of a server
  */
 export function maskTyped(text: string, isSecret: boolean): string {
@@ -121,7 +129,7 @@ export function maskTyped(text: string, isSecret: boolean): string {
   return text.slice(0, length) + '•'.repeat(text.length - length);
 }
 
-/** How much of an expression comes before the first value that may be secret. */
+/** Counts the characters of an expression before the first value that may be secret. */
 function plainLength(expression: string): number {
   const isSecret = secretKeysOf(expression);
   const keys = [...expression.matchAll(/([\w-]+)"?\s*[=:]\s*/g)];
@@ -150,11 +158,11 @@ export function maskNode(node: TreeNode, key?: string): TreeNode {
   if (isList(node)) return node.map((item) => maskNode(item));
   if (!isTree(node)) return node;
   const variable = node.name;
-  const secretVariable = typeof variable === 'string' && isSecretName(variable);
+  const isSecretVariable = typeof variable === 'string' && isSecretName(variable);
   return Object.fromEntries(
     Object.entries(node).map(([name, value]) => [
       name,
-      secretVariable && name === 'value' && value !== '' ? secretMask : maskNode(value, name),
+      isSecretVariable && name === 'value' && value !== '' ? secretMask : maskNode(value, name),
     ]),
   );
 }

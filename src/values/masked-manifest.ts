@@ -5,15 +5,15 @@ import { maskNode } from './mask.ts';
 import { areEqual, isList, isTree, setNode, type Tree, type TreeNode } from './tree.ts';
 import { helmYaml } from './yaml.ts';
 
-/** A manifest as it may be shown: a document without anything secret stays as it was rendered. */
+/** Masks the secrets in a manifest. A document without secrets stays as helm rendered it. */
 export function maskManifest(manifest: string): string {
   return manifest
     .split(/^---\n/m)
-    .map(maskText)
+    .map(maskDocument)
     .join('---\n');
 }
 
-function maskText(text: string): string {
+function maskDocument(text: string): string {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
   const object = (Array.isArray(documents) ? documents[0]?.toJS() : undefined) as
     | TreeNode
@@ -24,26 +24,29 @@ function maskText(text: string): string {
   return [...comments.map(maskUrl), stringify(masked, helmYaml)].join('\n');
 }
 
-/** Whether an object in a text, which is a template, may hold a secret. Nobody knows where that ends. */
+/**
+ * Whether an entry of `extraObjects` is a template that may hold a secret. The whole entry is then
+ * masked, because a template does not show where the secret ends.
+ */
 function holdsSecret(object: TreeNode): boolean {
   if (typeof object !== 'string') return false;
   try {
     return /\bkind"?: *["']?Secret\b/.test(object) || maskManifest(object) !== object;
   } catch {
-    // It is YAML only once helm has filled it in.
+    // A template may be valid YAML only after helm has filled it in.
     return false;
   }
 }
 
-/** Values as they may be shown, with the Secrets among their own objects. */
+/** Masks the secrets in values, including the data of Secrets in `extraObjects`. */
 export function maskValues(given: Tree): Tree {
   // `maskNode` masks a URL, and keeps its address readable.
   const values = findCredentials(given)
     .filter(({ path, kind }) => kind !== 'url' || path[0] === 'extraObjects')
-    .reduce((all, { path }) => setNode(all, path, secretMask), given);
+    .reduce((masked, { path }) => setNode(masked, path, secretMask), given);
   const { extraObjects } = values;
   const objects = isList(extraObjects) && {
-    extraObjects: extraObjects.map((one) => (holdsSecret(one) ? secretMask : one)),
+    extraObjects: extraObjects.map((object) => (holdsSecret(object) ? secretMask : object)),
   };
   return maskSecrets(maskNode({ ...values, ...objects })) as Tree;
 }
@@ -53,11 +56,11 @@ function maskSecrets(node: TreeNode): TreeNode {
   if (isList(node)) return node.map(maskSecrets);
   if (!isTree(node)) return node;
   return Object.fromEntries(
-    Object.entries(node).map(([field, held]) => [
+    Object.entries(node).map(([field, child]) => [
       field,
-      node.kind === 'Secret' && ['data', 'stringData'].includes(field) && isTree(held)
-        ? Object.fromEntries(Object.keys(held).map((key) => [key, secretMask]))
-        : maskSecrets(held),
+      node.kind === 'Secret' && ['data', 'stringData'].includes(field) && isTree(child)
+        ? Object.fromEntries(Object.keys(child).map((key) => [key, secretMask]))
+        : maskSecrets(child),
     ]),
   );
 }

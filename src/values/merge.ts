@@ -15,8 +15,8 @@ export function mergeTrees(weaker: Tree, stronger: Tree): Tree {
 
 /**
  * Merges values into the chart's defaults as helm does before it renders. `null` removes a default;
- * without a default it stays null. Releases of helm differ for a default that is null itself, which
- * our chart does not have.
+ * without a default it stays null. Versions of helm disagree about a default that is itself
+ * null, but our chart has no such default.
  */
 export function coalesce(defaults: Tree, values: Tree): Tree {
   const given = Object.entries(values);

@@ -6,9 +6,9 @@ import { printPath } from './path.ts';
 import { getNode, type Path } from './tree.ts';
 import { readYaml } from './yaml.ts';
 
-/** A file that is no values file, or not yet. */
+/** A file that is not a values file, or that another tool must process first. */
 export interface OtherFile {
-  /** What it is; follows the file's name. */
+  /** The end of a sentence that begins with the file's name and says what the file is. */
   readonly what: string;
   /** A command that prints the values. */
   readonly print?: Command;
@@ -27,9 +27,9 @@ const manifestObject = z.looseObject({
 
 /** An object that holds values for a chart. */
 interface ValuesSource {
-  /** Where the values may be, the strongest place first. */
+  /** The paths at which the object may hold values, the strongest first. */
   readonly inline: readonly Path[];
-  /** Where it names further values. */
+  /** The paths at which the object refers to further values. */
   readonly further?: readonly Path[];
 }
 
@@ -98,7 +98,10 @@ export function recognizeAddress(path: string): OtherFile | undefined {
     : { what, next: 'Download it, and name the file.' };
 }
 
-/** @param through makes the line of this program that reads what another line prints */
+/**
+ * Describes a file that holds no usable values, and how to get them.
+ * @param through builds the command that passes another command's output to this program
+ */
 export function describeOtherFile(
   name: string,
   { what, print, next }: OtherFile,
@@ -123,10 +126,12 @@ function recognizeManifest(documents: readonly unknown[], file: string): OtherFi
   }
   const shown = `${kinds.slice(0, 3).join(', ')}${kinds.length > 3 ? ', …' : ''}`;
   const what = `holds Kubernetes objects (${shown}), not values.`;
-  const [held, ...more] = objects.flatMap((object) => describeHolder(object, what, file) ?? []);
-  if (held)
-    return more.length === 0
-      ? held
+  const [holder, ...moreHolders] = objects.flatMap(
+    (object) => describeHolder(object, what, file) ?? [],
+  );
+  if (holder)
+    return moreHolders.length === 0
+      ? holder
       : { what, next: "Copy XERV's values into a file of their own." };
   for (const { metadata } of objects) {
     const release = metadata?.annotations?.['meta.helm.sh/release-name'];

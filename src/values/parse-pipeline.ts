@@ -12,7 +12,7 @@ export const pipelineLimit = {
 } as const;
 
 /**
- * Makes sure that a text is one YAML document with a name. XERV judges the rest.
+ * Makes sure that a text is one YAML document with a name. XERV validates the content.
  * @throws DeployError (2), which never quotes the text
  */
 export function parsePipeline(text: string, file: string): Pipeline {

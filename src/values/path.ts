@@ -30,8 +30,8 @@ export function parsePath(text: string): Path | undefined {
   return path.length === 0 || typeof path[0] === 'number' ? undefined : path;
 }
 
-/** Whether one path is the other, or leads to it. */
-export function overlap(one: Path, other: Path): boolean {
-  const length = Math.min(one.length, other.length);
-  return one.slice(0, length).every((part, index) => part === other[index]);
+/** Whether two paths are equal, or one is the beginning of the other. */
+export function overlap(a: Path, b: Path): boolean {
+  const length = Math.min(a.length, b.length);
+  return a.slice(0, length).every((part, index) => part === b[index]);
 }

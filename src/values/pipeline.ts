@@ -4,7 +4,7 @@ import type { Path } from './tree.ts';
 /** A pipeline that becomes part of the release. Its definition may hold passwords. */
 export interface Pipeline {
   readonly name: string;
-  /** As the user typed it; `-` is standard input. */
+  /** The path as the user typed it. `-` is standard input. */
   readonly file: string;
   readonly definition: SecretMaterial;
 }
@@ -12,15 +12,18 @@ export interface Pipeline {
 export const pipelineKey = 'pipeline.yaml';
 export const pipelineSecretPath: Path = ['pipeline', 'existingSecret'];
 
-/** Whether a name of `newSecretName` is that of a pipeline's Secret. */
+/** Whether a name that `newSecretName` made belongs to a pipeline's Secret. */
 export const isPipelineSecret = (name: string): boolean => /-pipeline-[0-9a-f]{8}$/.test(name);
 
-/** Whether the release's Secret is named after a pipeline with this one's name. */
+/** Whether a Secret of the release is named after this pipeline. */
 export function isSecretFor(secret: string, release: string, pipeline: Pipeline): boolean {
   return secret.replace(/-[0-9a-f]{8}$/, '') === `${release}-${pipelineSecretStem(pipeline)}`;
 }
 
-/** The middle of its Secret's name, so that reviews and kubectl show which pipeline it holds. */
+/**
+ * Returns the middle of the name of a pipeline's Secret, so that reviews and kubectl show which
+ * pipeline the Secret holds.
+ */
 export function pipelineSecretStem({ name }: Pipeline): string {
   const words =
     name

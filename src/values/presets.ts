@@ -19,20 +19,20 @@ export interface Preset {
 export type PresetFile = Preset & { readonly text: string };
 
 /** Presets for a whole deployment, the most common first. */
-const bases: readonly string[] = ['production-raft', 'redis', 'nats', 'evaluation'];
+const basePresets: readonly string[] = ['production-raft', 'redis', 'nats', 'evaluation'];
 
 /**
  * Order for lists: whole deployments first, then additions. Presets that this version of XERV
  * supports fully come before the others.
  */
-export function comparePresets(one: Preset, other: Preset): number {
+export function comparePresets(a: Preset, b: Preset): number {
   const rank = ({ name, values, isAddition }: Preset) => {
-    if (isAddition) return 2 * bases.length;
+    if (isAddition) return 2 * basePresets.length;
     const backend = getNode(values, ['dispatch', 'backend']) ?? 'memory';
     const isSupported = backend === 'memory' || hasFeature('sharedQueue');
-    return bases.indexOf(name) + (isSupported ? 0 : bases.length);
+    return basePresets.indexOf(name) + (isSupported ? 0 : basePresets.length);
   };
-  return rank(one) - rank(other) || one.name.localeCompare(other.name, 'en');
+  return rank(a) - rank(b) || a.name.localeCompare(b.name, 'en');
 }
 
 /**
@@ -56,12 +56,12 @@ export function parsePreset(name: string, text: string): Preset {
   const comment = leadingComment(text);
   return {
     name,
-    title: field(comment, 'title', name),
-    summary: field(comment, 'summary', name),
-    needs: list(comment, 'needs'),
-    warnings: list(comment, 'warnings'),
+    title: readField(comment, 'title', name),
+    summary: readField(comment, 'summary', name),
+    needs: readList(comment, 'needs'),
+    warnings: readList(comment, 'warnings'),
     values,
-    isAddition: !bases.includes(name),
+    isAddition: !basePresets.includes(name),
   };
 }
 
@@ -71,16 +71,16 @@ function leadingComment(text: string): readonly string[] {
   return lines.slice(0, end === -1 ? lines.length : end).map((line) => line.slice(2));
 }
 
-function field(comment: readonly string[], key: string, name: string): string {
+function readField(comment: readonly string[], key: string, name: string): string {
   const line = comment.find((candidate) => candidate.startsWith(`${key}: `));
   if (!line) throw new Error(`preset ${name} has no "# ${key}:" in its leading comment`);
   return line.slice(key.length + 2);
 }
 
-function list(comment: readonly string[], key: string): string[] {
+function readList(comment: readonly string[], key: string): string[] {
   const start = comment.indexOf(`${key}:`);
   if (start === -1) return [];
-  const rest = comment.slice(start + 1);
-  const end = rest.findIndex((line) => !line.startsWith('  - '));
-  return rest.slice(0, end === -1 ? rest.length : end).map((line) => line.slice(4));
+  const following = comment.slice(start + 1);
+  const end = following.findIndex((line) => !line.startsWith('  - '));
+  return following.slice(0, end === -1 ? following.length : end).map((line) => line.slice(4));
 }

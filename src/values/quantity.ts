@@ -27,20 +27,20 @@ export function parseQuantity(quantity: string | number): number {
   return match?.[1] && factor !== undefined ? Number(match[1]) * factor : Number.NaN;
 }
 
-/** A quantity as the API server stores it, for the most common other form: `2000m` is `2`. */
+/** Writes whole thousands of `m` as the API server stores them: `2000m` becomes `2`. */
 export function plainQuantity(quantity: string | number): string {
   return String(quantity).replace(/^(\d+)000m$/, '$1');
 }
 
-/** What an amount without its unit says, and what was probably meant. */
+/** How Kubernetes reads an amount that lacks its unit, and what the user probably meant. */
 export interface MissingUnit {
   readonly says: string;
   readonly meant: string;
 }
 
 /**
- * Finds an amount that nobody can mean, because its unit is missing or wrong: `100` or `512m` of memory,
- * 500 CPUs. An amount in thousandths of a CPU is always meant.
+ * Finds an implausible amount whose unit is missing or wrong, such as `100` or `512m` of memory, or
+ * 500 CPUs. Any amount in thousandths of a CPU counts as intended.
  */
 export function findMissingUnit(
   resource: 'cpu' | 'memory' | 'storage',
@@ -58,7 +58,7 @@ export function findMissingUnit(
   return { says: `${amount} bytes`, meant: `${number}${unit}` };
 }
 
-/** Whether a size is smaller than the wanted one; false if either cannot be parsed. */
-export function isSmaller(size: string, wanted: string): boolean {
-  return parseQuantity(size) < parseQuantity(wanted);
+/** Whether the first size is smaller than the second. False if either cannot be parsed. */
+export function isSmaller(a: string, b: string): boolean {
+  return parseQuantity(a) < parseQuantity(b);
 }

@@ -4,7 +4,7 @@ import { printPath } from './path.ts';
 import { isFreeText } from './template-file.ts';
 import { leaves, type Tree } from './tree.ts';
 
-/** What a tool replaces before helm gets the values. */
+/** A kind of reference that a tool replaces before helm gets the values. */
 interface Reference {
   readonly tool: string;
   readonly pattern: RegExp;
@@ -29,7 +29,7 @@ const references: readonly Reference[] = [
   },
   {
     tool: 'Flux',
-    // Only as a whole value: a script may have the same.
+    // The pattern matches only a whole value, because shell scripts use the same syntax.
     pattern: /^\$\{\w+:?[=-][^}]*\}$/,
     use: (file) => ({ print: pack([{ program: 'flux', args: ['envsubst'], input: file }]) }),
   },
@@ -37,7 +37,7 @@ const references: readonly Reference[] = [
 
 /**
  * Describes the references that no tool has resolved.
- * @returns also whether all are in free text, where a program in the pod may resolve them
+ * `isFreeText` is true if all of them are in free text, where a program in the pod may resolve them.
  */
 export function findReferences(
   values: Tree,
@@ -48,12 +48,12 @@ export function findReferences(
       typeof node === 'string' && references.find(({ pattern }) => pattern.test(node));
     return reference ? { ...reference, path, isFreeText: isFreeText(path) } : [];
   });
-  const first = found.find((one) => !one.isFreeText) ?? found[0];
+  const reported = found.find((reference) => !reference.isFreeText) ?? found[0];
   return (
-    first && {
-      what: `has a reference for ${first.tool} at ${printPath(first.path)}.`,
-      ...first.use(file),
-      isFreeText: first.isFreeText,
+    reported && {
+      what: `has a reference for ${reported.tool} at ${printPath(reported.path)}.`,
+      ...reported.use(file),
+      isFreeText: reported.isFreeText,
     }
   );
 }

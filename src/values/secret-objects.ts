@@ -14,7 +14,7 @@ export function isSecretData(values: Tree, path: Path): boolean {
 function mayBeSecret(values: Tree, object: Path): boolean {
   const kind = getNode(values, [...object, 'kind']);
   if (typeof kind === 'string') return kind === 'Secret' || kind.includes('{{');
-  // A single edit and an item of a SecretList leave out the kind.
+  // The kind is missing when only one field is set, and in the items of a SecretList.
   return object.at(-2) === 'extraObjects' || object.at(-2) === 'items';
 }
 
@@ -26,7 +26,9 @@ const filledData = /(?:(?<!meta)data|stringData)[\\"']*\s*:(?!\s*(?:\{\s*\}|$))/
  * filled it in, so this function searches the text instead of parsing it.
  */
 export function definesSecretData(text: string): boolean {
-  return text.split(/^---/m).some((one) => secretKind.test(one) && filledData.test(one));
+  return text
+    .split(/^---/m)
+    .some((document) => secretKind.test(document) && filledData.test(document));
 }
 
 /** An assignment of `--set` or its variants to the data of an object, up to its `=`. */

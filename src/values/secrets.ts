@@ -23,7 +23,7 @@ interface SecretContent {
   readonly name: string;
   readonly key: string;
   readonly material: SecretMaterial;
-  /** Set for the password of a bundled server and for the API key. Otherwise the user gave the material. */
+  /** Set if this program generated the material: a bundled server's password or the API key. */
   readonly isGenerated?: true;
 }
 
@@ -45,17 +45,22 @@ export function generatedSecrets(values: Tree, release: string): GeneratedSecret
   ];
 }
 
-/** A password that left the values, and that the user should know about. */
+/** A password that was moved out of the values, and that the user should know about. */
 interface TakenPassword {
   readonly backend: ServerName;
-  /** Its source. If that is the live release, helm's older revisions still contain it. */
+  /**
+   * The password's source. If that is the live release, helm's older revisions still contain it.
+   */
   readonly origin: Origin;
 }
 
 export interface ExtractedSecrets {
   readonly layers: Layers;
   readonly pending: readonly GivenSecret[];
-  /** Without those of other layers that a stronger one overrides: they are dropped. */
+  /**
+   * The passwords to report: the effective ones and those of the live release. Overridden passwords
+   * of other layers are dropped silently.
+   */
   readonly taken: readonly TakenPassword[];
 }
 
@@ -80,7 +85,7 @@ export function extractSecrets(
   secretName: (backend: GivenSecret['backend']) => string,
 ): ExtractedSecrets {
   const urls = serverNames.reduce<ExtractedSecrets>(
-    (before, backend) => extractFrom(before, backend, secretName(backend)),
+    (before, backend) => extractUrl(before, backend, secretName(backend)),
     { layers, pending: [], taken: [] },
   );
   return extractPipeline(urls, secretName('pipeline'));
@@ -105,34 +110,36 @@ export function pendingPipeline(pipeline: Pipeline, name: string): GivenSecret {
   return { backend: 'pipeline', pipeline, name, key: pipelineKey, material: pipeline.definition };
 }
 
-function extractFrom(
-  before: ExtractedSecrets,
-  backend: ServerName,
-  name: string,
-): ExtractedSecrets {
+function extractUrl(before: ExtractedSecrets, backend: ServerName, name: string): ExtractedSecrets {
   const paths = connectionPaths(backend);
   const effective = findEffectiveUrl(before.layers, paths);
-  const holders = before.layers.filter(({ values }) => {
+  const layersWithPassword = before.layers.filter(({ values }) => {
     const url = getNode(values, paths.url);
     return typeof url === 'string' && hasPassword(url);
   });
-  if (holders.length === 0) return before;
+  if (layersWithPassword.length === 0) return before;
   const cleaned = before.layers.map(
     (layer): Layer =>
-      holders.includes(layer) ? { ...layer, values: deleteNode(layer.values, paths.url) } : layer,
+      layersWithPassword.includes(layer)
+        ? { ...layer, values: deleteNode(layer.values, paths.url) }
+        : layer,
   );
-  const toReport = holders.filter(
+  const toReport = layersWithPassword.filter(
     (layer) => layer === effective?.layer || layer.origin.kind === 'live',
   );
   const taken = [...before.taken, ...toReport.map(({ origin }) => ({ backend, origin }))];
   if (effective === undefined) return { ...before, layers: cleaned, taken };
   const key = urlKey;
-  // Moving a URL does not make it a later choice than the bundled server.
-  const kept = isBundled(userValues(before.layers), backend) && { bundled: { enabled: true } };
+  // A later address turns the bundled server off, so the added layer must turn it on again.
+  const keepBundled = isBundled(userValues(before.layers), backend) && {
+    bundled: { enabled: true },
+  };
   const reference: Layer = {
     origin: { kind: 'secret', secret: name },
     values: {
-      dispatch: { [backend]: { url: '', existingSecret: name, existingSecretKey: key, ...kept } },
+      dispatch: {
+        [backend]: { url: '', existingSecret: name, existingSecretKey: key, ...keepBundled },
+      },
     },
   };
   const material = new SecretMaterial(encodeCredentials(effective.url));
@@ -158,12 +165,12 @@ function findEffectiveUrl(
   return layer === undefined || isOverridden ? undefined : { layer, url: url.trim() };
 }
 
-/** A new name, independent of the content. */
+/** Returns a random name, which reveals nothing about the Secret's content. */
 export function newSecretName(release: string, backend: string): string {
   return `${release}-${backend}-${randomBytes(4).toString('hex')}`;
 }
 
-/** The backend whose URL a Secret holds, if its name is one of `newSecretName`. */
+/** Returns the backend whose URL a Secret holds, if `newSecretName` made its name. */
 export function backendOfSecret(name: string): ServerName | undefined {
   return serverNames.find((backend) => new RegExp(`-${backend}-[0-9a-f]{8}$`).test(name));
 }
@@ -172,8 +179,8 @@ export function backendOfSecret(name: string): ServerName | undefined {
 export interface PlannedSecret {
   readonly name: string;
   readonly pending: PendingSecret;
-  /** Whether our Secret with the same content exists and is used again, or `isReplaced`. */
+  /** Whether our Secret already exists. It has the same content, unless `isReplaced` is set. */
   readonly exists: boolean;
-  /** Set if the existing Secret gets this content: `--new-api-key`. */
+  /** Set if `--new-api-key` replaces the content of the existing Secret. */
   readonly isReplaced?: true;
 }

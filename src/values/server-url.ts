@@ -3,7 +3,7 @@ import { findUserInfo } from '../base/url-credentials.ts';
 
 /**
  * Encodes the characters of user names and passwords at which clients stop reading, such as `/`, `#` and
- * `?`. What is encoded already stays as it is.
+ * `?`. Characters that are already encoded stay as they are.
  * @param text a URL, or a comma-separated list of them
  */
 export function encodeCredentials(text: string): string {
@@ -37,7 +37,8 @@ export function hasLogin(name: ServerName, text: string): boolean {
 }
 
 /**
- * The hosts of a server's URL, and the database of a Redis. Nothing else, so that it can be shown.
+ * Returns only the hosts of a server's URL and the database of a Redis, so the result is safe to
+ * show.
  * @returns undefined if the URL has a problem: its host could then be a part of the password
  */
 export function addressOf(name: ServerName, text: string): string | undefined {
@@ -52,12 +53,12 @@ export function addressOf(name: ServerName, text: string): string | undefined {
 }
 
 /**
- * Reads URLs as XERV's clients do: both sides follow the WHATWG standard.
- * @returns undefined for one that a client refuses
+ * Parses URLs by the WHATWG standard, as XERV's clients do.
+ * @returns undefined in place of each URL that a client refuses
  */
 function readUrls(name: ServerName, text: string): readonly (URL | undefined)[] {
   const scheme = new RegExp(`^(${Object.keys(servers[name].schemes).join('|')})://[^\\s/]+\\S*$`);
   return text
     .split(/\s*,\s*(?=\w+:\/\/)/)
-    .map((one) => (scheme.test(one) && URL.canParse(one) ? new URL(one) : undefined));
+    .map((url) => (scheme.test(url) && URL.canParse(url) ? new URL(url) : undefined));
 }

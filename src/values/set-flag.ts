@@ -1,6 +1,9 @@
 import type { setKinds } from './set.ts';
 
-/** Without what `--set` reads as syntax, and without the leading slash that Git Bash rewrites. */
+/**
+ * Whether a value is text without the syntax characters of `--set`, and without a leading slash,
+ * which Git Bash rewrites.
+ */
 const isSimple = (value: unknown): value is string =>
   typeof value === 'string' && /^(?!\/)[^\\,{}"\n]*$/.test(value);
 

@@ -9,11 +9,15 @@ export function literalAsString(expression: string): string {
 
 /**
  * Masks the secrets in the expression of a `--set` flag. A literal value does not end at a comma.
- * @param all see `maskExpression`
+ * @param allExpressions see `maskExpression`
  */
-export function maskSet(flag: string, expression: string, all?: readonly string[]): string {
-  if (flag !== '--set-literal') return maskExpression(expression, all);
+export function maskSet(
+  flag: string,
+  expression: string,
+  allExpressions?: readonly string[],
+): string {
+  if (flag !== '--set-literal') return maskExpression(expression, allExpressions);
   const escaped = literalAsString(expression);
-  const masked = maskExpression(escaped, all);
+  const masked = maskExpression(escaped, allExpressions);
   return masked === escaped ? expression : masked.replace(/\\([\\,{])/g, '$1');
 }

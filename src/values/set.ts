@@ -43,7 +43,7 @@ export function applySets(
   const layers: Layer[] = [];
   const problems: Problem[] = [];
   let values = base;
-  for (const set of setKinds.flatMap((kind) => sets.filter((other) => other.kind === kind))) {
+  for (const set of setKinds.flatMap((kind) => sets.filter((given) => given.kind === kind))) {
     try {
       const applied = applySet(set, values, readFile);
       values = applied.values;
@@ -96,19 +96,22 @@ function applySet(
     checkPath(tree, path);
     return setNode(tree, path, value);
   }, base);
-  // Layers replace lists as a whole, so this one needs the complete list.
-  const parts = assignments.map(({ path }) => {
+  // A layer replaces a list as a whole, so the new layer needs the complete list.
+  const layerPaths = assignments.map(({ path }) => {
     const list = path.findIndex((step) => typeof step === 'number');
     return list === -1 ? path : path.slice(0, list);
   });
-  const own = parts.reduce<Tree>(
+  const layerValues = layerPaths.reduce<Tree>(
     (tree, path) => setNode(tree, path, getNode(values, path) ?? null),
     {},
   );
   const replaces = assignments.flatMap(({ path, value }, index) =>
-    isTree(value) && parts[index] === path ? [path] : [],
+    isTree(value) && layerPaths[index] === path ? [path] : [],
   );
-  return { values, layer: { origin, values: own, ...(replaces.length > 0 && { replaces }) } };
+  return {
+    values,
+    layer: { origin, values: layerValues, ...(replaces.length > 0 && { replaces }) },
+  };
 }
 
 interface Assignment {
@@ -125,24 +128,24 @@ function parseAssignments(
   readText: ((text: string) => TreeNode) | undefined,
 ): readonly Assignment[] {
   const assignments: Assignment[] = [];
-  let rest = expression;
+  let remaining = expression;
   do {
-    const [start = '', key = ''] = /^\s*((?:\\[\s\S]|[^\\=,])*)=/.exec(rest) ?? [];
-    if (start === '') throw new SetProblem(`"${rest}" has no value.`, 'Write PATH=VALUE.');
+    const [start = '', key = ''] = /^\s*((?:\\[\s\S]|[^\\=,])*)=/.exec(remaining) ?? [];
+    if (start === '') throw new SetProblem(`"${remaining}" has no value.`, 'Write PATH=VALUE.');
     const path = parsePath(key);
     if (!path)
       throw new SetProblem(`"${key}" is not a valid path.`, 'Write it as in a.b[0].c=VALUE.');
-    rest = rest.slice(start.length);
-    const { length, value } = readText ? takeText(rest, readText) : takeJson(rest);
+    remaining = remaining.slice(start.length);
+    const { length, value } = readText ? takeText(remaining, readText) : takeJson(remaining);
     assignments.push({ path, value });
-    rest = rest.slice(length + 1);
-  } while (rest !== '');
+    remaining = remaining.slice(length + 1);
+  } while (remaining !== '');
   return assignments;
 }
 
-function takeText(rest: string, read: (text: string) => TreeNode) {
+function takeText(remaining: string, read: (text: string) => TreeNode) {
   const unescaped = (text: string) => read(text.replace(/\\([\s\S])/g, '$1'));
-  const [list, items] = /^\{((?:\\[\s\S]|[^\\}])*)\}(?=,|$)/.exec(rest) ?? [];
+  const [list, items] = /^\{((?:\\[\s\S]|[^\\}])*)\}(?=,|$)/.exec(remaining) ?? [];
   if (list !== undefined && items !== undefined)
     return {
       length: list.length,
@@ -150,15 +153,15 @@ function takeText(rest: string, read: (text: string) => TreeNode) {
         unescaped(item.slice(0, -1)),
       ),
     };
-  if (rest.startsWith('{')) throw new SetProblem('A list is not closed.', 'Write {a,b}.');
-  const [text = ''] = /^(?:\\[\s\S]|[^\\,])*/.exec(rest) ?? [];
+  if (remaining.startsWith('{')) throw new SetProblem('A list is not closed.', 'Write {a,b}.');
+  const [text = ''] = /^(?:\\[\s\S]|[^\\,])*/.exec(remaining) ?? [];
   return { length: text.length, value: unescaped(text) };
 }
 
 /** Finds the shortest valid JSON value that ends at a comma or at the end. */
-function takeJson(rest: string) {
-  for (const { index } of `${rest},`.matchAll(/,/g)) {
-    const value = parseJson(rest.slice(0, index));
+function takeJson(remaining: string) {
+  for (const { index } of `${remaining},`.matchAll(/,/g)) {
+    const value = parseJson(remaining.slice(0, index));
     if (value !== undefined) return { length: index, value };
   }
   throw new SetProblem('What follows "=" is not JSON.');
@@ -187,14 +190,14 @@ function readTyped(text: string): TreeNode {
 /** @throws SetProblem if the path uses a map as a list, or the other way round */
 function checkPath(values: Tree, path: Path): void {
   path.forEach((step, index) => {
-    const above = path.slice(0, index);
-    const node = getNode(values, above);
+    const parent = path.slice(0, index);
+    const node = getNode(values, parent);
     // Gaps in a list are filled. Null under a key removes a default, and helm refuses to set
     // anything below it.
-    if (node === undefined || (node === null && typeof above.at(-1) === 'number')) return;
-    const wanted = typeof step === 'number' ? 'list' : 'map';
-    if (!(wanted === 'list' ? isList(node) : isTree(node)))
-      throw new SetProblem(`${printPath(above)} is not a ${wanted}.`);
+    if (node === undefined || (node === null && typeof parent.at(-1) === 'number')) return;
+    const expected = typeof step === 'number' ? 'list' : 'map';
+    if (!(expected === 'list' ? isList(node) : isTree(node)))
+      throw new SetProblem(`${printPath(parent)} is not a ${expected}.`);
   });
 }
 

@@ -19,9 +19,9 @@ export function explainBadName(kind: NameKind, name: string): string | undefined
 /** The closest name that works on every cluster; empty if there is none. */
 export function correctName(kind: NameKind, name: string): string {
   const words = (name.toLowerCase().match(/[a-z0-9]+/g) ?? []).join('-');
-  const whole = kind === 'release' ? words.replace(/^\d/, 'xerv-$&') : words;
-  if (whole.length <= limits[kind]) return whole;
+  const corrected = kind === 'release' ? words.replace(/^\d/, 'xerv-$&') : words;
+  if (corrected.length <= limits[kind]) return corrected;
   // Two long names that differ only at the end must not become one release.
-  const end = `-${createHash('sha256').update(name).digest('hex').slice(0, 6)}`;
-  return whole.slice(0, limits[kind] - end.length).replace(/-$/, '') + end;
+  const suffix = `-${createHash('sha256').update(name).digest('hex').slice(0, 6)}`;
+  return corrected.slice(0, limits[kind] - suffix.length).replace(/-$/, '') + suffix;
 }

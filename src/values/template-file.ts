@@ -32,8 +32,8 @@ function placeholdersAt(path: Path, text: string): readonly string[] {
 }
 
 /**
- * Puts a word in place of each placeholder, for a file that is no YAML before it is filled in. Keeps
- * the length of the text.
+ * Replaces each placeholder with a word of the same length, so that a template can be parsed as
+ * YAML.
  */
 export function withoutPlaceholders(text: string): {
   readonly text: string;
@@ -41,7 +41,7 @@ export function withoutPlaceholders(text: string): {
 } {
   const found: string[] = [];
   const replaced = text
-    // A line of its own controls the template.
+    // A tag on a line of its own is a condition or a loop, so it becomes a comment.
     .replace(
       /^([ \t]*)(\{\{.*\}\}|\{%.*%\})(?=[ \t]*\r?$)/gm,
       (_, indent: string, line: string) => {
@@ -67,34 +67,39 @@ export function describeTemplate(
   const what = `is a template that nobody has filled in: it holds ${placeholders.slice(0, 3).join(', ')}${more}.`;
   // Windows has envsubst and sed only in Git Bash.
   const hasTools = process.platform !== 'win32' || detectShell(environment, 'win32') === 'posix';
-  const names = placeholders.map((one) => /^\$\{?(\w+)\}?$/.exec(one)?.[1]);
+  const names = placeholders.map((placeholder) => /^\$\{?(\w+)\}?$/.exec(placeholder)?.[1]);
   if (hasTools && hasEnvsubst && names.every((name) => name !== undefined)) {
     const missing = names.filter((name) => !environment[name]).map((name) => [name, 'VALUE']);
-    const only = names.map((name) => `\${${name}}`).join(' ');
+    const shellFormat = names.map((name) => `\${${name}}`).join(' ');
     return {
       what,
       print: pack([
-        { program: 'envsubst', args: [only], variables: Object.fromEntries(missing), input: file },
+        {
+          program: 'envsubst',
+          args: [shellFormat],
+          variables: Object.fromEntries(missing),
+          input: file,
+        },
       ]),
     };
   }
   if (file.endsWith('.gotmpl')) return { what, next: fromHelmfile };
   // A condition or loop needs the tool itself.
   if (
-    placeholders.some((one) =>
-      /^\{%|^\{\{-? *(?:if|else|end|range|with|define|include)\b/.test(one),
+    placeholders.some((placeholder) =>
+      /^\{%|^\{\{-? *(?:if|else|end|range|with|define|include)\b/.test(placeholder),
     )
   )
     return { what, next: 'Fill it in with the tool that it was written for, and use the result.' };
   if (!hasTools)
     return { what, next: 'Replace each placeholder with its value, and run this again.' };
-  // The longest goes first, because $TAG would also match the start of $TAG_2.
-  const sorted = placeholders.toSorted((one, other) => other.length - one.length);
+  // The longest placeholder goes first, because $TAG would also match the start of $TAG_2.
+  const sorted = placeholders.toSorted((a, b) => b.length - a.length);
   return { what, print: cmd`sed ${sorted.flatMap(replacement)} ${file}` };
 }
 
 function replacement(placeholder: string): string[] {
-  const delimiter = ['|', '#', '~'].find((one) => !placeholder.includes(one)) ?? ',';
+  const delimiter = ['|', '#', '~'].find((character) => !placeholder.includes(character)) ?? ',';
   const pattern = placeholder.replace(/[.*[\]^$\\]/g, '\\$&');
   return ['-e', ['s', pattern, 'VALUE', 'g'].join(delimiter)];
 }

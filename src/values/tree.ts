@@ -51,9 +51,9 @@ export function setNode(root: Tree, path: Path, value: TreeNode): Tree {
 }
 
 function setBelow(node: TreeNode | undefined, path: Path, value: TreeNode): TreeNode {
-  const [step, ...rest] = path;
+  const [step, ...pathBelow] = path;
   if (step === undefined) return value;
-  const child = setBelow(getChild(node, step), rest, value);
+  const child = setBelow(getChild(node, step), pathBelow, value);
   if (typeof step === 'number') {
     const list = node ?? [];
     if (!isList(list)) throw new Error(`index ${step} of something that is not a list`);
@@ -73,27 +73,27 @@ export function deleteNode(root: Tree, path: Path): Tree {
 }
 
 function deleteBelow(node: TreeNode, path: Path): TreeNode {
-  const [step, ...rest] = path;
+  const [step, ...pathBelow] = path;
   const child = step === undefined ? undefined : getChild(node, step);
   if (step === undefined || child === undefined) return node;
-  const kept = rest.length === 0 ? undefined : deleteBelow(child, rest);
+  const newChild = pathBelow.length === 0 ? undefined : deleteBelow(child, pathBelow);
   if (isList(node)) {
     return node.flatMap((item, index) => {
       if (index !== step) return [item];
-      return kept === undefined ? [] : kept;
+      return newChild === undefined ? [] : newChild;
     });
   }
   return Object.fromEntries(
     Object.entries(node as Tree).flatMap(([key, item]): [string, TreeNode][] => {
       if (key !== step) return [[key, item]];
-      return kept === undefined ? [] : [[key, kept]];
+      return newChild === undefined ? [] : [[key, newChild]];
     }),
   );
 }
 
 /** Whether two nodes are equal; the order of map keys does not matter. */
 export function areEqual(a: TreeNode | undefined, b: TreeNode | undefined): boolean {
-  // Nodes are immutable, so that compared trees usually share most of them.
+  // Nodes are immutable, so two versions of a tree usually share most of their nodes.
   if (a === b) return true;
   if (isList(a)) {
     return isList(b) && a.length === b.length && a.every((item, i) => areEqual(item, b[i]));

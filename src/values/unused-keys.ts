@@ -1,4 +1,4 @@
-// Keys in files for helm that say nothing to this chart.
+// Finds the keys in a values file that this chart does not use.
 import { isAlias, isMap, isNode, parseAllDocuments, visit, type Node as YamlNode } from 'yaml';
 import type { Problem } from '../base/errors.ts';
 import { apiKeyPath } from './api-key.ts';
@@ -10,7 +10,10 @@ import { getNode, isTree, type Path, type Tree } from './tree.ts';
 import { findUnknownPaths, suggestPath } from './validate.ts';
 import { helmYaml } from './yaml.ts';
 
-/** Bitnami's switches. Here these sections are always on, and Kubernetes would get the key. */
+/**
+ * Switches of Bitnami's charts. In our chart these sections are always on, and it would pass
+ * `enabled` on to Kubernetes.
+ */
 const alwaysOn: readonly Path[] = [
   ['podSecurityContext', 'enabled'],
   ['securityContext', 'enabled'],
@@ -26,12 +29,12 @@ export function findUnusedKeys(
   text: string,
   name: string,
 ): { readonly paths: readonly Path[]; readonly notices: readonly Problem[] } {
-  const others = Object.keys(values).filter((key) => !Object.hasOwn(chartDefaults, key));
-  const aliased = others.length > 0 ? findAliasedKeys(text) : [];
+  const unknownKeys = Object.keys(values).filter((key) => !Object.hasOwn(chartDefaults, key));
+  const aliased = unknownKeys.length > 0 ? findAliasedKeys(text) : [];
   // A template in extraObjects may read any value.
   const isRead = (key: string) =>
     text.includes(`.Values.${key}`) || text.includes(`.Values "${key}"`);
-  const anchors = others.filter(
+  const anchors = unknownKeys.filter(
     (key) => (anchorKey.test(key) || aliased.includes(key)) && key !== 'enabled' && !isRead(key),
   );
   const idle = findUnknownPaths(values).filter(
@@ -71,7 +74,10 @@ function isIdle(values: Tree, path: Path): boolean {
   return adviceFor(path) !== undefined && (isOff || isInDisabledSection || isEmpty(node));
 }
 
-/** The keys with an anchor that another key uses: at the top, or in our section of a parent chart. */
+/**
+ * Finds the keys that hold an anchor for another key, at the top level or under a parent chart's
+ * `xerv`.
+ */
 function findAliasedKeys(text: string): readonly string[] {
   return [...parseAllDocuments(text, { ...helmYaml, logLevel: 'silent' })].flatMap(({ contents }) =>
     [contents, isMap(contents) && contents.get('xerv')].flatMap(aliasedKeysOf),
@@ -83,7 +89,7 @@ function aliasedKeysOf(map: unknown): string[] {
   const marks = map.items.map(({ value }) => marksIn(isNode(value) ? value : null));
   const used = new Set(marks.flatMap(({ aliases }) => aliases));
   return map.items.flatMap(({ key }, index) =>
-    marks[index]?.anchors.some((one) => used.has(one)) ? String(key) : [],
+    marks[index]?.anchors.some((anchor) => used.has(anchor)) ? String(key) : [],
   );
 }
 
@@ -92,9 +98,9 @@ function marksIn(node: YamlNode | null): { anchors: string[]; aliases: string[] 
   const anchors: string[] = [];
   const aliases: string[] = [];
   visit(node, {
-    Node(_, one) {
-      if (one.anchor) anchors.push(one.anchor);
-      if (isAlias(one) && !anchors.includes(one.source)) aliases.push(one.source);
+    Node(_, child) {
+      if (child.anchor) anchors.push(child.anchor);
+      if (isAlias(child) && !anchors.includes(child.source)) aliases.push(child.source);
     },
   });
   return { anchors, aliases };

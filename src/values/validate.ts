@@ -37,7 +37,9 @@ export function validateValues(values: Tree): Problem[] {
   ];
 }
 
-/** To ignore the switch of a parent chart would do the opposite of what it says. */
+/**
+ * The chart does not read `enabled`, so it would install XERV although the values switch it off.
+ */
 const switchedOff: Problem = {
   message: 'enabled is false: a parent chart would leave XERV out.',
   next: 'To deploy XERV, add --set enabled=true. To remove it, use the uninstall command.',
@@ -45,8 +47,8 @@ const switchedOff: Problem = {
 };
 
 function findIssues(values: Tree): readonly z.core.$ZodIssue[] {
-  const own = Object.entries(values).filter(([key]) => !otherKey.test(key));
-  return valuesSchema.safeParse(Object.fromEntries(own)).error?.issues ?? [];
+  const chartEntries = Object.entries(values).filter(([key]) => !otherKey.test(key));
+  return valuesSchema.safeParse(Object.fromEntries(chartEntries)).error?.issues ?? [];
 }
 
 /** The keys that the chart refuses. */
@@ -60,7 +62,7 @@ export function findUnknownPaths(values: Tree): readonly Path[] {
 
 /**
  * Lets null remove an unknown key from all layers. helm would keep the null, and the chart refuse it.
- * @returns also a warning for each key that may be misspelt
+ * @returns the layers, and a warning for each key that may be misspelt
  */
 export function removeUnknownNulls(layers: Layers): { layers: Layers; warnings: Problem[] } {
   const values = userValues(layers);
@@ -89,9 +91,9 @@ export function validateLayers(layers: Layers, needsReuse = false): Problem[] {
     if (!origin) return problem;
     // For --set, name only the flag: its expression may contain a password under any key.
     const why = `It comes from ${origin.kind === 'set' ? origin.flag : describeOrigin(origin)}.`;
-    // No file has it that the user could edit.
+    // The key exists only in the live release, so the user cannot remove it from a file.
     const isLeftOver =
-      origin.kind === 'live' && findUnknownPaths(values).some((one) => areEqual(one, path));
+      origin.kind === 'live' && findUnknownPaths(values).some((unknown) => areEqual(unknown, path));
     return {
       ...problem,
       why,
@@ -113,8 +115,8 @@ export function findMissingServer(values: Tree): Problem | undefined {
   };
 }
 
-/** Values that other charts take in another form. */
-const forms: Readonly<Record<string, string>> = {
+/** Advice for the values that other charts take in a different form. */
+const formAdvice: Readonly<Record<string, string>> = {
   auth: 'Set auth.enabled.',
   image: 'Set image.repository and image.tag.',
   imagePullSecrets: 'Write it as [{name: SECRET}].',
@@ -136,16 +138,16 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
       return [describeWrongChoice(where, issue.values.map(String), node)];
     case 'invalid_type': {
       if (node === undefined) return problem('is missing', 'Add it.');
-      const next = adviseQuotes(issue.expected, node) ?? forms[where.replace(/\[\d+\]$/, '')];
+      const next = adviseQuotes(issue.expected, node) ?? formAdvice[where.replace(/\[\d+\]$/, '')];
       return problem(wrongType([issue.expected], node), next);
     }
     case 'invalid_union': {
       const expected = issue.errors.map(expectedType);
-      // The choice that has the value's type knows what is wrong inside it.
+      // The member of the union that has the value's type reports the real problem.
       const inner = issue.errors[expected.indexOf(undefined)];
       if (!inner) return problem(wrongType(expected.map(String), node));
-      return inner.flatMap((one) =>
-        describeIssue({ ...one, path: [...path, ...one.path] }, values),
+      return inner.flatMap((innerIssue) =>
+        describeIssue({ ...innerIssue, path: [...path, ...innerIssue.path] }, values),
       );
     }
     case 'too_small':
@@ -171,15 +173,15 @@ function adviseQuotes(expected: string, node: TreeNode): string | undefined {
   return isNumber || isBoolean ? 'Leave out the quotes.' : undefined;
 }
 
-/** The type that one choice of a union expects, if the value has another. */
-function expectedType([first]: readonly z.core.$ZodIssue[]): string | undefined {
-  return first?.code === 'invalid_type' && first.path.length === 0 ? first.expected : undefined;
+/** Returns the type that a member of a union expects, if the value has a different type. */
+function expectedType([issue]: readonly z.core.$ZodIssue[]): string | undefined {
+  return issue?.code === 'invalid_type' && issue.path.length === 0 ? issue.expected : undefined;
 }
 
 /** The value that the user probably meant with an unknown key. */
 export function suggestPath(path: Path, key: string): Path | undefined {
-  const ours = ourNameFor([...path, key]);
-  if (ours || adviceFor([...path, key])) return ours;
+  const ourPath = ourNameFor([...path, key]);
+  if (ourPath || adviceFor([...path, key])) return ourPath;
   const siblings = Object.keys((getNode(chartDefaults, path) as Tree | undefined) ?? {});
   // For example, `storageClass` in the section storage means `class`.
   const ending = siblings.find((name) => key.toLowerCase().endsWith(name.toLowerCase()));
@@ -248,9 +250,9 @@ const types: Readonly<Record<string, string>> = {
 };
 
 function wrongType(expected: readonly string[], node: TreeNode | undefined): string {
-  const wanted = `must be ${expected.map((type) => types[type] ?? type).join(' or ')}`;
+  const requirement = `must be ${expected.map((type) => types[type] ?? type).join(' or ')}`;
   // "must be a whole number, not a number" would confuse.
-  return expected.includes('int') ? wanted : `${wanted}, not ${kindOf(node)}`;
+  return expected.includes('int') ? requirement : `${requirement}, not ${kindOf(node)}`;
 }
 
 function kindOf(value: TreeNode | undefined): string {

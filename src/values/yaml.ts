@@ -23,7 +23,7 @@ export const helmYaml: DocumentOptions & SchemaOptions = {
   ],
 };
 
-/** Only nested aliases expand to more, as in a "billion laughs" file. */
+/** The limit for aliases. Only nested aliases exceed it, as in a "billion laughs" attack. */
 export const maxAliasCount = 10_000;
 
 /** Parses machine-written YAML, such as manifests, leniently. */
@@ -39,7 +39,7 @@ export const unreadableCharacter =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters looked for
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/;
 
-/** @param text must contain such characters only inside double quotes */
+/** Escapes the characters that helm cannot read. They must occur only inside double quotes. */
 export function escapeUnreadable(text: string): string {
   return text.replace(
     new RegExp(unreadableCharacter, 'g'),

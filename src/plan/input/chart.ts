@@ -18,15 +18,21 @@ export function chartOf(context: CommandContext, problems: Problem[]): Chart {
     return { reference, bundled: false, ...(version === undefined ? {} : { version }) };
   // helm also takes commas between the parts of a range.
   if (version && !isInRange(bundledChartVersion, version.replaceAll(',', ' ')))
-    problems.push(otherVersion(context, version));
+    problems.push(versionMismatch(context, version));
   return { reference: bundledChart(packageRoot), bundled: true };
 }
 
-/** People mean either the chart's version, as helm does, or XERV's. */
-function otherVersion({ invocation }: CommandContext, version: string): Problem {
+/**
+ * Refuses a `--chart-version` that the bundled chart does not match. Users may mean the chart's
+ * version, as in helm, or XERV's, so the problem offers a command for each.
+ */
+function versionMismatch({ invocation }: CommandContext, version: string): Problem {
   const target = commandTarget(invocation);
-  const asked = (flags: RepeatedFlags) => ({ ...target, flags: { ...target.flags, ...flags } });
-  const bundled = asked({ 'chart-version': [] });
+  const targetWith = (flags: RepeatedFlags) => ({
+    ...target,
+    flags: { ...target.flags, ...flags },
+  });
+  const bundled = targetWith({ 'chart-version': [] });
   const reference = invocation.chart?.reference.includes('/')
     ? invocation.chart.reference
     : 'xerv/xerv';
@@ -37,14 +43,14 @@ function otherVersion({ invocation }: CommandContext, version: string): Problem 
       ...(exact
         ? [`For XERV ${exact}: ${typedCommand(bundled, { 'xerv-version': [exact] })}`]
         : []),
-      `For that chart, from your helm repository: ${typedCommand(asked({ chart: [reference] }))}`,
+      `For that chart, from your helm repository: ${typedCommand(targetWith({ chart: [reference] }))}`,
       `For chart ${bundledChartVersion}: ${typedCommand(bundled)}`,
     ].join('\n'),
     where: '--chart-version',
   };
 }
 
-/** Effective values with the types of our schema; for another chart, our defaults. */
+/** Returns the effective values with the types of our schema, or our defaults for another chart. */
 export function typedValuesFor({ bundled }: Pick<Chart, 'bundled'>, effective: Tree): Values {
   return typedValues(bundled ? effective : chartDefaults);
 }

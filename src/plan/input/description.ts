@@ -1,12 +1,14 @@
 import { maskUrl } from '../../base/url-credentials.ts';
 import type { FlagValues } from '../../cli/flag-values.ts';
 
-/** `--description`. Its variable may hold a URL with a password, as in a commit message. */
+/**
+ * Reads `--description` and masks passwords in URLs, because CI may fill it from a commit message.
+ */
 export function readDescription(flags: FlagValues): string | undefined {
   return maskUrl(flags.text('description') ?? '').trim() || undefined;
 }
 
-/** What the review says about a description: only a new revision can keep it. */
+/** Returns the review's row or notice about a description, which only a new revision can store. */
 export function reviewDescription(text: string | undefined, makesRevision: boolean) {
   return {
     rows: text && makesRevision ? [{ label: 'Description', text: text.replace(/\s+/g, ' ') }] : [],

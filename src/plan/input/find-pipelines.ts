@@ -7,10 +7,13 @@ import type { OwnPipeline } from '../../release/pipelines/own.ts';
 import type { Pipeline } from '../../values/pipeline.ts';
 import { readPipelineFile } from './pipeline-input.ts';
 
-/** The file of the release's pipeline, then those of this folder and of `pipelines/` in it. */
+/**
+ * Finds pipeline files: first the file of the release's pipeline, then the files in the working
+ * directory and in `pipelines/`.
+ */
 export async function findPipelines(
   context: CommandContext,
-  own?: OwnPipeline,
+  current?: OwnPipeline,
 ): Promise<readonly Pipeline[]> {
   const pathOf = (file: string) => resolve(context.workingDirectory, file);
   const listed = await Promise.all(
@@ -21,8 +24,9 @@ export async function findPipelines(
         .map((name) => `${folder}/${name}`),
     ),
   );
-  const first = own?.file && (own.file.startsWith('../') ? own.file : `./${own.file}`);
-  const files = new Set([...(first ? [first] : []), ...listed.flat()]);
+  const currentFile =
+    current?.file && (current.file.startsWith('../') ? current.file : `./${current.file}`);
+  const files = new Set([...(currentFile ? [currentFile] : []), ...listed.flat()]);
   const read = [...files].map(async (file) => {
     // Reading a pipe would wait forever.
     if (!(await stat(pathOf(file)).catch(() => undefined))?.isFile()) return [];

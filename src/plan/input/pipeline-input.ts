@@ -36,7 +36,7 @@ function findMisuse({ flags }: CommandContext, file: string): Problem | undefine
       why: xervFeatures.severalPipelines.missing,
       next: 'Install a release for each pipeline, with --release NAME.',
     };
-  // The definition itself, as from "$(cat FILE)", must not show in an error.
+  // "$(cat FILE)" passes the definition itself, which the error must not show.
   if (file === '' || file.includes('\n'))
     return {
       message: '--pipeline needs the name of a file.',
@@ -64,8 +64,8 @@ export function findUnusedPipeline(layers: Layers, chartDefaults: Tree): Problem
         where,
       },
     ];
-  const other = originOf(layers.slice(index + 1), pipelineSecretPath);
-  if (!other) return [];
-  const message = `--pipeline and ${describeOrigin(other)} both choose the pipeline.`;
+  const laterOrigin = originOf(layers.slice(index + 1), pipelineSecretPath);
+  if (!laterOrigin) return [];
+  const message = `--pipeline and ${describeOrigin(laterOrigin)} both choose the pipeline.`;
   return [{ message, next: 'Leave one of them out.', where }];
 }

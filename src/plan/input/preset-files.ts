@@ -13,12 +13,12 @@ export async function readPresets(packageRoot: string): Promise<readonly PresetF
   return presets.sort(comparePresets);
 }
 
-/** One preset, or undefined where there is none of that name. */
+/** Reads a preset, or returns undefined if no preset has this name. */
 export async function readPreset(
   packageRoot: string,
   name: string,
 ): Promise<PresetFile | undefined> {
-  // Refuses paths, which could lead out of the folder.
+  // A name must not be a path, which could lead out of the folder.
   if (!/^[a-z0-9-]+$/.test(name)) return undefined;
   return parseFile(packageRoot, name).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;

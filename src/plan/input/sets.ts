@@ -67,9 +67,10 @@ export function withCorrectedSets(
   below: Layers,
   problems: readonly Problem[],
 ): readonly Problem[] {
-  const last = problems.at(-1);
-  // A command cannot correct a variable.
-  if (!last || setKinds.some((kind) => invocation.fromEnvironment.has(kind))) return problems;
+  const lastProblem = problems.at(-1);
+  // A corrected command does not help if an environment variable holds the expression.
+  if (!lastProblem || setKinds.some((kind) => invocation.fromEnvironment.has(kind)))
+    return problems;
   const sets = correctSets(userValues(below), setsOf(flags));
   if (!sets) return problems;
   const changes = setKinds.map((kind) => [
@@ -77,5 +78,5 @@ export function withCorrectedSets(
     sets.filter((set) => set.kind === kind).map(({ expression }) => expression),
   ]);
   const command = typedCommand(commandTarget(invocation), Object.fromEntries(changes));
-  return problems.with(-1, { ...last, next: `Run this instead: ${command}` });
+  return problems.with(-1, { ...lastProblem, next: `Run this instead: ${command}` });
 }

@@ -13,9 +13,9 @@ export interface TargetFlags {
   readonly namespace: string;
   readonly release: string;
   readonly requestTimeoutMilliseconds: number;
-  /** Undefined: the plan computes it. */
+  /** Undefined if the plan computes the timeout. */
   readonly timeoutSeconds: number | undefined;
-  /** Undefined: helm decides. */
+  /** Undefined if helm's default applies. */
   readonly historyMax: string | undefined;
   readonly problems: readonly Problem[];
 }
@@ -66,8 +66,8 @@ function findBadNames(
     problems.push({ message: `--${kind} cannot be "${names[kind]}"`, why, where: `--${kind}` });
     corrected[kind] = correctName(kind, names[kind]);
   }
-  const last = problems.at(-1);
-  if (!last || !invocation || Object.values(corrected).includes('')) return problems;
+  const lastProblem = problems.at(-1);
+  if (!lastProblem || !invocation || Object.values(corrected).includes('')) return problems;
   const command = typedCommand(commandTarget(invocation, corrected));
-  return problems.with(-1, { ...last, next: `With a valid name: ${command}` });
+  return problems.with(-1, { ...lastProblem, next: `With a valid name: ${command}` });
 }

@@ -66,7 +66,7 @@ export async function readValuesInput(
   };
 }
 
-/** Says what is odd about the files, for commands without a review. */
+/** Prints the warnings about the values files, for commands without a review. */
 export function printWarnings({ showOnStderr }: CommandContext, { warnings }: ValuesInput): void {
   for (const { message } of warnings) showOnStderr(`Warning: ${message}\n`);
 }
@@ -116,18 +116,18 @@ async function readFiles(context: CommandContext, problems: Problem[]) {
   return read.filter((file) => file !== undefined);
 }
 
-/** How the typed command reads a file through another program. */
+/** Describes how the user's command could read a values file through another program. */
 function shellFor({ invocation, env }: CommandContext, path: string): ShellContext {
   const given = invocation.flags.list('values');
-  const values = given.map((one) => (one === path ? '-' : one));
+  const values = given.map((file) => (file === path ? '-' : file));
   const target = commandTarget(invocation);
   const command = typedCommand(target, { values });
   // Standard input can be read only once.
-  const isFree = path === '-' || !given.includes('-');
+  const isStdinFree = path === '-' || !given.includes('-');
   return {
     file: path === '-' ? 'FILE' : path,
     through: (line) =>
-      isFree
+      isStdinFree
         ? chain(onCluster(target, line), '|', command)
         : mapCalls(onCluster(target, line), (call) => ({ ...call, output: 'FILE' })),
     environment: env,
@@ -142,7 +142,7 @@ function shellFor({ invocation, env }: CommandContext, path: string): ShellConte
 function findOverruled({ flags, invocation }: CommandContext, problems: Problem[]): string[] {
   return contradictions.flatMap(({ flag, answer, other, why }) => {
     if (flags.answer(flag) !== answer || !flags.answer(other)) return [];
-    const variables = [flag, other].filter((one) => invocation.fromEnvironment.has(one));
+    const variables = [flag, other].filter((name) => invocation.fromEnvironment.has(name));
     const where = flagOf({ flag, choices: yesNo }, answer);
     if (variables.length !== 1)
       problems.push({ message: `${where} ${why}.`, next: 'Leave out one of them.', where });
@@ -167,14 +167,14 @@ function readQuestionFlags(context: CommandContext, problems: Problem[]): readon
   });
 }
 
-/** Question flags that other given values would override. */
+/** Finds the question flags that other given values would override. */
 function findConflicts({ flags }: CommandContext, layers: Layers): readonly Problem[] {
   const given = questions.flatMap(({ flag, conflict }) => {
     const answer = conflict && flags.answer(flag);
     return conflict && answer !== undefined ? [{ flag, answer, conflict }] : [];
   });
   if (given.length === 0) return [];
-  // As the templates see them.
+  // Conflicts depend on the values that the templates see, which include the defaults.
   const values: unknown = coalesce(chartDefaults, userValues(layers));
   return given.flatMap(({ flag, answer, conflict }) => {
     const problem = conflict(answer, values as Values);

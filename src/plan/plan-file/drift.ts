@@ -21,14 +21,14 @@ export interface CurrentState {
  */
 export function otherTarget(saved: PlanFile, target: PlanBinding['target']): Problem[] {
   const planned = saved.binding.target;
-  const others = (['namespace', 'release'] as const).filter(
+  const differing = (['namespace', 'release'] as const).filter(
     (name) => planned[name] !== target[name],
   );
   return [
     ...((isSameCluster(planned, target) ?? planned.server === target.server)
       ? []
       : [otherCluster(planned, target)]),
-    ...others.map((name) => ({
+    ...differing.map((name) => ({
       message: `The plan is for ${name} ${planned[name]}, this is ${target[name]}.`,
       next: `Give --${name} ${planned[name]}, or make a plan for this ${name}.`,
     })),
@@ -42,13 +42,13 @@ function otherCluster(planned: PlanBinding['target'], target: PlanBinding['targe
       message: `The plan is for the cluster that used to be at ${server}; another one is there now.`,
       next: 'Make a plan for this cluster.',
     };
-  const way =
+  const fix =
     context === target.context
       ? `Context ${context} now leads to another cluster: use --kubeconfig to name the kubeconfig where it leads to ${server}`
       : `Give --context ${context}`;
   return {
     message: `The plan is for cluster ${context} (${server}), this is ${target.context} (${target.server}).`,
-    next: `${way}, or make a plan for this cluster.`,
+    next: `${fix}, or make a plan for this cluster.`,
   };
 }
 
@@ -57,32 +57,32 @@ export function findPlanDrift(
   saved: PlanFile,
   { target, binding, liveObjects, program }: CurrentState,
 ): Problem[] {
-  const was = saved.binding;
+  const planned = saved.binding;
   const problems: Problem[] = [];
   const drifted = (message: string, why?: string) =>
     problems.push({ message, ...(why === undefined ? {} : { why }) });
-  const isOtherChart = was.chart.digest !== binding.chart.digest;
+  const isOtherChart = planned.chart.digest !== binding.chart.digest;
   if (isOtherChart)
     drifted(
-      `The chart ${was.chart.reference} has changed since.`,
+      `The chart ${planned.chart.reference} has changed since.`,
       saved.madeBy === program
         ? undefined
         : `create-xerv-deploy ${saved.madeBy} made the plan; this is ${program}.`,
     );
-  if (was.helmMajor !== binding.helmMajor)
+  if (planned.helmMajor !== binding.helmMajor)
     drifted(
-      `The plan was made with helm ${was.helmMajor}, this is helm ${binding.helmMajor}.`,
+      `The plan was made with helm ${planned.helmMajor}, this is helm ${binding.helmMajor}.`,
       'They merge changes into live objects in different ways.',
     );
-  const isOtherVersion = was.kubernetes !== binding.kubernetes;
+  const isOtherVersion = planned.kubernetes !== binding.kubernetes;
   if (isOtherVersion)
-    drifted(`The cluster ran Kubernetes ${was.kubernetes}, now it runs ${binding.kubernetes}.`);
-  if (was.namespace !== binding.namespace)
+    drifted(`The cluster ran Kubernetes ${planned.kubernetes}, now it runs ${binding.kubernetes}.`);
+  if (planned.namespace !== binding.namespace)
     drifted(
-      `Namespace ${was.target.namespace} was ${was.namespace}, now it is ${binding.namespace}.`,
+      `Namespace ${planned.target.namespace} was ${planned.namespace}, now it is ${binding.namespace}.`,
     );
-  problems.push(...releaseDrift(was, binding));
-  if (was.manifest !== binding.manifest && !isOtherChart && !isOtherVersion)
+  problems.push(...releaseDrift(planned, binding));
+  if (planned.manifest !== binding.manifest && !isOtherChart && !isOtherVersion)
     drifted(
       'The chart renders different objects than when the plan was made.',
       'The cluster serves different APIs now, or the chart generates something new each time.',
@@ -90,43 +90,46 @@ export function findPlanDrift(
   problems.push(...objectDrift(saved, binding, liveObjects));
   // A new password or key restarts pods and locks callers out. Plans of older charts do not list them.
   for (const name of isOtherChart ? [] : (binding.generates ?? []))
-    if (!was.generates?.includes(name)) drifted(`Secret/${name} existed; it is gone now.`);
+    if (!planned.generates?.includes(name)) drifted(`Secret/${name} existed; it is gone now.`);
   const last = problems.at(-1);
   if (!last) return [];
-  const again = ownCommand(target, 'plan', '--out', 'FILE');
-  const next = `Make a new plan, with the flags that this one had: ${again}`;
+  const planCommand = ownCommand(target, 'plan', '--out', 'FILE');
+  const next = `Make a new plan, with the flags that this one had: ${planCommand}`;
   return [...problems.slice(0, -1), { ...last, next }];
 }
 
-function releaseDrift(was: PlanBinding, is: PlanBinding): Problem[] {
-  const name = was.target.release;
+function releaseDrift(planned: PlanBinding, current: PlanBinding): Problem[] {
+  const name = planned.target.release;
   const describe = ({ release }: PlanBinding) =>
     release ? `at revision ${release.revision} (${release.status})` : 'not installed';
-  if (describe(was) === describe(is)) return [];
-  return [{ message: `Release ${name} was ${describe(was)}, now it is ${describe(is)}.` }];
+  if (describe(planned) === describe(current)) return [];
+  return [{ message: `Release ${name} was ${describe(planned)}, now it is ${describe(current)}.` }];
 }
 
 function objectDrift(
-  { binding: was, madeAt }: PlanFile,
-  is: PlanBinding,
+  { binding: planned, madeAt }: PlanFile,
+  current: PlanBinding,
   liveObjects: ReadonlyMap<string, LiveObject>,
 ): Problem[] {
-  const names = [...new Set([...Object.keys(was.objects), ...Object.keys(is.objects)])].sort();
+  const names = [
+    ...new Set([...Object.keys(planned.objects), ...Object.keys(current.objects)]),
+  ].sort();
   return names.flatMap((name): Problem[] => {
-    const before = was.objects[name];
-    const now = is.objects[name];
+    const before = planned.objects[name];
+    const now = current.objects[name];
     // An object in only one of the two plans comes from another chart, release or other values,
     // which is already reported.
     if (before === undefined || now === undefined) return [];
-    if (before === null || now === null) {
-      if (before === now) return [];
-      const what = before === null ? 'did not exist; now it does' : 'existed; it is gone now';
-      return [{ message: `${name} ${what}.` }];
-    }
+    if (before === null && now === null) return [];
+    if (before === null) return [{ message: `${name} did not exist; now it does.` }];
+    if (now === null) return [{ message: `${name} existed; it is gone now.` }];
     if (isSameObject(before, now)) return [];
     if (before.uid !== now.uid) return [{ message: `${name} was deleted and recreated.` }];
-    const live = liveObjects.get(name);
-    const who = live?.state === 'present' ? lastChange(live.object, madeAt) : undefined;
-    return [{ message: `${name} was changed since${who ? `: ${who}` : ''}.` }];
+    return [changedObject(name, liveObjects.get(name), madeAt)];
   });
+}
+
+function changedObject(name: string, live: LiveObject | undefined, since: string): Problem {
+  const changedBy = live?.state === 'present' ? lastChange(live.object, since) : undefined;
+  return { message: `${name} was changed since${changedBy ? `: ${changedBy}` : ''}.` };
 }

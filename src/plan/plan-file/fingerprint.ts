@@ -37,35 +37,35 @@ export function fingerprintOf(live: LiveObject | undefined): Fingerprint | null 
     ...(typeof generation === 'number' ? { generation } : {}),
     ...(object.status === undefined
       ? {}
-      : { content: digestOf(JSON.stringify(sorted(maskNode(plannable(object) as TreeNode)))) }),
+      : {
+          content: digestOf(
+            JSON.stringify(withSortedKeys(maskNode(plannable(object) as TreeNode))),
+          ),
+        }),
   };
 }
 
 /** Whether both fingerprints are of the same, unchanged object, apart from its status. */
-export function isSameObject(one: Fingerprint, other: Fingerprint): boolean {
-  if (one.uid !== other.uid) return false;
-  if (one.resourceVersion === other.resourceVersion) return true;
-  return (
-    one.content !== undefined &&
-    one.content === other.content &&
-    one.generation === other.generation
-  );
+export function isSameObject(a: Fingerprint, b: Fingerprint): boolean {
+  if (a.uid !== b.uid) return false;
+  if (a.resourceVersion === b.resourceVersion) return true;
+  return a.content !== undefined && a.content === b.content && a.generation === b.generation;
 }
 
 /**
- * Who changed an object last, and when, according to its managedFields; changes of the status do
- * not count.
- * @param since RFC 3339; if the last dated change is older, it prefers entries without a time, as
- *   the server writes them for changes of `replicas`
- * @returns such as "by kubectl-edit at 2026-01-31T12:00:00Z"; undefined if unknown
+ * Says who changed an object last, and when, according to its managedFields. Changes of the status
+ * do not count.
+ * @param since a time in RFC 3339. If the last dated change is older, an entry without a time wins,
+ *   because the server records changes of `replicas` without one.
+ * @returns such as "by kubectl-edit at 2026-01-31T12:00:00Z", or undefined if unknown
  */
 export function lastChange(object: Tree, since: string): string | undefined {
-  const noted = (z.safeParse(managedObject, object).data?.metadata.managedFields ?? [])
+  const entries = (z.safeParse(managedObject, object).data?.metadata.managedFields ?? [])
     .filter(({ subresource }) => subresource !== 'status')
     .map(({ manager = '', time = '', subresource }) => ({ manager, time, subresource }))
     .sort((a, b) => b.time.localeCompare(a.time));
-  const newest = noted.find(({ time }) => time !== '');
-  const untimed = noted.find(({ time }) => time === '');
+  const newest = entries.find(({ time }) => time !== '');
+  const untimed = entries.find(({ time }) => time === '');
   if (newest && (!untimed || Date.parse(newest.time) > Date.parse(since)))
     return `by ${newest.manager} at ${newest.time}`;
   return (
@@ -74,18 +74,18 @@ export function lastChange(object: Tree, since: string): string | undefined {
 }
 
 /** Sorts all keys, so that equal trees have equal text. */
-function sorted(node: TreeNode): TreeNode {
-  if (Array.isArray(node)) return node.map(sorted);
+function withSortedKeys(node: TreeNode): TreeNode {
+  if (Array.isArray(node)) return node.map(withSortedKeys);
   if (!isTree(node)) return node;
   // The keys of a map are never equal.
   const entries = Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, value]) => [key, sorted(value)]));
+  return Object.fromEntries(entries.map(([key, value]) => [key, withSortedKeys(value)]));
 }
 
 /**
- * A hash that identifies a chart: of an archive its bytes, of a directory the names and contents of
- * its files. For a chart that helm downloads, the output of `helm show`; its templates are covered
- * by the hash of the rendered manifest.
+ * Hashes a chart: the bytes of an archive, or the names and contents of a directory's files. For a
+ * chart that helm downloads, it hashes the output of `helm show`, and the hash of the rendered
+ * manifest covers the templates.
  */
 export async function chartDigest(
   helm: HelmReader,
@@ -104,7 +104,7 @@ export async function chartDigest(
   );
 }
 
-/** Every checkout of the same commit has the same digest. */
+/** Ignores `.git` and line ends, so that every checkout of a commit has the same digest. */
 async function directoryDigest(directory: string): Promise<string> {
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   const names = entries

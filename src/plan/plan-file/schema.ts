@@ -37,14 +37,14 @@ export const binding = z.strictObject({
   }),
   /** helm 3 merges on the client, helm 4 applies on the server. */
   helmMajor: count,
-  /** Such as v1.36.3; templates may depend on it. */
+  /** The version of Kubernetes, such as v1.36.3. Templates may depend on it. */
   kubernetes: text,
   /** Hash of the output of `helm template` for this cluster. */
   manifest: digest,
   /** The newest revision; absent without a release. */
   release: z.optional(z.strictObject({ revision: count, status: text })),
   namespace: z.enum(['present', 'absent', 'terminating', 'unknown']),
-  /** By `Kind/name`; null if the object did not exist. */
+  /** The fingerprints by `Kind/name`. Null means that the object did not exist. */
   objects: z.record(text, z.nullable(fingerprint)),
   /** Missing Secrets that get a generated password or API key. */
   generates: z.optional(z.array(text)),
@@ -59,14 +59,16 @@ export const planFile = z.strictObject({
   version: z.literal(1),
   /** Version of the program. */
   madeBy: text,
-  /** RFC 3339. */
+  /** When the plan was made, in RFC 3339. */
   madeAt: text,
   binding,
   /** Values for helm. */
   values: z.record(text, z.json()),
   /** The values file whose comments are kept when the new one is written. */
   valuesFrom: z.optional(text),
-  /** The note for helm's record: the install no longer knows the `-f` files. */
+  /**
+   * The note about the `-f` files for helm's record, because `install --plan` does not get them.
+   */
   filesNote: z.optional(filesNote),
   /** Secrets that the install creates; the user provides their content again. */
   secrets: z.array(

@@ -19,7 +19,7 @@ import type { Tree } from '../../values/tree.ts';
 
 /**
  * Plans the bundled server's password and the API key, if their Secrets are missing.
- * @param newApiKey replaces an existing key. Nothing else is ever replaced.
+ * @param newApiKey whether to replace an existing API key. No other Secret is ever replaced.
  * @throws DeployError if there is no generated key to replace
  */
 export async function planGeneratedSecrets(
@@ -30,12 +30,12 @@ export async function planGeneratedSecrets(
   newApiKey = false,
 ): Promise<PlannedSecret[]> {
   if (newApiKey) refuseWithoutGeneratedKey(target, values);
-  const planned = generatedSecrets(values, target.release).map(async (one) => {
-    const { name } = one;
+  const planned = generatedSecrets(values, target.release).map(async (generated) => {
+    const { name } = generated;
     const found = await api.get(`${paths.secrets(target.namespace)}/${name}`, secret, signal);
-    if (!found.ok && found.failure.kind === 'not-found') return [generate(one)];
+    if (!found.ok && found.failure.kind === 'not-found') return [generate(generated)];
     // XV-202 reports a Secret that cannot be read.
-    if (!newApiKey || one.backend !== 'api-key') return [];
+    if (!newApiKey || generated.backend !== 'api-key') return [];
     if (!found.ok)
       throw new DeployError(exitCodes.unfit, {
         message: `Could not read Secret ${name} to replace the API key.`,
@@ -44,14 +44,18 @@ export async function planGeneratedSecrets(
       });
     if (!isOurs(found.value.metadata, target.release))
       throw new DeployError(exitCodes.unfit, notOurKey(target, name));
-    return [{ ...generate(one), exists: true, isReplaced: true } as const];
+    return [{ ...generate(generated), exists: true, isReplaced: true } as const];
   });
   return (await Promise.all(planned)).flat();
 }
 
-function generate(one: GeneratedSecret): PlannedSecret {
+function generate(generated: GeneratedSecret): PlannedSecret {
   const material = new SecretMaterial(randomBytes(24).toString('hex'));
-  return { name: one.name, pending: { ...one, material, isGenerated: true }, exists: false };
+  return {
+    name: generated.name,
+    pending: { ...generated, material, isGenerated: true },
+    exists: false,
+  };
 }
 
 function refuseWithoutGeneratedKey(target: CommandTarget, values: Tree): void {
@@ -72,7 +76,7 @@ const notOurKey = (target: CommandTarget, name: string): Problem => ({
   where: '--new-api-key',
 });
 
-/** For the review of a release whose pods run with the password or key of a Secret that is gone. */
+/** Describes the new password or key for a Secret that is missing while pods still run. */
 export function describeRegenerated({ pending, name }: PlannedSecret): string {
   const server = serverOf(pending.backend);
   if (!server)

@@ -24,7 +24,7 @@ const triggers: Readonly<Record<ServerName, { readonly path: Path; readonly addr
 /**
  * Gives KEDA access to the server whose URL is in a Secret: it plans a Secret with address and credentials
  * as separate keys, from which the chart makes a TriggerAuthentication. If the values hold the URL, the
- * chart does all of it. The user's own settings for KEDA win.
+ * chart needs no such Secret. The user's own settings for KEDA win.
  */
 export async function giveKedaAccess(
   api: ReadApi,
@@ -37,70 +37,79 @@ export async function giveKedaAccess(
   const read = (...path: Path) => getNode(values, path);
   const server = serverOf(read('dispatch', 'backend'));
   if (!server || read('keda', 'enabled') !== true) return drafted;
-  const source = read('dispatch', server, 'existingSecret');
+  const urlSecret = read('dispatch', server, 'existingSecret');
   const { path, address } = triggers[server];
   if (read(...path, 'enabled') === false) return drafted;
-  const own = read(...path, 'authentication', 'existingSecret');
+  const kedaSecret = read(...path, 'authentication', 'existingSecret');
   if (isBundled(values, server)) {
-    // The live values may still lead KEDA to the server from before.
-    if (typeof own !== 'string' || !isOurs(own, target, server)) return drafted;
+    // The live values may still point KEDA at the previous server.
+    if (typeof kedaSecret !== 'string' || !isGeneratedName(kedaSecret, target, server))
+      return drafted;
     const replaces = [
       [...path, 'authentication'],
       [...path, 'metadata', 'databaseIndex'],
     ];
-    const cleared: Layer = { origin: { kind: 'secret', secret: own }, values: {}, replaces };
+    const cleared: Layer = { origin: { kind: 'secret', secret: kedaSecret }, values: {}, replaces };
     return { ...drafted, layers: [...drafted.layers, cleared] };
   }
-  const isSet =
+  const isSetByUser =
     read(...path, address) !== '' ||
     getNode(values, [...path, 'authentication', 'authenticationRef', 'name']) !== undefined ||
-    (typeof own === 'string' && own !== '' && !isOurs(own, target, server));
-  if (typeof source !== 'string' || source === '' || isSet) return drafted;
+    (typeof kedaSecret === 'string' &&
+      kedaSecret !== '' &&
+      !isGeneratedName(kedaSecret, target, server));
+  if (typeof urlSecret !== 'string' || urlSecret === '' || isSetByUser) return drafted;
 
   const dataOf = async (name: string) => {
     const found = await api.get(`${paths.secrets(target.namespace)}/${name}`, secret, signal);
     return found.ok ? found.value.data : {};
   };
-  const planned = drafted.secrets.find(({ name, exists }) => name === source && !exists);
+  const planned = drafted.secrets.find(({ name, exists }) => name === urlSecret && !exists);
   const key = String(read('dispatch', server, 'existingSecretKey') || urlKey);
-  const held = planned ? {} : await dataOf(source);
+  const urlSecretData = planned ? {} : await dataOf(urlSecret);
   const url =
-    planned?.pending.material.reveal() ?? Buffer.from(held[key] ?? '', 'base64').toString();
+    planned?.pending.material.reveal() ??
+    Buffer.from(urlSecretData[key] ?? '', 'base64').toString();
   // XV-202 reports a missing or unreadable Secret.
   if (url === '') return drafted;
 
   const parameters = kedaParameters(server, url, target.namespace);
-  const holdsAll = (data: Readonly<Record<string, string>>) =>
+  const hasAllParameters = (data: Readonly<Record<string, string>>) =>
     Object.entries(parameters).every(
       ([name, value]) => data[name] === Buffer.from(value).toString('base64'),
     );
   // An earlier URL may have left its database in the live values.
-  const former = read(...path, 'metadata', 'databaseIndex');
+  const formerDatabase = read(...path, 'metadata', 'databaseIndex');
   const database = server === 'redis' ? databaseOf(url) : '0';
   const metadata: Tree =
-    String(former ?? '0') === database ? {} : { metadata: { databaseIndex: database } };
-  const refer = (name: string, secrets = drafted.secrets): Drafted => ({
+    String(formerDatabase ?? '0') === database ? {} : { metadata: { databaseIndex: database } };
+  const withReferenceTo = (name: string, secrets = drafted.secrets): Drafted => ({
     layers: [...drafted.layers, referenceTo(name, path, Object.keys(parameters), metadata)],
     secrets,
   });
-  if (planned || holdsAll(held)) return refer(source);
-  if (typeof own === 'string' && own !== '' && holdsAll(await dataOf(own))) return refer(own);
+  if (planned || hasAllParameters(urlSecretData)) return withReferenceTo(urlSecret);
+  if (
+    typeof kedaSecret === 'string' &&
+    kedaSecret !== '' &&
+    hasAllParameters(await dataOf(kedaSecret))
+  )
+    return withReferenceTo(kedaSecret);
   const name = newSecretName(target.release, server);
   const pending = { backend: server, name, key: urlKey, material: new SecretMaterial(url) };
-  return refer(name, [...drafted.secrets, { name, pending, exists: false }]);
+  return withReferenceTo(name, [...drafted.secrets, { name, pending, exists: false }]);
 }
 
-/** Whether this program has named a Secret, in an earlier change. */
-function isOurs(name: string, { release }: ReleaseName, server: ServerName): boolean {
+/** Whether this program generated a Secret's name in an earlier change. */
+function isGeneratedName(name: string, { release }: ReleaseName, server: ServerName): boolean {
   return name.startsWith(`${release}-${server}-`) && /-[0-9a-f]{8}$/.test(name);
 }
 
-function referenceTo(name: string, path: Path, keys: readonly string[], more: Tree): Layer {
+function referenceTo(name: string, path: Path, keys: readonly string[], metadata: Tree): Layer {
   const secretKeys = Object.fromEntries(keys.map((key) => [key, key]));
   const authentication: Tree = { existingSecret: name, secretKeys };
   const values = [...path].reduceRight<Tree>((inner, part) => ({ [part]: inner }), {
     authentication,
-    ...more,
+    ...metadata,
   });
   return {
     origin: { kind: 'secret', secret: name },

@@ -14,7 +14,7 @@ export interface LiveValueOverrides {
   readonly notices: readonly string[];
 }
 
-export interface WantedValues {
+export interface RequestedValues {
   /** The user's own values, without live values and chart defaults. */
   readonly given: Tree;
   /** Whether the release's live values are the base. Then an interrupted change is finished. */
@@ -25,7 +25,7 @@ export interface WantedValues {
 export interface LiveWorkload {
   readonly kind: WorkloadKind;
   readonly name: string;
-  /** undefined if it was deleted. */
+  /** Undefined if the workload was deleted. */
   readonly live: Workload | undefined;
   /** The largest size that one of its PVCs requests; undefined without PVCs. */
   readonly size: string | undefined;
@@ -40,7 +40,7 @@ export interface LiveWorkload {
 export async function readLiveValueOverrides(
   api: ReadApi,
   release: Release | undefined,
-  wanted: WantedValues,
+  request: RequestedValues,
   signal?: AbortSignal,
 ): Promise<LiveValueOverrides> {
   const objects = release?.manifest.objects ?? [];
@@ -56,50 +56,50 @@ export async function readLiveValueOverrides(
   const sizes = claims.flatMap((claim) =>
     claim.ok && claim.value ? String(claim.value.spec.resources.requests.storage ?? 0) : [],
   );
-  const [size] = sizes.sort((one, other) => parseQuantity(other) - parseQuantity(one));
+  const [size] = sizes.sort((a, b) => parseQuantity(b) - parseQuantity(a));
   return liveValueOverrides(
     release,
     { ...main, live: live.ok ? live.value : undefined, size },
-    wanted,
+    request,
   );
 }
 
 /** The pure part of {@link readLiveValueOverrides}. */
 export function liveValueOverrides(
-  { manifest, revision, values: former }: Pick<Release, 'manifest' | 'revision' | 'values'>,
+  { manifest, revision, values: releaseValues }: Pick<Release, 'manifest' | 'revision' | 'values'>,
   { kind, name, live, size }: LiveWorkload,
-  { given, startsFromLive }: WantedValues,
+  { given, startsFromLive }: RequestedValues,
 ): LiveValueOverrides {
   let values: Tree = {};
   const notices: string[] = [];
-  const follow = (path: readonly string[], value: string | number, notice: string) => {
+  const takeFromLive = (path: readonly string[], value: string | number, notice: string) => {
     if (getNode(given, path) !== undefined) return;
-    if (startsFromLive && getNode(former, path) === value) return;
+    if (startsFromLive && getNode(releaseValues, path) === value) return;
     values = setNode(values, path, value);
     notices.push(notice);
   };
   const policy = live?.spec.podManagementPolicy ?? 'OrderedReady';
   // Parallel is the chart's default.
   if (live && kind === 'StatefulSet' && policy !== 'Parallel')
-    follow(
+    takeFromLive(
       ['podManagementPolicy'],
       policy,
       `StatefulSet ${name} keeps podManagementPolicy ${policy}. If you set another value, the StatefulSet is replaced while its pods keep running.`,
     );
   if (!startsFromLive) return { values, notices };
-  const stored = templateClaims(manifest.objects)[0]?.[1];
-  const { replicas, size: noted } = unfinishedChange(live, revision);
-  // Larger volumes alone do not mean an unfinished change: a rollback leaves them. The note is
-  // deleted with its StatefulSet.
-  const isGrowing = noted !== undefined || !live;
-  if (isGrowing && size !== undefined && stored !== undefined && isSmaller(stored, size))
-    follow(
+  const storedSize = templateClaims(manifest.objects)[0]?.[1];
+  const { replicas, size: notedSize } = unfinishedChange(live, revision);
+  // Larger volumes alone do not mean an unfinished change, because a rollback leaves them. The
+  // StatefulSet must have a note of the change, or be gone together with its note.
+  const isGrowing = notedSize !== undefined || !live;
+  if (isGrowing && size !== undefined && storedSize !== undefined && isSmaller(storedSize, size))
+    takeFromLive(
       ['storage', 'size'],
       size,
       `The volumes were enlarged to ${size}. The StatefulSet now uses this size, too.`,
     );
   if (replicas !== undefined)
-    follow(
+    takeFromLive(
       ['replicaCount'],
       replicas,
       `This continues the change to ${countReplicas({ kind }, replicas)}.`,

@@ -14,7 +14,7 @@ export function readManualChoice(flags: FlagValues): ManualChoice | undefined {
   return flags.text('manual-changes') as ManualChoice | undefined;
 }
 
-/** Makes a draft; with the choice `keep`, what was changed by hand becomes values of it. */
+/** Makes a draft. With `--manual-changes keep`, the draft's values include the manual changes. */
 export async function makeKeepingDraft(
   context: CommandContext,
   session: Session,
@@ -27,8 +27,9 @@ export async function makeKeepingDraft(
 }
 
 /**
- * The values that keep what the draft would revert; undefined if it reverts nothing.
- * @param revision for a rollback
+ * Returns the values that keep the manual changes which the draft would revert, or undefined if it
+ * reverts none.
+ * @param revision the target of a rollback
  */
 export async function readManualValues(
   context: CommandContext,
@@ -40,7 +41,7 @@ export async function readManualValues(
     checks: [manualChangesCheck],
     ...(revision && { revision }),
   });
-  // If it is unknown, XV-907 says so.
+  // XV-907 reports when the manual changes cannot be read.
   const changes = (await cluster.ifKnown(manualChanges)) ?? [];
   return changes.length === 0 ? undefined : valuesToKeep(changes, draft.effective);
 }

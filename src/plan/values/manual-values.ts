@@ -25,10 +25,10 @@ import { segmentsOf } from '../compare/field-path.ts';
  */
 export function valuesToKeep(changes: readonly ManualChange[], effective: Tree): Tree {
   // A password does not belong in values.
-  const plain = changes.filter(({ path, live = null }) =>
+  const withoutSecrets = changes.filter(({ path, live = null }) =>
     areEqual(maskField(path, live as TreeNode), live as TreeNode),
   );
-  return plain.reduce<Tree>(
+  return withoutSecrets.reduce<Tree>(
     (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept)) ?? {}),
     {},
   );
@@ -46,30 +46,30 @@ export function isOverriddenByFlag(
   );
 }
 
-/** The server's container in the pods of a workload. */
-const container = 'spec.template.spec.containers[xerv].';
+/** The path of XERV's container in a workload. */
+const containerPath = 'spec.template.spec.containers[xerv].';
 
 /**
  * The values that make the chart render a field as it is now. Most fields have the same name in the
- * values. The plan shows whether it worked.
+ * values. The plan shows any field that the result fails to keep.
  */
 function valuesFor({ object, path, live = null }: ManualChange, effective: Tree): Tree | undefined {
   const server = bundledServerIn(effective);
   if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
   if (path === 'spec.replicas') return { replicaCount: live };
-  if (path === `${container}image`) {
+  if (path === `${containerPath}image`) {
     const image = questions.find(({ id }) => id === 'image')?.write(String(live));
     return image?.ok ? image.values : undefined;
   }
   const [, variable] = /containers\[xerv\]\.env\[([^\]]+)\]/.exec(path) ?? [];
   if (variable !== undefined) return valuesForVariable(variable, live, effective);
-  const field = path.replace(container, '').replace(/^(?:spec\.template\.)?spec\./, '');
+  const field = path.replace(containerPath, '').replace(/^(?:spec\.template\.)?spec\./, '');
   const keys = segmentsOf(field).map((segment) =>
     'key' in segment ? segment.key : `[${segment.entry}]`,
   );
   const section = object.charAt(0).toLowerCase() + object.slice(1, object.indexOf('/'));
-  const place = [keys, [section, ...keys]].find((one) => hasNode(effective, one));
-  return place && setNode({}, place, live);
+  const valuePath = [keys, [section, ...keys]].find((candidate) => hasNode(effective, candidate));
+  return valuePath && setNode({}, valuePath, live);
 }
 
 /** A bundled server has values only for its image and its resources. */
@@ -84,15 +84,17 @@ function valuesForServer(server: ServerName, path: string, live: TreeNode): Tree
 function valuesForVariable(name: string, live: TreeNode, effective: Tree): Tree | undefined {
   const value = typeof live === 'string' ? live : getNode(live, ['value']);
   const managed = managedVariables(typedValues(effective));
-  const setting = managed.find((one) => one.name === name)?.setting;
+  const setting = managed.find((variable) => variable.name === name)?.setting;
   if (setting && typeof value === 'string') {
     const path = setting.split('.');
     return setNode({}, path, typeof getNode(effective, path) === 'number' ? Number(value) : value);
   }
   const { extraEnv } = effective;
-  const others = (isList(extraEnv) ? extraEnv : []).filter(
-    (one) => getNode(one, ['name']) !== name,
+  const otherEntries = (isList(extraEnv) ? extraEnv : []).filter(
+    (entry) => getNode(entry, ['name']) !== name,
   );
-  if (typeof value === 'string') return { extraEnv: [...others, { name, value }] };
-  return isList(extraEnv) && others.length < extraEnv.length ? { extraEnv: others } : undefined;
+  if (typeof value === 'string') return { extraEnv: [...otherEntries, { name, value }] };
+  return isList(extraEnv) && otherEntries.length < extraEnv.length
+    ? { extraEnv: otherEntries }
+    : undefined;
 }

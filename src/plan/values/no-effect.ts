@@ -27,59 +27,62 @@ export async function findNoEffect(
 ): Promise<readonly string[]> {
   const before = (draft.live?.values ?? draft.chartDefaults) as Tree;
   const candidates = findCandidates(draft.layers, diffTrees(before, draft.values));
-  const wanted = objects as unknown as TreeNode;
-  const hasNone = async ({ change: { path, ...change } }: Candidate) => {
+  const plannedObjects = objects as unknown as TreeNode;
+  const hasNoEffect = async ({ change: { path, ...change } }: Candidate) => {
     const values =
       change.kind === 'added'
         ? deleteNode(draft.values, path)
         : setNode(draft.values, path, change.before);
     try {
       const rendered = await renderDraft({ ...draft, values }, context.signal);
-      return areEqual(rendered.objects as unknown as TreeNode, wanted);
+      return areEqual(rendered.objects as unknown as TreeNode, plannedObjects);
     } catch {
       // The chart refuses the values without this change, so the change has an effect.
       return false;
     }
   };
-  const tried = candidates
+  const toTest = candidates
     .filter(
       ({ change }) =>
         draft.live !== undefined ||
         (change.kind === 'changed' && typeof change.after === 'boolean'),
     )
     .slice(0, maxChanges);
-  const without = await Promise.all(tried.map(hasNone));
+  const isIneffective = await Promise.all(toTest.map(hasNoEffect));
   context.signal.throwIfAborted();
-  return withoutParts(
+  return withoutEffectiveFlags(
     candidates,
-    tried.filter((_, index) => without[index]),
+    toTest.filter((_, index) => isIneffective[index]),
   ).map(({ change }) => printPath(change.path));
 }
 
 /**
- * Changes that the user made. Those of a preset, of the live release and of this program (references to
- * Secrets) do not count.
+ * Finds the changes that the user made. Changes from a preset, from the live release or from this
+ * program's references to Secrets do not count.
  */
 export function findCandidates(layers: Layers, changes: readonly Difference[]): Candidate[] {
   return changes.flatMap((change) => {
     const origin = originOf(layers, change.path);
-    return origin && written.has(origin.kind) ? [{ change, origin }] : [];
+    return origin && userOrigins.has(origin.kind) ? [{ change, origin }] : [];
   });
 }
 
-const written = new Set<Origin['kind']>(['file', 'flag', 'set']);
+const userOrigins = new Set<Origin['kind']>(['file', 'flag', 'set']);
 
-/** A flag can set several values, and has no effect only if none of them has one. */
-export function withoutParts(
+/**
+ * Drops the candidates of a flag that has an effect through another value, because one flag can set
+ * several values.
+ */
+export function withoutEffectiveFlags(
   candidates: readonly Candidate[],
-  found: readonly Candidate[],
+  ineffective: readonly Candidate[],
 ): readonly Candidate[] {
   const flagOf = ({ origin }: Candidate) => (origin.kind === 'flag' ? origin.flag : undefined);
-  const effective = new Set(
-    candidates.filter((candidate) => !found.includes(candidate)).map(flagOf),
+  const effectiveFlags = new Set(
+    candidates.filter((candidate) => !ineffective.includes(candidate)).map(flagOf),
   );
-  return found.filter((candidate) => {
+  return ineffective.filter((candidate) => {
     const flag = flagOf(candidate);
-    return flag === undefined || !effective.has(flag);
+    return flag === undefined || !effectiveFlags.has(flag);
   });
 }

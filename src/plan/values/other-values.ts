@@ -8,8 +8,9 @@ import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
 
 /**
- * The values that no choice of the review describes, such as `podAntiAffinity.type: preferred`: for a
- * release that runs, those that change; for a new one, those that the user set by their path.
+ * Lists the values that no choice of the review describes, such as `podAntiAffinity.type:
+ * preferred`. For an installed release it lists the changed values, and for a new release the
+ * values of `--set`.
  */
 export function otherValues(
   {
@@ -30,14 +31,17 @@ export function otherValues(
       diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')
     : diffTrees({}, userValues(layers.filter(({ origin }) => origin.kind === 'set')));
   return changes
-    .filter((change) => !described.some((own) => covers(own, change)))
+    .filter((change) => !described.some((describedPath) => covers(describedPath, change)))
     .map((change) => describe(change));
 }
 
-/** A choice names only the host of a list's entry, so it does not cover an entry that is a map with paths. */
-function covers(own: Path, change: Difference): boolean {
-  if (!overlap(own, change.path)) return false;
-  const inner = own.slice(change.path.length);
+/**
+ * Whether a choice's path covers a change. A choice names only the host of a list entry, so it does
+ * not cover an entry that is a map with paths.
+ */
+function covers(describedPath: Path, change: Difference): boolean {
+  if (!overlap(describedPath, change.path)) return false;
+  const inner = describedPath.slice(change.path.length);
   if (typeof inner.at(-1) !== 'number') return true;
   const sides = ['before', 'after'].map((side) => getNode(change, [side, ...inner]));
   return !sides.some(isTree);

@@ -7,9 +7,9 @@ export interface DescribedValue extends Documentation {
   readonly key: string;
   /** Full path, such as `dispatch.redis.url`. */
   readonly path: string;
-  /** Default; set for a value. */
+  /** The default of a value. A section has none. */
   readonly fallback?: unknown;
-  /** Set for a section. */
+  /** The contents of a section. A value has none. */
   readonly children?: readonly DescribedValue[];
 }
 
@@ -32,16 +32,16 @@ export function leavesOf(values: readonly DescribedValue[]): readonly DescribedV
 function describeShape(shape: z.core.$ZodLooseShape, prefix: string): readonly DescribedValue[] {
   const described: DescribedValue[] = [];
   for (const [key, schema] of Object.entries(shape)) {
-    const words = documentation.get(schema);
+    const documented = documentation.get(schema);
     // Fields inside a free-form value (an entry of a list …) belong to that value.
-    if (words === undefined) continue;
+    if (documented === undefined) continue;
     const path = prefix + key;
     const { def } = (schema as z.ZodMiniType)._zod as z.core.$ZodTypes['_zod'];
     if (def.type === 'default') {
-      described.push({ key, path, ...words, fallback: def.defaultValue });
+      described.push({ key, path, ...documented, fallback: def.defaultValue });
     } else if (def.type === 'prefault') {
       const inner = (def.innerType as z.core.$ZodObject)._zod.def.shape;
-      described.push({ key, path, ...words, children: describeShape(inner, `${path}.`) });
+      described.push({ key, path, ...documented, children: describeShape(inner, `${path}.`) });
     }
   }
   return described;

@@ -4,7 +4,7 @@ import * as z from 'zod/mini';
 export interface Documentation {
   /** Full sentences that are true for every backend that uses the value. */
   readonly description: string;
-  /** Shown as a comment in values.yaml. */
+  /** An example that values.yaml shows as a comment. */
   readonly example?: unknown;
 }
 
@@ -13,7 +13,7 @@ export const documentation = z.registry<Documentation>();
 
 /**
  * Defines a value of the chart: its format, default and description. The generated values.yaml
- * contains the default, so helm and this program use the same.
+ * contains the default, so helm and this program use the same one.
  */
 export function value<S extends z.ZodMiniType>(
   schema: S,
@@ -40,14 +40,14 @@ export function openSection<const S extends z.core.$ZodLooseShape>(description: 
 export function sectionOf<const S extends z.core.$ZodLooseShape, R extends z.ZodMiniType>(
   description: string,
   shape: S,
-  rest: R,
+  otherValues: R,
 ) {
-  return documented(z.catchall(z.object(shape), rest), description);
+  return documented(z.catchall(z.object(shape), otherValues), description);
 }
 
 function documented<S extends z.ZodMiniType>(schema: S, description: string) {
   // If the section is missing, `{}` lets each value inside use its own default.
-  const whole = z.prefault(schema, {} as z.input<S>);
-  documentation.add(whole, { description });
-  return whole;
+  const withDefault = z.prefault(schema, {} as z.input<S>);
+  documentation.add(withDefault, { description });
+  return withDefault;
 }

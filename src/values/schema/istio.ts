@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { openSection, section, value } from './documented.ts';
 import { duration, objects, optionalName, port, strings, textMatching, whole } from './formats.ts';
 
-/** Known keys have defaults; others are passed on to Istio. */
+/** The known keys have defaults. The chart passes other keys on to Istio. */
 const trafficPolicy = openSection(
   'trafficPolicy of the DestinationRule (networking.istio.io/v1). Other keys are passed on to Istio.',
   {

@@ -27,7 +27,7 @@ const routes = [
     isRetryable: true,
     timeout: '5s',
   },
-  // No timeout: these requests may take long.
+  // The route has no timeout, because these requests may take long.
   {
     name: 'logs and streams',
     condition: { pathRegex: '/api/v1/(logs(/.*)?|traces/[^/]+/stream)' },

@@ -27,7 +27,10 @@ export const prometheusDuration = z
 
 const relabelExample = [{ sourceLabels: ['__meta_kubernetes_pod_node_name'], targetLabel: 'node' }];
 
-/** What the chart's monitors do for the Prometheus Operator: XERV 0.1.0 says its prefix twice. */
+/**
+ * The Prometheus rule that removes the doubled prefix of XERV 0.1.0's metrics. With the Prometheus
+ * Operator, the chart's monitors already do this.
+ */
 export const renamingRule =
   'metric_relabel_configs with source_labels [__name__], regex xerv_(xerv_.*), target_label __name__';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findCandidates, withoutParts } from '../../../../src/plan/values/no-effect.ts';
+import { findCandidates, withoutEffectiveFlags } from '../../../../src/plan/values/no-effect.ts';
 import { diffTrees } from '../../../../src/values/diff.ts';
 import { type Layers, userValues } from '../../../../src/values/layers.ts';
 import { printPath } from '../../../../src/values/path.ts';
@@ -39,5 +39,9 @@ test('a flag that sets several values has an effect if any of them does', () => 
   const found = candidates
     .filter(({ change }) => printPath(change.path) !== 'ingress.a')
     .filter(({ change }) => printPath(change.path) !== 'file.b');
-  expect(pathsOf([...withoutParts(candidates, found)])).toEqual(['file.a', 'keda.a', 'keda.b']);
+  expect(pathsOf([...withoutEffectiveFlags(candidates, found)])).toEqual([
+    'file.a',
+    'keda.a',
+    'keda.b',
+  ]);
 });

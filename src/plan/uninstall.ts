@@ -9,10 +9,16 @@ import {
   isKeptOnUninstall,
   type ManifestObject,
 } from '../cluster/objects/manifest.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
 import { describeOwner, findOwner } from '../cluster/objects/owner.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
 import { describeAtRisk, findAtRisk, listIds, readPosted } from '../release/pipelines/forgotten.ts';
-import { pipelineSourceOf, readOwnPipeline, sourceOfPod } from '../release/pipelines/own.ts';
+import {
+  type OwnPipeline,
+  pipelineSourceOf,
+  readOwnPipeline,
+  sourceOfPod,
+} from '../release/pipelines/own.ts';
 import { describeUnreadable, readStash, stashName } from '../release/pipelines/stash.ts';
 import { readRunningPods } from '../release/pods/running-pods.ts';
 import { listTrialPods } from '../release/pods/trial-pods.ts';
@@ -57,7 +63,7 @@ export async function planUninstall(
 ): Promise<UninstallPlan> {
   const { api, access } = deps;
   const state = await readTargetState(deps, target, signal);
-  const nothing: UninstallPlan = {
+  const emptyPlan: UninstallPlan = {
     target,
     release: undefined,
     manifest: [],
@@ -73,7 +79,7 @@ export async function planUninstall(
     warnings: [],
     problems: state.problems,
   };
-  if (state.problems.length > 0) return nothing;
+  if (state.problems.length > 0) return emptyPlan;
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
   const problems = releaseStateProblems({
@@ -85,11 +91,8 @@ export async function planUninstall(
   });
   const damage = await findDamage(api, state.history, 'uninstall', signal);
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
-  if (problems.length > 0) return { ...nothing, problems };
-  const running = await Promise.all(
-    allWorkloadsOf(manifest).map((one) => readRunningPods(api, target.namespace, one, signal)),
-  );
-  const pods = running.every((one) => one !== undefined) ? running.flat() : undefined;
+  if (problems.length > 0) return { ...emptyPlan, problems };
+  const pods = await readPods(api, target, manifest, signal);
   const [claims, secrets, stash, owner, posted, forbidden, trialPods] = await Promise.all([
     readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
@@ -101,74 +104,133 @@ export async function planUninstall(
   ]);
   const atRisk = findAtRisk(posted, { target, wanted: [], pods });
   const stashed = stash.pipelines;
-  const ours = secrets.ok ? secrets.value.map(({ name }) => name) : [];
-  // After a failed rollout, pods run another pipeline than the record names. Without a record, any may have run.
-  const used =
-    release &&
-    [pipelineSourceOf(manifest), ...(pods ?? []).map(({ spec }) => sourceOfPod(spec))].flatMap(
-      (one) => one?.secret ?? [],
-    );
-  const ownPipelines = await Promise.all(
-    [...new Set(used ?? ours.filter(isPipelineSecret))]
-      .filter((secret) => ours.includes(secret))
-      .map((secret) =>
-        readOwnPipeline(api, target.namespace, { secret, key: pipelineKey }, signal),
-      ),
-  );
+  const knownClaims = claims.ok ? claims.value : [];
+  const ourSecrets = secrets.ok ? secrets.value : [];
+  const secretNames = ourSecrets.map(({ name }) => name);
+  const ownPipelines = await readOwnPipelines(api, target, { release, pods, secretNames }, signal);
   const doing = `read the PVCs of namespace ${target.namespace}`;
   const unread = claims.ok ? [] : [describeApiFailure(claims.failure, { doing, access })];
   const plan = {
-    ...nothing,
+    ...emptyPlan,
     release,
     manifest,
     removes: manifest.filter((object) => !isKeptOnUninstall(object)).map(nameOf),
     leaves: manifest.filter((object) => isKeptOnUninstall(object) && !isClaim(object)).map(nameOf),
-    claims: claims.ok ? claims.value.map((entry) => inNamespace(entry, nothing)) : [],
-    secrets: [...ours, ...(stash.exists ? [stashName(target)] : [])],
-    reservations: secrets.ok ? secrets.value.flatMap((one) => reservationsOf(one)) : [],
+    claims: knownClaims.map((claim) => inNamespace(claim, emptyPlan)),
+    secrets: [...secretNames, ...(stash.exists ? [stashName(target)] : [])],
+    reservations: ourSecrets.flatMap((secret) => reservationsOf(secret)),
     stashed,
-    ownPipelines: ownPipelines.filter((one) => one !== undefined),
+    ownPipelines,
     atRisk,
     pods: pods ?? [],
     trialPods: trialPods.map(({ metadata }) => metadata.name),
     warnings: [
       ...(owner ? Object.values(describeOwner(owner, target.release)) : []),
       ...(release ? warningsOf(release) : await warnOfRunningXerv(api, target, signal)),
-      ...(atRisk
-        ? [
-            describeAtRisk(
-              atRisk,
-              'all',
-              'They are saved to files first, unless you delete the data.',
-            ),
-          ]
-        : []),
-      ...(stashed.length > 0
-        ? [
-            `An unfinished change has saved ${listIds(stashed)}. Saved pipelines are written to files, unless you delete the data.`,
-          ]
-        : []),
+      ...pipelineWarnings({ atRisk, stashed }),
       ...describeUnreadable(target, stash),
-      ...(nothing.namespaceEnds ? [namespaceEnding(target, claims.ok ? claims.value : [])] : []),
+      ...(emptyPlan.namespaceEnds ? [namespaceEnding(target, knownClaims)] : []),
     ],
     problems: [...unread, ...forbidden],
   };
-  const empty =
-    !release && ownClaims(plan).length === 0 && plan.secrets.length + trialPods.length === 0;
-  if (!empty || plan.problems.length > 0) return plan;
+  if (plan.problems.length > 0 || hasSomethingToRemove(plan)) return plan;
+  return withNothingInstalled(deps, plan, signal);
+}
+
+function hasSomethingToRemove({
+  release,
+  claims,
+  secrets,
+  trialPods = [],
+}: UninstallPlan): boolean {
+  return (
+    release !== undefined || ownClaims({ claims }).length + secrets.length + trialPods.length > 0
+  );
+}
+
+/** Adds the problem that the release does not exist, which names the releases found elsewhere. */
+async function withNothingInstalled(
+  deps: ReleaseReader,
+  plan: UninstallPlan,
+  signal?: AbortSignal,
+): Promise<UninstallPlan> {
+  const { target } = plan;
   const elsewhere = await findOtherReleases(deps, target, signal);
   const problem = nothingInstalled(target, 'uninstall', elsewhere);
-  // helm would remove that one, so --ignore-not-found must not pass over it.
+  // helm would remove the release in the context's namespace, so --ignore-not-found must not pass over it.
   const isInContextNamespace = elsewhere.some(
     ({ name, namespace }) => name === target.release && namespace === fallbackNamespace(deps),
   );
   return { ...plan, ...(!isInContextNamespace && { isAbsent: true }), problems: [problem] };
 }
 
+/** Returns the running pods of all workloads, or undefined if those of any workload cannot be read. */
+async function readPods(
+  api: ReadApi,
+  { namespace }: Target,
+  manifest: readonly ManifestObject[],
+  signal?: AbortSignal,
+): Promise<Pod[] | undefined> {
+  const running = await Promise.all(
+    allWorkloadsOf(manifest).map((workload) => readRunningPods(api, namespace, workload, signal)),
+  );
+  return running.every((pods) => pods !== undefined) ? running.flat() : undefined;
+}
+
+/** Reads the pipelines that the release runs from Secrets that the uninstall deletes. */
+async function readOwnPipelines(
+  api: ReadApi,
+  { namespace }: Target,
+  {
+    release,
+    pods = [],
+    secretNames,
+  }: {
+    readonly release: Release | undefined;
+    readonly pods: readonly Pod[] | undefined;
+    readonly secretNames: readonly string[];
+  },
+  signal?: AbortSignal,
+): Promise<OwnPipeline[]> {
+  // Without helm's record, any of the pipelines may have run.
+  const used = release ? pipelineSecretsInUse(release, pods) : secretNames.filter(isPipelineSecret);
+  const pipelines = await Promise.all(
+    [...new Set(used)]
+      .filter((secret) => secretNames.includes(secret))
+      .map((secret) => readOwnPipeline(api, namespace, { secret, key: pipelineKey }, signal)),
+  );
+  return pipelines.filter((pipeline) => pipeline !== undefined);
+}
+
+/** After a failed rollout, pods run another pipeline than helm's record names, so both count. */
+function pipelineSecretsInUse({ manifest }: Release, pods: readonly Pod[]): string[] {
+  const sources = [
+    pipelineSourceOf(manifest.objects),
+    ...pods.map(({ spec }) => sourceOfPod(spec)),
+  ];
+  return sources.flatMap((source) => source?.secret ?? []);
+}
+
+function pipelineWarnings({
+  atRisk,
+  stashed,
+}: Pick<UninstallPlan, 'atRisk' | 'stashed'>): string[] {
+  const warnings: string[] = [];
+  if (atRisk)
+    warnings.push(
+      describeAtRisk(atRisk, 'all', 'They are saved to files first, unless you delete the data.'),
+    );
+  if (stashed.length > 0)
+    warnings.push(
+      `An unfinished change has saved ${listIds(stashed)}. Saved pipelines are written to files, unless you delete the data.`,
+    );
+  return warnings;
+}
+
 /** The deletion of a namespace deletes all of its PVCs. */
-function inNamespace(entry: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
-  if (!namespaceEnds) return entry;
-  return { ...entry, onKeep: `${describeFate(entry.volume)}: its namespace is being deleted` };
+function inNamespace(claim: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
+  if (!namespaceEnds) return claim;
+  return { ...claim, onKeep: `${describeFate(claim.volume)}: its namespace is being deleted` };
 }
 
 function isClaim({ kind }: ManifestObject): boolean {

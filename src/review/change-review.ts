@@ -1,4 +1,4 @@
-// The review of an upgrade, rollback or restart shows what changes. What stays takes one line.
+// The review of an upgrade, rollback or restart lists the changes, and sums up the rest in one line.
 
 import { isDeepStrictEqual } from 'node:util';
 import { counted, cut } from '../base/text.ts';
@@ -35,7 +35,7 @@ export function changeScreen(plan: Plan): readonly Line[] {
   ];
 }
 
-/** For commands: also with every step, since they have no details. */
+/** The review for commands. It lists every step, because a command has no details screen. */
 export function changeLines(plan: Plan): readonly Line[] {
   const { target, action, preview, findings } = plan;
   const rows = writesToCluster(plan.steps)
@@ -75,37 +75,37 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
     ...labelled(
       'New',
       upgradeNotes
-        // Of a version without notes, the risks say all that is known.
-        .filter(({ note }) => carriedNotes.some((one) => one.note === note))
+        // A version without notes appears among the risks instead.
+        .filter(({ note }) => carriedNotes.some((carried) => carried.note === note))
         .map(({ of, version, note }) => `${of === 'chart' ? 'Chart' : 'XERV'} ${version}: ${note}`),
     ),
   ];
 }
 
-/** The volumes that come into use or leave it, and those that stay larger than the values say. */
+/** Lists the volumes that come into use, go out of use, or stay larger than the values say. */
 function dataLines({ preview: { data }, live, manifest }: Plan): readonly Line[] {
-  const had = wantedSizes(live?.manifest.objects ?? []);
-  const wants = wantedSizes(manifest.objects);
-  const moved = data.filter(
+  const currentSizes = wantedSizes(live?.manifest.objects ?? []);
+  const newSizes = wantedSizes(manifest.objects);
+  const addedOrDropped = data.filter(
     ({ claim, fate }) =>
-      fate === 'created' || (fate !== 'deleted' && had.has(claim) !== wants.has(claim)),
+      fate === 'created' || (fate !== 'deleted' && currentSizes.has(claim) !== newSizes.has(claim)),
   );
   const larger = data.find(({ claim, size }) => {
-    const wanted = wants.get(claim) ?? size;
-    return wanted !== had.get(claim) && isSmaller(wanted, size);
+    const wanted = newSizes.get(claim) ?? size;
+    return wanted !== currentSizes.get(claim) && isSmaller(wanted, size);
   });
   const hasOtherSize = data.some(({ fate, size }) => fate === 'created' && size !== larger?.size);
-  const stay = hasOtherSize ? 'the existing ones stay' : 'stay';
+  const subject = hasOtherSize ? 'the existing ones ' : '';
   return [
-    ...labelled('Volumes', larger ? [`${stay} at ${larger.size}: they cannot shrink`] : []),
-    ...volumeLines('Data', moved),
+    ...labelled('Volumes', larger ? [`${subject}stay at ${larger.size}: they cannot shrink`] : []),
+    ...volumeLines('Data', addedOrDropped),
   ];
 }
 
 /** The steps that write something which no other row names, such as a Secret. */
 function otherSteps({ steps }: Plan): string[] {
   return steps
-    .filter((one) => one.isAlwaysShown || (one.writes && !one.isGuided && !one.stops))
+    .filter((step) => step.isAlwaysShown || (step.writes && !step.isGuided && !step.stops))
     .map(({ step }) => step);
 }
 
@@ -133,19 +133,19 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
   return canRollBack ? [{ label: 'To undo', text: describe(ranBefore) }] : [];
 }
 
-/** What cannot be undone, the new warnings, and one line for all that stays. */
+/** Lists the losses and the new warnings, then sums up in one line what does not change. */
 function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly Line[] {
   const { preview, notices, findings, earlierWarnings = [] } = plan;
   const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
-  const fresh = findings.filter((finding) => !earlierWarnings.includes(finding));
-  const earlier = byCause(earlierWarnings).length;
+  const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
+  const earlierCount = byCause(earlierWarnings).length;
   const passed = describePassed(findings);
-  const remains = `${counted(earlier, 'earlier warning')} ${earlier === 1 ? 'remains' : 'remain'}`;
-  const stays = `Everything else stays${earlier > 0 ? `; ${remains}` : ''}.`;
+  const remains = `${counted(earlierCount, 'earlier warning')} ${earlierCount === 1 ? 'remains' : 'remain'}`;
+  const unchanged = `Everything else stays${earlierCount > 0 ? `; ${remains}` : ''}.`;
   return [
     ...volumeLines('', deleted).map(({ text }): Line => ({ text, sign: 'warning' })),
     ...atRiskLines(preview),
-    ...warningLines({ notices, findings: fresh.map(withFix) }),
-    { text: passed ? `${passed}. ${stays}` : stays, sign: 'done' },
+    ...warningLines({ notices, findings: newFindings.map(withFix) }),
+    { text: passed ? `${passed}. ${unchanged}` : unchanged, sign: 'done' },
   ];
 }

@@ -7,7 +7,7 @@ import { typedNameFor } from '../plan/typed-name.ts';
 import { conclude } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { askToChange } from './consent.ts';
-import { describeAside } from './nothing-to-do.ts';
+import { describeIdleRun } from './nothing-to-do.ts';
 import { createReporter, reportAll } from './report.ts';
 import { rollBackOnFailure } from './roll-back-on-failure.ts';
 import { showPlan } from './show-plan.ts';
@@ -16,10 +16,10 @@ import { showPlan } from './show-plan.ts';
 export async function confirmAndApply(context: CommandContext, plan: Plan): Promise<ExitCode> {
   const { session, findings, preview } = plan;
   const isIdle = !writesToCluster(plan.steps);
-  const quiet = isIdle
-    ? createQuietFormatter(context.palette, describeAside(context, plan))
+  const quietFormatter = isIdle
+    ? createQuietFormatter(context.palette, describeIdleRun(context, plan))
     : undefined;
-  const reporter = createReporter(context, quiet);
+  const reporter = createReporter(context, quietFormatter);
   showPlan(context, reporter, plan);
   if (context.flags.isOn('dry-run')) return reportAll(context, reporter, dryRun(plan));
   let deps = session.withoutConsent;
@@ -28,13 +28,17 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
     if (!consent) return reportAll(context, reporter, declined(context));
     deps = session.withConsent(consent);
   }
-  const agreed = toStdout(context, plan);
-  const afterSteps = rollBackOnFailure(context, reporter, agreed);
-  return reportAll(context, reporter, applyRelease(deps, agreed, context.signal, afterSteps));
+  const confirmedPlan = printValuesToStdout(context, plan);
+  const afterSteps = rollBackOnFailure(context, reporter, confirmedPlan);
+  return reportAll(
+    context,
+    reporter,
+    applyRelease(deps, confirmedPlan, context.signal, afterSteps),
+  );
 }
 
-/** A values file named `-` is printed; the plan then writes none. */
-function toStdout({ printYaml }: CommandContext, plan: Plan): Plan {
+/** Prints a values file that is named `-`, and returns the plan without that file. */
+function printValuesToStdout({ printYaml }: CommandContext, plan: Plan): Plan {
   if (plan.valuesFile?.path !== '-') return plan;
   printYaml(plan.valuesFile.text);
   return { ...plan, valuesFile: undefined };
@@ -43,7 +47,7 @@ function toStdout({ printYaml }: CommandContext, plan: Plan): Plan {
 function dryRun(plan: Plan) {
   const { target, valuesFile } = plan;
   const typed = typedNameFor(plan.findings, target, plan.preview);
-  const writes = valuesFile ? ` and ${valuesFile.shown} written` : '';
+  const fileClause = valuesFile ? ` and ${valuesFile.shown} written` : '';
   const isOutdated = plan.outdated || plan.editedPipeline?.length || valuesFile?.hasEdits;
   const upToDate = isOutdated ? '' : 'Already up to date. ';
   return conclude('done', exitCodes.done, {
@@ -53,7 +57,7 @@ function dryRun(plan: Plan) {
     next: [
       !writesToCluster(plan.steps)
         ? `${upToDate}Without --dry-run, nothing in ${target.context} would change either.`
-        : `Without --dry-run, ${target.context} would be changed${writes}.`,
+        : `Without --dry-run, ${target.context} would be changed${fileClause}.`,
       ...(typed?.yesIsEnough === false
         ? [`Without a terminal this requires --confirm=${target.release}: ${typed.why}`]
         : []),

@@ -11,11 +11,14 @@ import { type PlannedEffects, typedNameFor } from '../plan/typed-name.ts';
 import type { Action } from '../release/events.ts';
 import type { Target } from '../release/target.ts';
 
-/** Only code that asked the user may use it: `askToChange`, `offerRepair`, and the wizard after its review. */
+/**
+ * The proof of consent. Only code that has asked the user may use it: `askToChange`, `offerRepair`,
+ * and the wizard after its review.
+ */
 export const consentGiven = {} as Consent;
 
 /**
- * Asks before a change. Dangerous changes need a typed name (`typedNameFor`). `--yes` answers all others;
+ * Asks before a change. Dangerous changes need a typed name (`typedNameFor`). `--yes` answers all others.
  * `--confirm` names the release and so consents to every change.
  * @param shown the checks and the preview that the user has seen
  * @returns undefined without consent
@@ -35,13 +38,13 @@ export async function askToChange(
   if (!terminal.interactive && typed && !yesIsEnough)
     throw new DeployError(exitCodes.usage, unconfirmed(`this ${action}`, target, typed.why));
   // npm create keeps flags before "--" for itself, so the program never sees them.
-  const place = env.npm_command === 'init' ? ' after "--"' : '';
+  const flagPosition = env.npm_command === 'init' ? ' after "--"' : '';
   const advice = gitBashAdvice(env);
   if (!terminal.interactive)
     throw new DeployError(exitCodes.usage, {
       message: `No terminal to ask on. This ${action} would change ${describeTarget(target)}.`,
       ...(advice && { why: advice }),
-      next: `Preview it with --dry-run, then add --yes${place}.`,
+      next: `Preview it with --dry-run, then add --yes${flagPosition}.`,
       where: '--yes',
     });
   const isAgreed = typed
@@ -50,7 +53,7 @@ export async function askToChange(
   return isAgreed ? consentGiven : undefined;
 }
 
-/** The problem of a `--confirm` that names another release. */
+/** Returns a problem if `--confirm` names another release. */
 export function misnamedConsent({ flags }: CommandContext): Problem[] {
   const { release } = readTargetFlags(flags);
   const confirmed = flags.text('confirm');
@@ -64,16 +67,16 @@ export function misnamedConsent({ flags }: CommandContext): Problem[] {
 }
 
 /**
- * The refusal where `--yes` is not enough.
- * @param what needs the consent, such as `--delete-data`
+ * Returns the problem for a change that `--yes` cannot confirm.
+ * @param subject the action or flag that needs the consent, such as `--delete-data`
  */
 export function unconfirmed(
-  what: string,
+  subject: string,
   { release }: Pick<Target, 'release'>,
   why: string,
 ): Problem {
   return {
-    message: `Without a terminal, ${what} needs the name of the release as consent; --yes is not enough.`,
+    message: `Without a terminal, ${subject} needs the name of the release as consent; --yes is not enough.`,
     why,
     next: `Preview it with --dry-run, then add --confirm=${release}.`,
     where: '--confirm',

@@ -10,7 +10,10 @@ import {
   withFlagRemedies,
 } from './warning-lines.ts';
 
-/** The choices fit on the first page, below a count of the warnings. The details have what is cut. */
+/**
+ * The wizard's review of an install. A count of the warnings leads, so that the choices fit on the
+ * first page. Long lists are cut here, and complete in the details.
+ */
 export function installScreen(plan: Plan): readonly Line[] {
   const warnings = warningLines(plan, maxOnScreen);
   const { choices, preview } = plan;
@@ -27,7 +30,7 @@ export function installScreen(plan: Plan): readonly Line[] {
   ];
 }
 
-/** The topics that are off share the row of the first one. */
+/** Folds the topics that are turned off into one row. */
 function foldUnused(rows: readonly Line[]): readonly Line[] {
   const unused = rows.filter(({ text }) => /^none(?::|$)/.test(text));
   if (unused.length < 2) return rows;

@@ -1,4 +1,4 @@
-// A run with nothing to change has no review: only what the user may not know yet, and one line for the rest.
+// A run with nothing to change has no review. It shows the new warnings, and sums up the rest in one line.
 import { byCause, isLimit } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -9,25 +9,31 @@ import { warningLines, withFlagRemedies } from './warning-lines.ts';
 const isNew = (finding: Finding, { earlierWarnings = [] }: Plan): boolean =>
   finding.status === 'warn' && !earlierWarnings.includes(finding);
 
-export function newsLines(plan: Plan): readonly Line[] {
+export function newWarningLines(plan: Plan): readonly Line[] {
   const findings = plan.findings.filter((finding) => isNew(finding, plan)).map(withFlagRemedies);
   return warningLines({ notices: plan.notices, findings });
 }
 
-/** Names the earlier warnings, too: the cluster may have caused one since the last run. Not so XERV's limits. */
-export function describeAside({ flags }: CommandContext, plan: Plan): string {
+/**
+ * Names the written values file and the checks that still warn, because the cluster may have caused
+ * a warning since the last run. XERV's own limits never change, so they are left out.
+ */
+export function describeIdleRun({ flags }: CommandContext, plan: Plan): string {
   const { valuesFile, findings } = plan;
   const checks = byCause(findings)
-    .filter((one) => (one.status === 'warn' || one.status === 'unknown') && !isNew(one, plan))
-    .filter((one) => !isLimit(one))
+    .filter(
+      (finding) =>
+        (finding.status === 'warn' || finding.status === 'unknown') && !isNew(finding, plan),
+    )
+    .filter((finding) => !isLimit(finding))
     .map(({ check }) => check);
-  const writes =
+  const writesFile =
     valuesFile &&
     valuesFile.text !== valuesFile.before &&
     valuesFile.path !== '-' &&
     !flags.isOn('dry-run');
   return [
-    ...(writes ? [`Wrote ${valuesFile.shown}.`] : []),
+    ...(writesFile ? [`Wrote ${valuesFile.shown}.`] : []),
     ...(checks.length > 0
       ? [`Warnings remain (${[...new Set(checks)].join(', ')}): the check command shows them.`]
       : []),

@@ -12,7 +12,7 @@ import { consentGiven } from './consent.ts';
 import { createReporter } from './report.ts';
 
 /** Whether helm's record alone prevents the change. */
-export function isOnlyRecord(findings: readonly Finding[]): boolean {
+export function failsOnlyOnRecord(findings: readonly Finding[]): boolean {
   const failed = findings.filter(({ status }) => status === 'fail');
   return failed.length > 0 && failed.every(({ check }) => check === releaseRecordCheck.id);
 }
@@ -56,9 +56,9 @@ export async function offerRepair(
   if (!isConfirmed && !(await confirm(why, name))) return false;
   const events = repairRecord(session.withConsent(consentGiven), target, history, damage, signal);
   for (;;) {
-    const next = await events.next();
-    if (!next.done) report?.(next.value);
-    else if (next.value) throw new DeployError(exitCodes.unfit, next.value);
+    const result = await events.next();
+    if (!result.done) report?.(result.value);
+    else if (result.value) throw new DeployError(exitCodes.unfit, result.value);
     else return true;
   }
 }

@@ -10,7 +10,7 @@ import { formatLines } from '../plain/line.ts';
 import { findingProblems, withSkipHint } from '../plan/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
-import { isOnlyRecord, offerRepair } from './offer-repair.ts';
+import { failsOnlyOnRecord, offerRepair } from './offer-repair.ts';
 import { findingLines } from './warning-lines.ts';
 
 /**
@@ -19,40 +19,40 @@ import { findingLines } from './warning-lines.ts';
  */
 export async function planWithPrompts(
   context: CommandContext,
-  make: (manualChanges: ManualChoice | undefined) => Promise<Plan>,
+  makePlan: (manualChanges: ManualChoice | undefined) => Promise<Plan>,
 ): Promise<Plan> {
-  const flagged = readManualChoice(context.flags);
-  let plan = await make(flagged);
-  if (isOnlyRecord(plan.findings) && (await offerRepair(context, plan.session, plan.action)))
-    plan = await make(flagged);
-  const answered = await askAboutManualChanges(context, plan.findings);
-  if (answered) plan = await make(answered);
+  const choiceFromFlags = readManualChoice(context.flags);
+  let plan = await makePlan(choiceFromFlags);
+  if (failsOnlyOnRecord(plan.findings) && (await offerRepair(context, plan.session, plan.action)))
+    plan = await makePlan(choiceFromFlags);
+  const choiceFromPrompt = await askAboutManualChanges(context, plan.findings);
+  if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);
   const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);
   const problems = findingProblems(findings, plan.action !== 'rollback');
-  // If a check of the release itself is skipped, helm fails or overwrites something. So we do not suggest that.
+  // Skipping a check of the release itself makes helm fail or overwrite something, so no hint suggests it.
   const isAboutRelease = findings.some(
-    (one) => one.status === 'fail' && one.category === 'release',
+    (finding) => finding.status === 'fail' && finding.category === 'release',
   );
   refuseProblems(exitCodes.unfit, isAboutRelease ? problems : withSkipHint(problems));
   return plan;
 }
 
 /**
- * Asks what happens to manual changes, where nothing else stops the change.
+ * Asks what happens to manual changes, if nothing else stops the change.
  * @returns undefined if there is nothing to ask, or nobody who could answer
  */
 async function askAboutManualChanges(
   { flags, terminal, ask, show, palette }: CommandContext,
   findings: readonly Finding[],
 ): Promise<ManualChoice | undefined> {
-  const [found, ...others] = findings.filter(({ status }) => status === 'fail');
-  if (found?.check !== manualChangesCheck.id || others.length > 0) return undefined;
+  const [failure, ...moreFailures] = findings.filter(({ status }) => status === 'fail');
+  if (failure?.check !== manualChangesCheck.id || moreFailures.length > 0) return undefined;
   const isSettled =
     (['yes', 'dry-run'] as const).some((name) => flags.isOn(name)) ||
     readManualChoice(flags) !== undefined;
   if (!terminal.interactive || isSettled) return undefined;
-  // Above the question, which is drawn again with every key and must fit on the screen.
-  const lines = formatLines(findingLines({ ...found, remedies: [] }), palette);
+  // The changes are printed apart from the question, which is redrawn with every key and must fit on the screen.
+  const lines = formatLines(findingLines({ ...failure, remedies: [] }), palette);
   show(`${lines.join('\n')}\n`);
   return ask.choose<ManualChoice>('Keep or overwrite what was changed by hand?', [
     { value: 'keep', name: 'Keep, as values of the release' },

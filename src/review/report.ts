@@ -29,7 +29,7 @@ export function forTour({ env }: Pick<CommandContext, 'env'>, event: ReleaseEven
 
 /**
  * Prints the review that the wizard shows as a screen.
- * @param isCompact without blank lines around it
+ * @param isCompact whether to leave out the blank lines around the review
  */
 export function showReview(
   context: CommandContext,
@@ -53,11 +53,11 @@ export async function reportAll(
   events: AsyncGenerator<ReleaseEvent, Outcome>,
 ): Promise<ExitCode> {
   for (;;) {
-    const next = await events.next();
-    if (next.done) {
-      concluded(next.value.exitCode);
-      return next.value.exitCode;
+    const result = await events.next();
+    if (result.done) {
+      concluded(result.value.exitCode);
+      return result.value.exitCode;
     }
-    reporter.event(next.value);
+    reporter.event(result.value);
   }
 }

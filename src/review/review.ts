@@ -13,12 +13,12 @@ import { blank } from './rows.ts';
 import { firstFailureLines } from './warning-lines.ts';
 
 /**
- * The review as the wizard's screen. What stops the user comes first.
+ * Returns the review as the wizard's screen. An outage and the failed checks come first.
  * @param hasKey whether a key fixes the first failed check, so that its fix need not be described
  */
 export function reviewScreen(plan: Plan, { hasKey = false } = {}): readonly Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
-  // The wizard has keys and options for what the commands do.
+  // Notices name commands, but the wizard's user presses keys instead.
   const shown = { ...plan, notices: plan.notices.map(adviceForKeys) };
   const majority = majorityLines(plan, adviceForKeys);
   if (!plan.live) return [...majority, ...failures, ...installScreen(shown)];
@@ -30,32 +30,32 @@ export function reviewScreen(plan: Plan, { hasKey = false } = {}): readonly Line
   ];
 }
 
-/** The whole review for commands. */
+/** Returns the whole review, for commands. */
 export function reviewLines(plan: Plan): readonly Line[] {
   return [...majorityLines(plan), ...(plan.live ? changeLines(plan) : installLines(plan))];
 }
 
-/** An outage comes first. */
+/** Warns if the change costs Raft its majority, which means an outage. */
 function majorityLines({ preview }: Plan, adapt = (text: string) => text): readonly Line[] {
   const { lostMajority } = preview;
   return lostMajority ? [{ text: adapt(lostMajority.message), sign: 'warning' }, blank] : [];
 }
 
 /** The review of an uninstall: what it removes and what it keeps. */
-export function uninstallLines(plan: UninstallPlan, deletes: boolean): readonly Line[] {
+export function uninstallLines(plan: UninstallPlan, deletesData: boolean): readonly Line[] {
   const { removes, secrets, claims, warnings, ownPipelines, trialPods = [] } = plan;
   const removed = [
     ...removes,
     ...secrets.map((name) => `Secret ${name}`),
     ...trialPods.map((name) => `Pod ${name}`),
   ];
-  const deleted = deletes ? ownClaims(plan) : [];
+  const deleted = deletesData ? ownClaims(plan) : [];
   const isErased = ({ volume }: ReleaseClaim) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete';
-  const fateOf = (entry: ReleaseClaim) => (deleted.includes(entry) ? entry.onDelete : entry.onKeep);
+  const fateOf = (claim: ReleaseClaim) => (deleted.includes(claim) ? claim.onDelete : claim.onKeep);
   const erased = deleted.filter(isErased);
-  const others = claims.filter((entry) => !erased.includes(entry));
-  const rest = new Set(others.map(fateOf));
+  const notErased = claims.filter((claim) => !erased.includes(claim));
+  const fates = new Set(notErased.map(fateOf));
   return [
     ...(erased.length > 0
       ? [{ label: 'Deletes', text: `all data: ${describeVolumes(erased)}` }]
@@ -63,13 +63,14 @@ export function uninstallLines(plan: UninstallPlan, deletes: boolean): readonly 
     ...(removed.length > 0 ? [{ label: 'Removes', text: removed.join(', ') }] : []),
     ...labelled(
       'Volumes',
-      [...rest].map(
-        (fate) => `${describeVolumes(others.filter((entry) => fateOf(entry) === fate))}: ${fate}`,
+      [...fates].map(
+        (fate) =>
+          `${describeVolumes(notErased.filter((claim) => fateOf(claim) === fate))}: ${fate}`,
       ),
     ),
     ...labelled(
       'Pipeline',
-      ownPipelines.map(({ name }) => `${name} is ${deletes ? 'deleted' : 'saved to a file'}`),
+      ownPipelines.map(({ name }) => `${name} is ${deletesData ? 'deleted' : 'saved to a file'}`),
     ),
     ...labelled('API key', describeApiKey(plan)),
     ...warnings.map((text): Line => ({ text, sign: 'warning' })),
@@ -86,8 +87,8 @@ function describeApiKey({ target, secrets, manifest }: UninstallPlan): string[] 
     : ['the key that was generated earlier is deleted'];
 }
 
-/** `2 volumes (data-xerv-0 50Gi, data-xerv-1 50Gi)` */
-function describeVolumes(entries: readonly ReleaseClaim[]): string {
-  const names = entries.map(({ name, size }) => `${name} ${size}`).join(', ');
-  return `${counted(entries.length, 'volume')} (${names})`;
+/** Returns a text such as `2 volumes (data-xerv-0 50Gi, data-xerv-1 50Gi)`. */
+function describeVolumes(claims: readonly ReleaseClaim[]): string {
+  const names = claims.map(({ name, size }) => `${name} ${size}`).join(', ');
+  return `${counted(claims.length, 'volume')} (${names})`;
 }

@@ -1,10 +1,11 @@
-// `--rollback-on-failure`. The consent to a change covers what its review announced for a failure, and no more.
+// `--rollback-on-failure` undoes a failed change: with a rollback, or with an uninstall after a first install.
+// The user has agreed only to the undo that the review announced, so a riskier undo does not run.
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
 import { helmMayHaveChangedRelease, type StepContext } from '../apply/steps/step.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
-import { DeployError } from '../base/errors.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -18,7 +19,7 @@ import { type TypedName, typedNameFor, uninstallEffects } from '../plan/typed-na
 import { planUninstall } from '../plan/uninstall.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { holdOutcome, type Outcome } from '../release/outcome.ts';
+import { type HeldOutcome, holdOutcome, type Outcome } from '../release/outcome.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import { uninstallLines } from './review.ts';
 import {
@@ -27,17 +28,11 @@ import {
   notUndone,
   refusedUndo,
   stillRuns,
+  type UndoAction,
 } from './rollback-outcome.ts';
 import { showPlan } from './show-plan.ts';
 import { withoutPodAdvice } from './undone-cause.ts';
 import { showUninstall } from './uninstall.ts';
-
-/** A rollback or uninstall that is planned, and not started yet. */
-interface Undo {
-  readonly typed: TypedName | undefined;
-  /** Shows its review, and starts it. */
-  readonly start: () => AsyncGenerator<ReleaseEvent, Outcome>;
-}
 
 interface FailedChange {
   readonly context: CommandContext;
@@ -46,9 +41,31 @@ interface FailedChange {
   readonly change: StepContext;
 }
 
-const rival = 'someone else may have changed the release meanwhile';
+/** The failed change stays as it is, and the outcome says why. */
+interface Skipped {
+  readonly kind: 'skipped';
+  readonly why: string;
+}
 
-/** Undoes a failed change as its review has announced; undefined without the flag. */
+type Decision =
+  | Skipped
+  /** Only the trial has failed, and the revision to restore has never stopped. */
+  | { readonly kind: 'still-runs'; readonly revision: number }
+  | { readonly kind: 'undo'; readonly action: UndoAction };
+
+type PlannedUndo =
+  | Skipped
+  | { readonly kind: 'cancelled' }
+  /** The user has to run the undo, after a fix or with a separate consent. */
+  | { readonly kind: 'refused'; readonly problems: readonly Problem[] }
+  /** `start` shows the review of the undo, and runs it. */
+  | { readonly kind: 'ready'; readonly start: () => AsyncGenerator<ReleaseEvent, Outcome> };
+
+const skipped = (why: string): Skipped => ({ kind: 'skipped', why });
+const nothingChanged = skipped('this command has not changed what runs');
+const possibleConflict = skipped('someone else may have changed the release meanwhile');
+
+/** Returns the hook that undoes a failed change, or undefined without `--rollback-on-failure`. */
 export function rollBackOnFailure(
   context: CommandContext,
   reporter: Reporter,
@@ -57,61 +74,86 @@ export function rollBackOnFailure(
   const { onFailure } = plan;
   if (!onFailure) return undefined;
   return async function* (change, ended) {
-    const { signal, progress, deps } = change;
-    if (ended.event.outcome === 'done' || !deps.writes.any()) return ended;
-    if (signal.aborted || ended.event.outcome === 'cancelled')
-      return notUndone(ended, 'the command was cancelled');
-    if (onFailure.action === 'none') return notUndone(ended, onFailure.why);
-    const goal = onFailure.action === 'rollback' ? onFailure.revision : 0;
-    const untouched = 'this command has not changed what runs';
-    // Guided steps change the current revision's objects before helm makes a new revision.
-    const hasChangedCurrent = progress.reachedPods && goal === plan.live?.revision;
-    if (
-      !helmMayHaveChangedRelease(progress) &&
-      !progress.createdRevision &&
-      !progress.failedTrial &&
-      !hasChangedCurrent
-    )
-      return notUndone(ended, untouched);
-    if (!(await isOnlyChange(change, goal))) return notUndone(ended, rival);
-    if (progress.failedTrial && goal === plan.live?.revision) return stillRuns(ended, goal);
-
-    const { message, diagnoses, problems } = ended.event;
-    yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
-    const failed = { context, reporter, plan, change };
-    const undo = await (onFailure.action === 'rollback'
-      ? prepareRollback(failed, onFailure)
-      : prepareUninstall(failed)
-    ).catch((error: unknown) => {
-      if (error instanceof DeployError) return error;
-      if (signal.aborted) return undefined;
-      throw error;
-    });
-    if (signal.aborted) return cancelledBeforeUndo(ended);
-    if (!undo) return notUndone(ended, untouched);
-    // Planning takes time. From here on, the rollback's own guard stops at a newer revision.
-    if (!(await isOnlyChange(change, goal))) return notUndone(ended, rival);
-    if (undo instanceof DeployError) return refusedUndo(ended, change, onFailure, undo.problems);
-    if (undo.typed?.yesIsEnough === false) {
-      const problem = {
-        message: `The ${onFailure.action} needs separate consent.`,
-        why: undo.typed.why,
-        next: `Run it yourself. Without a terminal, add --confirm=${plan.target.release}.`,
-      };
-      return refusedUndo(ended, change, onFailure, [problem]);
-    }
-    const undone = yield* holdOutcome(undo.start());
-    // The rollback has taken over the pipelines that wait in the Secret.
-    if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;
-    return afterUndo(ended, undone, onFailure, plan.target);
+    if (ended.event.outcome === 'done' || !change.deps.writes.any()) return ended;
+    return yield* undoChange({ context, reporter, plan, change }, onFailure, ended);
   };
 }
 
-/** @returns undefined if there is nothing to undo */
+/** Decides whether to undo the change, plans the undo and runs it. Returns the outcome of the command. */
+async function* undoChange(
+  failed: FailedChange,
+  onFailure: OnFailure,
+  ended: HeldOutcome,
+): AsyncGenerator<ReleaseEvent, HeldOutcome> {
+  const decision = await decide(failed, onFailure, ended);
+  if (decision.kind === 'skipped') return notUndone(ended, decision.why);
+  if (decision.kind === 'still-runs') return stillRuns(ended, decision.revision);
+
+  const { message, diagnoses, problems } = ended.event;
+  yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
+
+  const { action } = decision;
+  const undo = await planUndo(failed, action);
+  if (undo.kind === 'cancelled') return cancelledBeforeUndo(ended);
+  if (undo.kind === 'skipped') return notUndone(ended, undo.why);
+  if (undo.kind === 'refused') return refusedUndo(ended, failed.change, action, undo.problems);
+
+  const undone = yield* holdOutcome(undo.start());
+  // The rollback has taken over the saved pipelines, so the failed change must not report them again.
+  const { progress } = failed.change;
+  if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;
+  return afterUndo(ended, undone, action, failed.plan.target);
+}
+
+async function decide(
+  { plan, change }: FailedChange,
+  onFailure: OnFailure,
+  ended: HeldOutcome,
+): Promise<Decision> {
+  const { signal, progress } = change;
+  if (signal.aborted || ended.event.outcome === 'cancelled')
+    return skipped('the command was cancelled');
+  if (onFailure.action === 'none') return skipped(onFailure.why);
+
+  const revision = revisionToRestore(onFailure);
+  const restoresCurrent = revision === plan.live?.revision;
+  const needsUndo =
+    helmMayHaveChangedRelease(progress) ||
+    progress.createdRevision ||
+    progress.failedTrial ||
+    // Guided steps change the current revision's objects before helm makes a new revision.
+    (progress.reachedPods && restoresCurrent);
+  if (!needsUndo) return nothingChanged;
+  if (!(await isOnlyChange(change, revision))) return possibleConflict;
+  if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
+  return { kind: 'undo', action: onFailure };
+}
+
+/** An uninstall counts as a return to revision 0, the state before the first install. */
+function revisionToRestore(undo: UndoAction): number {
+  return undo.action === 'rollback' ? undo.revision : 0;
+}
+
+async function planUndo(failed: FailedChange, undo: UndoAction): Promise<PlannedUndo> {
+  const { change } = failed;
+  const planning =
+    undo.action === 'rollback' ? prepareRollback(failed, undo) : prepareUninstall(failed);
+  const planned = await planning.catch((error: unknown): PlannedUndo => {
+    if (error instanceof DeployError) return { kind: 'refused', problems: error.problems };
+    if (change.signal.aborted) return { kind: 'cancelled' };
+    throw error;
+  });
+  if (change.signal.aborted) return { kind: 'cancelled' };
+  if (planned.kind === 'skipped') return planned;
+  // Someone may have changed the release during the planning. The undo itself detects a later conflict.
+  if (!(await isOnlyChange(change, revisionToRestore(undo)))) return possibleConflict;
+  return planned;
+}
+
 async function prepareRollback(
   { context, reporter, plan, change }: FailedChange,
   { revision, kept }: Extract<OnFailure, { action: 'rollback' }>,
-): Promise<Undo | undefined> {
+): Promise<PlannedUndo> {
   const { session, live } = plan;
   const valuesFile = change.progress.failedTrial ? undefined : plan.valuesFile;
   // A short --timeout may be why the change failed. It must not fail the rollback, too.
@@ -129,10 +171,12 @@ async function prepareRollback(
       failed: { valuesFile, live, kept },
     },
   );
-  if (!rollback.steps.some(({ run }) => run === runHelm)) return undefined;
+  if (!rollback.steps.some(({ run }) => run === runHelm)) return nothingChanged;
   refuseProblems(exitCodes.unfit, findingProblems(rollback.findings, false));
+  const typed = typedNameFor(rollback.findings, plan.target, rollback.preview);
+  if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);
   return {
-    typed: typedNameFor(rollback.findings, plan.target, rollback.preview),
+    kind: 'ready',
     start: () => {
       showPlan(context, reporter, rollback);
       return applyRelease(change.deps, rollback, change.signal);
@@ -140,26 +184,46 @@ async function prepareRollback(
   };
 }
 
-/** Saves no values: they have not run, and would replace those that fit the kept data. */
-async function prepareUninstall({ context, reporter, plan, change }: FailedChange): Promise<Undo> {
+/** The uninstall saves no values: they have never run, and would replace the values that fit the kept data. */
+async function prepareUninstall({
+  context,
+  reporter,
+  plan,
+  change,
+}: FailedChange): Promise<PlannedUndo> {
   const { deps, signal, progress } = change;
-  const whole = await planUninstall(plan.session, plan.target, signal);
-  refuseProblems(exitCodes.unfit, whole.problems);
-  const removal = {
-    ...whole,
-    secrets: whole.secrets.filter((name) => progress.createdSecrets.includes(name)),
+  const fullUninstall = await planUninstall(plan.session, plan.target, signal);
+  refuseProblems(exitCodes.unfit, fullUninstall.problems);
+  const uninstall = {
+    ...fullUninstall,
+    secrets: fullUninstall.secrets.filter((name) => progress.createdSecrets.includes(name)),
   };
   const choices = {
     deleteData: false,
     keepsOtherSecrets: true,
     valuesFile: plan.valuesFile?.shown,
   };
+  const typed = typedNameFor([], plan.target, uninstallEffects(uninstall, false));
+  if (typed?.yesIsEnough === false) return needsConsent('uninstall', typed, plan);
   return {
-    typed: typedNameFor([], plan.target, uninstallEffects(removal, false)),
+    kind: 'ready',
     start: () => {
-      const lines = uninstallLines(removal, false);
-      showUninstall(context, reporter, { plan: removal, lines, warnings: removal.warnings });
-      return uninstallRelease(deps, removal, choices, signal);
+      const lines = uninstallLines(uninstall, false);
+      showUninstall(context, reporter, { plan: uninstall, lines, warnings: uninstall.warnings });
+      return uninstallRelease(deps, uninstall, choices, signal);
     },
   };
+}
+
+function needsConsent(
+  action: UndoAction['action'],
+  { why }: TypedName,
+  { target }: Plan,
+): PlannedUndo {
+  const problem = {
+    message: `The ${action} needs separate consent.`,
+    why,
+    next: `Run it yourself. Without a terminal, add --confirm=${target.release}.`,
+  };
+  return { kind: 'refused', problems: [problem] };
 }

@@ -1,5 +1,5 @@
-// The one outcome of a failed change with `--rollback-on-failure`. JSON has the cause and what came of it.
-// People have read the cause above the rollback, so `brief` repeats it only in its last lines.
+// With `--rollback-on-failure`, a failed change and its undo share one outcome. JSON gets the cause and the result.
+// People have read the cause before the undo began, so `brief` repeats it only in its last lines.
 import type { StepContext } from '../apply/steps/step.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -9,14 +9,13 @@ import type { HeldOutcome } from '../release/outcome.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { causeLines, withoutPodAdvice } from './undone-cause.ts';
 
-type UndoAction = Exclude<OnFailure, { action: 'none' }>;
+export type UndoAction = Exclude<OnFailure, { action: 'none' }>;
 
 const sentences = (...texts: string[]) => texts.filter(Boolean).join(' ');
 const seeState = (target: CommandTarget) => `See the state: ${ownCommand(target, 'status')}`;
-const revisionOf = (undoing: UndoAction) =>
-  undoing.action === 'rollback' && { revision: undoing.revision };
+const revisionOf = (undo: UndoAction) => undo.action === 'rollback' && { revision: undo.revision };
 
-/** The flag does not apply. The failed pods stay, and so does the advice about them. */
+/** Says why nothing is undone. The failed pods stay, and so does the advice about them. */
 export function notUndone({ event, exitCode }: HeldOutcome, why: string): HeldOutcome {
   const message = `No automatic rollback: ${why}.`;
   return {
@@ -46,15 +45,15 @@ export function cancelledBeforeUndo({ event }: HeldOutcome): HeldOutcome {
 export function refusedUndo(
   ended: HeldOutcome,
   { plan: { target }, progress }: StepContext,
-  undoing: UndoAction,
+  undo: UndoAction,
   problems: readonly Problem[],
 ): HeldOutcome {
   const { event, exitCode } = notUndone(ended, 'it needs your decision');
   const status = seeState(target);
   const command =
-    undoing.action === 'uninstall'
+    undo.action === 'uninstall'
       ? `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`
-      : `Roll back to revision ${undoing.revision}: ${ownCommand(target, 'rollback', String(undoing.revision))}`;
+      : `Roll back to revision ${undo.revision}: ${ownCommand(target, 'rollback', String(undo.revision))}`;
   return {
     exitCode,
     event: {
@@ -62,7 +61,7 @@ export function refusedUndo(
       problems: [...event.problems, ...problems],
       // Without a new revision there is nothing to roll back: `status` says how to recover.
       next: progress.createdRevision || progress.failedTrial ? [command, status] : [status],
-      rollback: { result: 'skipped', ...revisionOf(undoing) },
+      rollback: { result: 'skipped', ...revisionOf(undo) },
     },
   };
 }
@@ -71,21 +70,21 @@ export function refusedUndo(
 export function afterUndo(
   { event: failure }: HeldOutcome,
   { event }: HeldOutcome,
-  undoing: UndoAction,
+  undo: UndoAction,
   target: CommandTarget,
 ): HeldOutcome {
   const isCancelled = event.outcome === 'cancelled';
-  const isRemoval = undoing.action === 'uninstall';
+  const isRemoval = undo.action === 'uninstall';
   const success = isRemoval ? 'removed' : 'restored';
   const result = event.outcome === 'done' ? success : event.outcome;
   const headline = {
     restored: 'The change failed, and is rolled back.',
     removed: 'The install failed, and is removed.',
-    failed: `The change failed, and so did the ${undoing.action}.`,
-    cancelled: `The change failed, and the ${undoing.action} was cancelled.`,
+    failed: `The change failed, and so did the ${undo.action}.`,
+    cancelled: `The change failed, and the ${undo.action} was cancelled.`,
   }[result];
   const { message, state, next } = { ...event, ...event.brief };
-  // The cause's own advice is for an installed release.
+  // The cause's advice assumes an installed release, so a removal needs its own advice.
   const advice =
     result === 'removed' ? ['Fix the cause, then run your install command again.', ...next] : next;
   // An undo that stopped before helm has no advice, but the failed change is still there.
@@ -101,7 +100,7 @@ export function afterUndo(
       diagnoses: [...failure.diagnoses.map(withoutPodAdvice), ...event.diagnoses],
       problems: [...failure.problems, ...event.problems],
       next: steps,
-      rollback: { result, ...revisionOf(undoing) },
+      rollback: { result, ...revisionOf(undo) },
       brief: {
         message: headline,
         state: sentences(summary, state),

@@ -3,7 +3,7 @@ import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
 
-/** How many entries of a list fit on a screen; the details have all. */
+/** How many entries of a list the review's screen shows. The details show all of them. */
 export const maxOnScreen = 4;
 
 export const blank: Line = { text: '' };
@@ -16,21 +16,23 @@ const verbs: readonly (readonly [ObjectAction, string])[] = [
   ['unknown', 'May change'],
 ];
 
-/** What a plan does to objects. */
+/** Lists the objects of a plan, in one row for each action. */
 export function objectLines({ preview }: Plan, max?: number): readonly Line[] {
   return verbs.flatMap(([action, label]) => {
-    const own = preview.objects.filter((one) => one.action === action).map(({ object }) => object);
+    const objects = preview.objects
+      .filter((planned) => planned.action === action)
+      .map(({ object }) => object);
     const isInstall = action === 'created' && preview.action === 'install';
-    const names = isInstall ? countKinds(own) : cut(own, max);
-    return own.length === 0 ? [] : [{ label, text: names.join(', ') }];
+    const names = isInstall ? countKinds(objects) : cut(objects, max);
+    return objects.length === 0 ? [] : [{ label, text: names.join(', ') }];
   });
 }
 
-/** `Service (2), Deployment`: for new objects, names would only be noise. */
+/** Returns texts such as `Service (2)`. In a first install, the objects' names would only be noise. */
 function countKinds(objects: readonly string[]): string[] {
   const kinds = objects.map((object) => object.split('/')[0] ?? '');
   return [...new Set(kinds)].map((kind) => {
-    const count = kinds.filter((other) => other === kind).length;
+    const count = kinds.filter((candidate) => candidate === kind).length;
     return count === 1 ? kind : `${kind} (${count})`;
   });
 }
@@ -43,7 +45,7 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
   deleted: 'DELETED with all data',
 };
 
-/** One row for all volumes of the same size and fate. */
+/** Returns one row for all volumes of the same size and fate. */
 export function volumeLines(label: string, data: readonly PlannedData[]): readonly Line[] {
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
   const texts = [...kinds].map((kind) => {

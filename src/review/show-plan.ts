@@ -6,7 +6,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { formatChanges } from '../values/diff.ts';
-import { newsLines } from './nothing-to-do.ts';
+import { newWarningLines } from './nothing-to-do.ts';
 import { showReview } from './report.ts';
 import { reviewLines } from './review.ts';
 
@@ -15,12 +15,18 @@ export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan
   const isIdle = !writesToCluster(plan.steps);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else
-    showReview(context, plan.action, plan.target, isIdle ? newsLines(plan) : reviewLines(plan), {
-      isCompact: isIdle,
-    });
+    showReview(
+      context,
+      plan.action,
+      plan.target,
+      isIdle ? newWarningLines(plan) : reviewLines(plan),
+      {
+        isCompact: isIdle,
+      },
+    );
 }
 
-/** The review as events, for `-o json`. */
+/** Returns the review as events, for `-o json`. */
 function reviewEvents(plan: Plan): ReleaseEvent[] {
   const { preview, changes = [], findings, notices } = plan;
   return [

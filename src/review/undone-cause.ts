@@ -1,4 +1,4 @@
-// What remains to say about a failed change once `--rollback-on-failure` removes its pods.
+// `--rollback-on-failure` removes the pods of a failed change, so the advice must no longer name them.
 import type { Diagnosis } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { logMark } from '../release/rollout/causes/possible-cause.ts';
@@ -10,7 +10,7 @@ export function withoutPodAdvice(diagnosis: Diagnosis): Diagnosis {
   return { ...diagnosis, next: lines.join('\n') || 'Fix the cause, then run your command again.' };
 }
 
-/** Keeps the sentences before the one that introduces such a command. */
+/** Drops a command that needs the failed pod, together with the sentence that introduces it. */
 function withoutPodCommand(line: string): string {
   const { before, calls } = unpack(line);
   const needsPod = calls.some(({ args }) => args.includes('pod') || args.includes('logs'));
@@ -19,7 +19,7 @@ function withoutPodCommand(line: string): string {
   return before.slice(0, before.lastIndexOf('. ') + 1);
 }
 
-/** The cause in a few lines, for the end of a log: the rollback's own lines have pushed it far up. */
+/** Repeats the cause in a few lines at the end of a log, because the rollback's lines have pushed it far up. */
 export function causeLines({ message, diagnoses, problems }: OutcomeEvent): string[] {
   const [cause] = [...diagnoses, ...problems];
   const details = cause && !message.includes(cause.message) ? [cause.message] : [];

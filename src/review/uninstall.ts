@@ -1,3 +1,4 @@
+import type { KeptValues } from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
@@ -21,7 +22,7 @@ export interface UninstallReview {
   readonly warnings: readonly string[];
   /** Why the user cannot agree. */
   readonly problems: readonly Problem[];
-  /** Decides how the user confirms. */
+  /** The effects that decide whether the user must type a name to confirm. */
   readonly effects: PlannedEffects;
 }
 
@@ -29,14 +30,14 @@ export interface UninstallReview {
 export interface UninstallDialogue {
   readonly busy?: <T>(work: () => Promise<T>) => Promise<T>;
   readonly repair?: RepairDialogue;
-  /** Asked only if the release has data. @returns undefined to leave */
+  /** Asks whether to keep the data, if the release has any. @returns undefined to quit */
   readonly chooseData: (plan: UninstallPlan) => Promise<'keep' | 'delete' | undefined>;
-  /** @returns `back` for the question about the data, undefined to leave */
+  /** @returns `back` to ask about the data again, or undefined to quit */
   readonly confirm: (review: UninstallReview) => Promise<Consent | 'back' | undefined>;
 }
 
 /**
- * Leads to an uninstall: repairs helm's record if needed, asks about the data, then for consent.
+ * Prepares an uninstall: repairs helm's record if needed, asks about the data, then for consent.
  * @returns the uninstall, which runs as its events are read; undefined without consent
  */
 export async function confirmUninstall(
@@ -46,34 +47,45 @@ export async function confirmUninstall(
 ): Promise<AsyncGenerator<ReleaseEvent, Outcome> | undefined> {
   const { signal } = context;
   const { target, timeoutSeconds } = session;
-  const read = () => busy(() => planUninstall(session, target, signal));
-  let plan = await read();
+  const readPlan = () => busy(() => planUninstall(session, target, signal));
+  let plan = await readPlan();
   if (plan.problems.length > 0 && (await offerRepair(context, session, 'uninstall', repair)))
-    plan = await read();
+    plan = await readPlan();
   signal.throwIfAborted();
   const asksAboutData = plan.problems.length === 0 && ownClaims(plan).length > 0;
   for (;;) {
     const choice = asksAboutData ? await chooseData(plan) : 'keep';
     if (!choice) return undefined;
     const deleteData = choice === 'delete';
-    const forbidden = deleteData ? await missingDeletePermission(session, plan) : undefined;
-    const kept = deleteData ? {} : await planKeptValues(context, plan);
-    const consent = await confirm({
-      plan,
-      lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(kept)],
-      warnings: [...plan.warnings, ...(kept.unsaved ? [kept.unsaved] : [])],
-      problems: [...plan.problems, ...(forbidden ? [forbidden] : [])],
-      effects: uninstallEffects(plan, deleteData),
-    });
+    const { review, keptValues } = await makeReview(context, session, plan, deleteData);
+    const consent = await confirm(review);
     if (consent === 'back' && asksAboutData) continue;
     if (consent === 'back' || !consent) return undefined;
     const choices = {
       deleteData,
-      ...kept,
+      ...keptValues,
       ...(timeoutSeconds !== undefined && { timeoutSeconds }),
     };
     return uninstallRelease(session.withConsent(consent), plan, choices, signal);
   }
+}
+
+async function makeReview(
+  context: CommandContext,
+  session: Session,
+  plan: UninstallPlan,
+  deleteData: boolean,
+): Promise<{ readonly review: UninstallReview; readonly keptValues: KeptValues }> {
+  const permissionProblem = deleteData ? await missingDeletePermission(session, plan) : undefined;
+  const keptValues = deleteData ? {} : await planKeptValues(context, plan);
+  const review = {
+    plan,
+    lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues)],
+    warnings: [...plan.warnings, ...(keptValues.unsaved ? [keptValues.unsaved] : [])],
+    problems: [...plan.problems, ...(permissionProblem ? [permissionProblem] : [])],
+    effects: uninstallEffects(plan, deleteData),
+  };
+  return { review, keptValues };
 }
 
 /** Shows the review of a command, as text or as events. */

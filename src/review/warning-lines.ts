@@ -8,28 +8,29 @@ import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import type { Preview } from '../release/preview.ts';
 import { maxOnScreen } from './rows.ts';
 
-/** For a screen: the first failed check in full, the others by their message. */
+/** Shows the first failed check in full, and only the message of the others, so that they fit on a screen. */
 export function firstFailureLines(findings: readonly Finding[], hasKey: boolean): readonly Line[] {
-  const [first, ...others] = byCause(findings).filter(({ status }) => status === 'fail');
-  const shown = hasKey && first ? { ...first, remedies: [] } : first;
+  const [firstFailure, ...moreFailures] = byCause(findings).filter(
+    ({ status }) => status === 'fail',
+  );
+  const shown = hasKey && firstFailure ? { ...firstFailure, remedies: [] } : firstFailure;
   return [
     ...(shown ? findingLines(shown, maxOnScreen) : []),
-    // They are shown in full once the first one is fixed.
-    ...others.flatMap((finding) => findingLines({ ...finding, evidence: [], remedies: [] })),
+    ...moreFailures.flatMap((finding) => findingLines({ ...finding, evidence: [], remedies: [] })),
   ];
 }
 
 export function failureLines(findings: readonly Finding[]): readonly Line[] {
   return byCause(findings)
     .filter(({ status }) => status === 'fail')
-    .flatMap((one) => findingLines(one));
+    .flatMap((finding) => findingLines(finding));
 }
 
-/** Commands have flags where the wizard has keys. */
+/** Words a check's fixes as flags, because a command has no key that applies a fix. */
 export function withFlagRemedies({ remedies = [], ...finding }: Finding): Finding {
   return {
     ...finding,
-    remedies: remedies.map((one) => ({ text: describeRemedy(one).join('\n') })),
+    remedies: remedies.map((remedy) => ({ text: describeRemedy(remedy).join('\n') })),
   };
 }
 
@@ -37,7 +38,7 @@ export function atRiskLines({ forgotten, disruption }: Preview): readonly Line[]
   return forgotten ? [{ text: describeAtRisk(forgotten, disruption), sign: 'warning' }] : [];
 }
 
-/** Warnings with their fixes, then the skipped checks. */
+/** Lists the warnings with their fixes, then the skipped checks. */
 export function warningLines(
   { findings, notices, limits }: Pick<Plan, 'findings' | 'notices' | 'limits'>,
   max = Infinity,
@@ -49,7 +50,8 @@ export function warningLines(
       .filter((finding) => !limits || !isLimit(finding))
       // One missing permission makes several checks unknown in the same words.
       .filter(
-        (one, index, all) => all.findIndex(({ message }) => message === one.message) === index,
+        (finding, index, list) =>
+          list.findIndex(({ message }) => message === finding.message) === index,
       )
       .map((finding) => findingLines(finding, max)),
     ...findings.flatMap(({ check, skippedBecause }): (readonly Line[])[] =>
@@ -58,11 +60,13 @@ export function warningLines(
         : [[{ text: `${check} skipped: ${skippedBecause}`, sign: 'waiting' }]],
     ),
   ];
-  const more = warnings.length - max;
+  const hiddenCount = warnings.length - max;
   return [
     ...(limits ? [{ text: limits, sign: 'warning' as const }] : []),
     ...warnings.slice(0, max).flat(),
-    ...(more > 0 ? [{ text: `${more} more: see the details`, sign: 'warning' as const }] : []),
+    ...(hiddenCount > 0
+      ? [{ text: `${hiddenCount} more: see the details`, sign: 'warning' as const }]
+      : []),
   ];
 }
 
@@ -72,7 +76,7 @@ export function describePassed(findings: readonly Finding[]): string | undefined
 }
 
 /**
- * The message of a check and its first fix; if it failed, with its evidence.
+ * Returns a check's message and its first fix. A failed check also shows its evidence.
  * @param max how many lines of message and evidence to show
  */
 export function findingLines(

@@ -13,16 +13,18 @@ import type { ReleaseWriter } from '../../release/types.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 
-/** What we need to know to delete a PVC. */
+/** The facts about a PVC that its deletion needs. */
 export type DeletedClaim = Pick<ReleaseClaim, 'name' | 'uid' | 'volume'>;
 
-/** The result of deleting one PVC; without a problem, it is gone. */
+/** The result of deleting one PVC. It has a problem unless the PVC is gone. */
 export interface Deletion {
-  readonly entry: DeletedClaim;
-  /** `unknown`: the cluster did not answer. */
+  readonly claim: DeletedClaim;
+  /** The fate is `unknown` if the cluster did not answer. */
   readonly fate: 'gone' | 'there' | 'unknown';
   readonly problem: Problem | undefined;
 }
+
+type Deleter = Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>;
 
 /** How long the deletion of PVCs may take. */
 const defaultTimeoutSeconds = 60;
@@ -33,56 +35,56 @@ const pauseMilliseconds = 250;
  * Kubernetes keeps a PVC until no pod mounts it.
  */
 export async function deleteClaims(
-  { api, now, sleep }: Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>,
+  deps: Deleter,
   target: Target,
-  entries: readonly DeletedClaim[],
+  claims: readonly DeletedClaim[],
   timeoutSeconds = defaultTimeoutSeconds,
   signal?: AbortSignal,
 ): Promise<Deletion[]> {
-  const deadline = now() + timeoutSeconds * 1000;
-  return Promise.all(
-    entries.map(async (entry): Promise<Deletion> => {
-      const path = `${paths.claims(target.namespace)}/${entry.name}`;
-      const asked = await api.delete(path, { uid: entry.uid });
-      if (!asked.ok) {
-        // The request may have worked although its answer was lost.
-        const wasDone =
-          unanswered.has(asked.failure.kind) &&
-          isGone(await optional(api.get(path, persistentVolumeClaim)), entry);
-        return wasDone ? gone(entry) : notDeleted(entry, asked.failure);
-      }
-      for (;;) {
-        const read = await optional(api.get(path, persistentVolumeClaim));
-        if (isGone(read, entry)) return gone(entry);
-        const isLast = now() >= deadline || signal?.aborted;
-        if (isLast && !read.ok)
-          return {
-            entry,
-            fate: 'unknown',
-            problem: unreadable(entry, target, read.failure.message),
-          };
-        if (isLast) {
-          const pods = await podsUsing(api, target, entry);
-          return { entry, fate: 'there', problem: notDeletedProblem(entry, target, pods) };
-        }
-        await sleep(pauseMilliseconds, signal);
-      }
-    }),
-  );
+  const deadline = deps.now() + timeoutSeconds * 1000;
+  return Promise.all(claims.map((claim) => deleteClaim(deps, target, claim, deadline, signal)));
 }
 
-function gone(entry: DeletedClaim): Deletion {
-  return { entry, fate: 'gone', problem: undefined };
+async function deleteClaim(
+  { api, now, sleep }: Deleter,
+  target: Target,
+  claim: DeletedClaim,
+  deadline: number,
+  signal?: AbortSignal,
+): Promise<Deletion> {
+  const path = `${paths.claims(target.namespace)}/${claim.name}`;
+  const readClaim = () => optional(api.get(path, persistentVolumeClaim));
+  const response = await api.delete(path, { uid: claim.uid });
+  if (!response.ok) {
+    // The request may have worked although its answer was lost.
+    const wasDeleted =
+      unansweredKinds.has(response.failure.kind) && isGone(await readClaim(), claim);
+    return wasDeleted ? gone(claim) : notDeleted(claim, response.failure);
+  }
+  let read = await readClaim();
+  while (!isGone(read, claim) && now() < deadline && !signal?.aborted) {
+    await sleep(pauseMilliseconds, signal);
+    read = await readClaim();
+  }
+  if (isGone(read, claim)) return gone(claim);
+  if (!read.ok)
+    return { claim, fate: 'unknown', problem: unreadable(claim, target, read.failure.message) };
+  const pods = await podsUsing(api, target, claim);
+  return { claim, fate: 'there', problem: notDeletedProblem(claim, target, pods) };
+}
+
+function gone(claim: DeletedClaim): Deletion {
+  return { claim, fate: 'gone', problem: undefined };
 }
 
 /** After these failures, nobody knows whether the server has deleted the PVC. */
-const unanswered = new Set<ApiFailure['kind']>(['unreachable', 'timeout', 'cancelled']);
+const unansweredKinds = new Set<ApiFailure['kind']>(['unreachable', 'timeout', 'cancelled']);
 
-function notDeleted(entry: DeletedClaim, { kind, message }: ApiFailure): Deletion {
+function notDeleted(claim: DeletedClaim, { kind, message }: ApiFailure): Deletion {
   // A conflict means that the PVC of that name has another uid.
-  if (kind === 'not-found' || kind === 'conflict') return gone(entry);
-  const fate = unanswered.has(kind) ? 'unknown' : 'there';
-  return { entry, fate, problem: deletionFailure(entry, message) };
+  if (kind === 'not-found' || kind === 'conflict') return gone(claim);
+  const fate = unansweredKinds.has(kind) ? 'unknown' : 'there';
+  return { claim, fate, problem: deletionFailure(claim, message) };
 }
 
 function isGone(
@@ -104,7 +106,7 @@ function unreadable({ name }: DeletedClaim, target: Target, why: string): Proble
   };
 }
 
-/** Names of all pods that mount the PVC, of any release. */
+/** Returns the names of all pods that mount the PVC, of any release. */
 async function podsUsing(
   api: ReleaseWriter['api'],
   { namespace }: Target,
@@ -113,7 +115,7 @@ async function podsUsing(
   const pods = await api.list(paths.pods(namespace), pod);
   if (!pods.ok) return [];
   return pods.value
-    .filter((item) => claimsOfPod(item).includes(name))
+    .filter((candidate) => claimsOfPod(candidate).includes(name))
     .map(({ metadata }) => metadata.name);
 }
 

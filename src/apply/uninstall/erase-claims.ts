@@ -11,7 +11,7 @@ import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type Deletion, deleteClaims } from './delete-claims.ts';
 import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
-/** Time for the StatefulSet controller to notice that the StatefulSet is gone. */
+/** How long the StatefulSet controller may need to notice that the StatefulSet is gone. */
 const settleMilliseconds = 1000;
 
 /**
@@ -26,8 +26,8 @@ export async function eraseClaims(
   signal: AbortSignal,
 ): Promise<Deletion[]> {
   const deletions = new Map<string, Deletion>();
-  const add = (more: readonly Deletion[]) => {
-    for (const deletion of more) deletions.set(deletion.entry.name, deletion);
+  const add = (results: readonly Deletion[]) => {
+    for (const deletion of results) deletions.set(deletion.claim.name, deletion);
   };
   let claims: readonly ReleaseClaim[] = ownClaims(plan);
   do {
@@ -40,15 +40,18 @@ export async function eraseClaims(
   return [...deletions.values()];
 }
 
-/** PVCs that appeared during the deletion: late ones of the removed StatefulSet, and those to keep. */
+/**
+ * Finds the PVCs that appeared during the deletion. The `late` PVCs belong to the removed
+ * StatefulSet and must be deleted, too. All others are `kept`.
+ */
 async function findNewClaims(
   { api }: Pick<ReleaseWriter, 'api'>,
   { target, release, manifest }: UninstallPlan,
   deletions: ReadonlyMap<string, Deletion>,
 ): Promise<{ readonly late: readonly ReleaseClaim[]; readonly kept: readonly Deletion[] }> {
   const claims = await readReleaseClaims(api, target, release ? manifest : undefined);
-  // Read after the PVCs: a StatefulSet that is missing now does not need them.
-  const sets = await api.list(paths.statefulSets(target.namespace), workload);
+  // The StatefulSets are read after the PVCs: if one is missing by now, it does not need them.
+  const statefulSets = await api.list(paths.statefulSets(target.namespace), workload);
   const expected = workloadsOf(manifest).flatMap(({ name, object: { spec } }) =>
     (spec.volumeClaimTemplates ?? []).flatMap(({ metadata }) =>
       claimNames(metadata.name, name, spec.replicas ?? 1),
@@ -56,18 +59,23 @@ async function findNewClaims(
   );
   const late: ReleaseClaim[] = [];
   const kept: Deletion[] = [];
-  for (const entry of claims.ok ? claims.value : []) {
-    const { name, uid, owner } = entry;
+  for (const claim of claims.ok ? claims.value : []) {
+    const { name, uid, owner } = claim;
     const earlier = deletions.get(name);
-    if (earlier ? earlier.entry.uid === uid : owner !== 'stateful-set') continue;
-    const user = (sets.ok ? sets.value : []).find(({ metadata, spec }) =>
+    const isNew = earlier ? earlier.claim.uid !== uid : owner === 'stateful-set';
+    if (!isNew) continue;
+    const usedBy = (statefulSets.ok ? statefulSets.value : []).find(({ metadata, spec }) =>
       (spec.volumeClaimTemplates ?? []).some(
         (template) => ordinalOf(name, template.metadata.name, metadata.name) !== undefined,
       ),
     );
-    if (!earlier && sets.ok && !user && expected.includes(name)) late.push(entry);
+    if (!earlier && statefulSets.ok && !usedBy && expected.includes(name)) late.push(claim);
     else
-      kept.push({ entry, fate: 'there', problem: keptProblem(name, user?.metadata.name, target) });
+      kept.push({
+        claim,
+        fate: 'there',
+        problem: keptProblem(name, usedBy?.metadata.name, target),
+      });
   }
   return { late, kept };
 }

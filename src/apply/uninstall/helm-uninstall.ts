@@ -23,14 +23,15 @@ export async function* waitForRemoval(
   { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
-  let left = manifest.filter((object) => !isKeptOnUninstall(object));
+  let awaited = manifest.filter((object) => !isKeptOnUninstall(object));
   for (let waited = 0; ; waited += 500) {
-    const states = await readObjectStates(api, target, left);
+    const states = await readObjectStates(api, target, awaited);
     const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
     for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
-    const others = states.filter((state) => !gone.includes(state));
-    left = others.map(({ object }) => object);
-    if (left.length === 0 || waited >= deletionTimeoutMilliseconds || signal.aborted) return others;
+    const remaining = states.filter((state) => !gone.includes(state));
+    awaited = remaining.map(({ object }) => object);
+    if (awaited.length === 0 || waited >= deletionTimeoutMilliseconds || signal.aborted)
+      return remaining;
     await sleep(500, signal);
   }
 }
@@ -49,7 +50,7 @@ export async function* uninstallWithHelm(
     return undefined;
   }
   const { failure } = result;
-  // Someone else removed the release. Continue with its leftovers.
+  // Someone else has removed the release, so the uninstall continues with its leftovers.
   if (failure.kind === 'not-found') return undefined;
   const read = await deps.releases.history({ namespace, name: release });
   const state = read.ok

@@ -15,13 +15,13 @@ import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {
-  /** Their file, as the user sees its path. */
+  /** The path of the values file, as the user sees it. */
   readonly valuesFile?: string | undefined;
-  /** Set unless that file has them already. */
+  /** The file to write, unless the values file has these values already. */
   readonly toWrite?: PlannedFile;
   /** The user's file with the release's pipeline. If it is unchanged, no copy is written. */
   readonly pipelineFile?: string | undefined;
-  /** Why they cannot be saved. */
+  /** Why the values cannot be saved. */
   readonly unsaved?: string;
 }
 
@@ -40,27 +40,39 @@ export interface UninstallChoices extends KeptValues {
 /** Describes the PVCs after an interrupted uninstall. */
 export function describeDeletions(deletions: readonly Deletion[]): string {
   if (deletions.length === 0) return 'No PVC was deleted.';
-  const left = deletions.filter(({ fate }) => fate !== 'gone');
-  return left.length === 0 ? 'All of its PVCs are deleted.' : describeLeft(left);
+  const remaining = deletions.filter(({ fate }) => fate !== 'gone');
+  return remaining.length === 0
+    ? 'All of its PVCs are deleted.'
+    : describeRemainingClaims(remaining);
 }
 
 /** Lists PVCs that exist or may exist. */
-export function describeLeft(left: readonly Deletion[]): string {
+export function describeRemainingClaims(remaining: readonly Deletion[]): string {
   const names = (wanted: Deletion['fate']) =>
-    left.flatMap(({ entry, fate }) => (fate === wanted ? [entry.name] : [])).join(', ');
+    remaining.flatMap(({ claim, fate }) => (fate === wanted ? [claim.name] : [])).join(', ');
   return [
     ...(names('there') ? [`Still there: ${names('there')}.`] : []),
     ...(names('unknown') ? [`Possibly still there: ${names('unknown')}.`] : []),
   ].join(' ');
 }
 
-/** The command that finishes an uninstall. */
+/** Returns the headline of a successful uninstall. */
+export function describeRemoval(
+  { release, target }: UninstallPlan,
+  { deleteData }: UninstallChoices,
+): string {
+  if (release) return `XERV is removed: release ${target.release} in namespace ${target.namespace}`;
+  const leftovers = deleteData ? 'its leftovers are removed too' : 'its data is kept';
+  return `Release ${target.release} was already gone from namespace ${target.namespace}; ${leftovers}`;
+}
+
+/** Returns the command that finishes an uninstall. */
 export function finishCommand({ target }: UninstallPlan, { deleteData }: UninstallChoices): string {
   return `To finish: ${ownCommand(target, 'uninstall', deleteData ? '--delete-data' : '--keep-data')}`;
 }
 
 /** Describes the data while pods still run. */
-export function stateUnderPods(
+export function stateWhilePodsRun(
   { namespaceEnds, target }: UninstallPlan,
   { deleteData }: UninstallChoices,
 ): string {
@@ -70,17 +82,17 @@ export function stateUnderPods(
     : 'All data is still there.';
 }
 
-/** The release's PVCs with data, and those without a volume. */
+/** Sorts the release's PVCs into those with data and those without a volume. */
 export function keptClaims(plan: Pick<UninstallPlan, 'claims'>) {
-  const all = ownClaims(plan);
+  const claims = ownClaims(plan);
   const names = (isEmpty: boolean) =>
-    all.filter(({ volume }) => (volume.kind === 'none') === isEmpty).map(({ name }) => name);
+    claims.filter(({ volume }) => (volume.kind === 'none') === isEmpty).map(({ name }) => name);
   return { withData: names(false), empty: names(true) };
 }
 
 /**
  * Describes what remains after the uninstall.
- * @param isBrief counts the volumes, which the review has named
+ * @param isBrief whether to only count the volumes, because the review has named them
  */
 export function finalState(
   plan: UninstallPlan,
@@ -135,19 +147,19 @@ export function nextSteps(
   ];
 }
 
-/** The volumes that outlive their PVCs, as Released. */
+/** Returns the PersistentVolumes that outlive their PVCs, in the phase Released. */
 const retainedVolumes = (plan: UninstallPlan) =>
   ownClaims(plan).flatMap(({ volume }) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Retain' ? [volume] : [],
   );
 
-/** Left to the user: Retain is meant to require a second step before data is deleted. */
+/** The user erases retained volumes, because Retain is meant to require a second step before data is lost. */
 function retainedSteps(plan: UninstallPlan): string[] {
   const volumes = retainedVolumes(plan);
   if (volumes.length === 0) return [];
-  const all = volumes.map(({ name }) => name);
+  const volumeNames = volumes.map(({ name }) => name);
   const provisioned = volumes.flatMap(({ name, isProvisioned }) => (isProvisioned ? [name] : []));
-  const manual = all.filter((name) => !provisioned.includes(name));
+  const manual = volumeNames.filter((name) => !provisioned.includes(name));
   return [
     ...(provisioned.length > 0
       ? [`Erase the data for good: ${onCluster(plan.target, eraseVolumes(provisioned))}`]
@@ -155,7 +167,7 @@ function retainedSteps(plan: UninstallPlan): string[] {
     ...(manual.length > 0
       ? [`To erase the data, delete the files of ${manual.join(', ')} on the storage itself.`]
       : []),
-    `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(plan.target, freeVolumes(all))}`,
+    `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(plan.target, freeVolumes(volumeNames))}`,
   ];
 }
 
@@ -164,7 +176,7 @@ export function removesPipeline({ release, secrets }: UninstallPlan): boolean {
   return secrets.some((name) => name === getNode(release?.values, pipelineSecretPath));
 }
 
-/** The values still name the Secrets with URLs, which an uninstall deletes. */
+/** Asks for the backend URLs again: the saved values name their Secrets, which the uninstall deletes. */
 function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
   return serverNames
     .filter((server) =>
@@ -180,13 +192,13 @@ function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
 
 /** Reports the deleted PVCs, and the volumes that stay. */
 export function* reportDeletions(deletions: readonly Deletion[]): Generator<ReleaseEvent, void> {
-  for (const { entry, problem } of deletions) {
+  for (const { claim, problem } of deletions) {
     if (problem) continue;
-    yield { type: 'removed', object: `PersistentVolumeClaim ${entry.name}` };
-    if (entry.volume.kind === 'known' && entry.volume.reclaimPolicy === 'Retain')
+    yield { type: 'removed', object: `PersistentVolumeClaim ${claim.name}` };
+    if (claim.volume.kind === 'known' && claim.volume.reclaimPolicy === 'Retain')
       yield {
         type: 'kept',
-        object: `PersistentVolume ${entry.volume.name}`,
+        object: `PersistentVolume ${claim.volume.name}`,
         why: 'its reclaim policy is Retain: it stays as Released, with the data',
       };
   }

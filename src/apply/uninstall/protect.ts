@@ -9,7 +9,7 @@ import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.
- * @returns the problem if the permission is missing; undefined if granted or unknown
+ * @returns the problem if the permission is missing, or undefined if it is granted or unknown
  */
 export async function missingDeletePermission(
   { api }: Pick<ReleaseReader, 'api'>,
@@ -29,9 +29,9 @@ export async function missingDeletePermission(
 
 /**
  * Makes sure that neither helm nor Kubernetes deletes PVCs with the release.
- * @returns the problem if that fails; then nothing may be removed
+ * @returns the problem if that fails, in which case nothing may be removed
  */
-export async function protect(
+export async function protectClaims(
   deps: ReleaseWriter,
   { release, manifest, target, claims }: UninstallPlan,
   { deleteData }: UninstallChoices,
@@ -53,13 +53,13 @@ export async function protect(
         ),
       };
   }
-  const held = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
-  if (held.length === 0) return undefined;
-  // Needed even with `--delete-data`: we delete PVCs last, and never in an interrupted uninstall.
-  const freed = await keepWithStatefulSet(api, target.namespace, manifest, sleep);
-  if (freed.ok || deleteData) return undefined;
-  return describeApiFailure(freed.failure, {
-    doing: `detach ${held.map(({ name }) => name).join(', ')} from a StatefulSet that would delete them`,
+  const attached = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
+  if (attached.length === 0) return undefined;
+  // The PVCs are detached even with `--delete-data`: they must go last, and never in an interrupted uninstall.
+  const detached = await keepWithStatefulSet(api, target.namespace, manifest, sleep);
+  if (detached.ok || deleteData) return undefined;
+  return describeApiFailure(detached.failure, {
+    doing: `detach ${attached.map(({ name }) => name).join(', ')} from a StatefulSet that would delete them`,
     access,
   });
 }

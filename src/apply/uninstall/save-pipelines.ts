@@ -17,8 +17,8 @@ export interface SavedFiles {
 
 /**
  * Writes every pipeline to a file, before the uninstall removes the pods and Secrets that hold them.
- * The release's own came from a file, so failing to save it only warns.
- * @param usersFile takes the place of a copy if it holds the same text
+ * The release's own pipeline came from a file, so a failure to save it is only a warning.
+ * @param usersFile the user's pipeline file. No copy is written if it holds the same text.
  */
 export async function* savePipelines(
   deps: ReleaseWriter,
@@ -31,16 +31,16 @@ export async function* savePipelines(
   if (posted.problem) return { files: [], problem: posted.problem };
   const files: string[] = [];
   for (const { name, definition } of ownPipelines) {
-    if (usersFile && (await holds(usersFile, definition))) {
+    if (usersFile && (await hasDefinition(usersFile, definition))) {
       files.push(usersFile);
       yield { type: 'kept', object: `pipeline ${name}`, why: `already saved to ${usersFile}` };
       continue;
     }
-    const usual = fileOf({ pod: target.release, pipeline: `${name}-pipeline` });
+    const defaultFile = fileOf({ pod: target.release, pipeline: `${name}-pipeline` });
     const written =
       definition === undefined
         ? { file: undefined, why: 'Its Secret cannot be read.' }
-        : await writeDefinition(deps.cleanup, usual, definition);
+        : await writeDefinition(deps.cleanup, defaultFile, definition);
     if (written.file === undefined) yield notice(`Not saved: ${name}. ${written.why}`, 'warning');
     else {
       files.push(written.file);
@@ -55,7 +55,7 @@ export async function* savePipelines(
   return { files };
 }
 
-async function holds(file: string, definition: string | undefined): Promise<boolean> {
+async function hasDefinition(file: string, definition: string | undefined): Promise<boolean> {
   const text = await readFile(file, 'utf8').catch(() => undefined);
   return text !== undefined && definition !== undefined && isSameText(text, definition);
 }

@@ -6,7 +6,7 @@ import type { UninstallChoices } from './messages.ts';
 
 /**
  * Saves the values before helm deletes its record. A read-only folder does not stop an uninstall.
- * @returns the file that has them
+ * @returns the file that holds the values, or undefined if none does
  */
 export async function* saveValues(
   deps: ReleaseWriter,

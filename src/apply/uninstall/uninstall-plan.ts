@@ -11,18 +11,18 @@ import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 /** What an uninstall will do. The user confirms exactly this. */
 export interface UninstallPlan {
   readonly target: Target;
-  /** undefined if the release is gone and only its leftovers exist. */
+  /** The release, or undefined if it is gone and only its leftovers exist. */
   readonly release: Release | undefined;
   readonly manifest: readonly ManifestObject[];
-  /** What helm removes, such as "StatefulSet xerv". */
+  /** The objects that helm removes, such as "StatefulSet xerv". */
   readonly removes: readonly string[];
   /** Objects that the chart tells helm to keep, without PVCs. */
   readonly leaves: readonly string[];
   /** Every PVC of the release, and what happens to it. */
   readonly claims: readonly ReleaseClaim[];
-  /** Secrets that this program created for the release; they are deleted. */
+  /** Secrets that this program created for the release. The uninstall deletes them. */
   readonly secrets: readonly string[];
-  /** Their reservations at the review. The uninstall ignores these, since a killed command leaves some. */
+  /** The Secrets' reservations at the review. The uninstall ignores them, since a killed command leaves some. */
   readonly reservations?: readonly string[];
   /** Pipelines that would be lost. They are saved to files if the data is kept. */
   readonly atRisk: AtRiskPipelines | undefined;
@@ -30,7 +30,7 @@ export interface UninstallPlan {
   readonly stashed: readonly SavedPipeline[];
   /** The release's own pipelines, whose Secrets are deleted. They are saved to files, too. */
   readonly ownPipelines: readonly OwnPipeline[];
-  /** The names of the release's trial pods; they are deleted. */
+  /** The names of the release's trial pods. The uninstall deletes them. */
   readonly trialPods?: readonly string[];
   /** The pods that stop. */
   readonly pods: readonly Pod[];
@@ -38,13 +38,13 @@ export interface UninstallPlan {
   readonly namespaceEnds: boolean;
   /** What the user should know before confirming. */
   readonly warnings: readonly string[];
-  /** Set if nothing of the release exists. That is then the only problem. */
+  /** Set if nothing of the release exists. `problems` then says only that. */
   readonly isAbsent?: true;
   /** Why the uninstall is not possible. */
   readonly problems: readonly Problem[];
 }
 
-/** PVCs that belong to the release, which `--delete-data` deletes. */
+/** Returns the PVCs that belong to the release, which `--delete-data` deletes. */
 export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
   return claims.filter(({ owner }) => owner !== 'user');
 }

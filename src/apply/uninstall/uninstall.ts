@@ -8,7 +8,12 @@ import {
 } from '../../release/outcome.ts';
 import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState } from '../../release/record/describe-state.ts';
-import { leftProblems, nameObject, readObjectStates } from '../../release/status/object-states.ts';
+import {
+  leftProblems,
+  nameObject,
+  type ObjectState,
+  readObjectStates,
+} from '../../release/status/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { deleteUnusedSecrets } from '../delete-secrets.ts';
 import { concludeConflict, findConflict } from '../find-conflict.ts';
@@ -19,16 +24,17 @@ import { eraseClaims } from './erase-claims.ts';
 import { uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
 import {
   describeDeletions,
-  describeLeft,
+  describeRemainingClaims,
+  describeRemoval,
   finalState,
   finishCommand,
   nextSteps,
   reportDeletions,
   reportKept,
-  stateUnderPods,
+  stateWhilePodsRun,
   type UninstallChoices,
 } from './messages.ts';
-import { missingDeletePermission, protect } from './protect.ts';
+import { missingDeletePermission, protectClaims } from './protect.ts';
 import { type SavedFiles, savePipelines } from './save-pipelines.ts';
 import { saveValues } from './save-values.ts';
 import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
@@ -44,7 +50,7 @@ import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
 export async function* uninstallRelease(
   deps: ReleaseWriter,
   plan: UninstallPlan,
-  options: UninstallChoices,
+  choices: UninstallChoices,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { target } = plan;
@@ -57,74 +63,90 @@ export async function* uninstallRelease(
       conflict,
       'Nothing was removed.',
     );
-  const { files, problem } = yield* prepare(deps, plan, options);
-  const refused = problem ?? (await protect(deps, plan, options));
+  const { files, problem } = yield* prepare(deps, plan, choices);
+  const refused = problem ?? (await protectClaims(deps, plan, choices));
   if (refused)
     return yield* concludeFailed(deps.writes.any(), {
       message: 'Nothing was removed.',
       state: deps.writes.describe(`Release ${target.release} is unchanged.`),
       problems: [refused],
     });
-  const valuesFile = yield* saveValues(deps, options);
+  const valuesFile = yield* saveValues(deps, choices);
   yield* deleteTrialPods(deps, target.namespace, plan.trialPods ?? []);
   if (plan.release && !signal.aborted) {
-    const removed = yield* uninstallWithHelm(deps, plan, signal);
-    if (removed) return removed;
+    const helmFailure = yield* uninstallWithHelm(deps, plan, signal);
+    if (helmFailure) return helmFailure;
   }
-  const held = plan.release ? yield* waitForRemoval(deps, plan, signal) : [];
-  if (signal.aborted) return yield* cancelled(deps, plan, options);
-  const stopped = yield* waitForPodsToStop(deps, plan, options.timeoutSeconds, signal);
-  if (signal.aborted) return yield* cancelled(deps, plan, options);
+  const lingering = plan.release ? yield* waitForRemoval(deps, plan, signal) : [];
+  if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
+  const stopped = yield* waitForPodsToStop(deps, plan, choices.timeoutSeconds, signal);
+  if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
   if (stopped.kind !== 'gone')
     return yield* concludeFailed(deps.writes.any(), {
       message: 'The release is removed, but not all of its pods have stopped.',
-      state: stateUnderPods(plan, options),
+      state: stateWhilePodsRun(plan, choices),
       problems: [describeStuckPods(stopped, target)],
-      next: [finishCommand(plan, options)],
+      next: [finishCommand(plan, choices)],
     });
-  const deletions = options.deleteData
-    ? await eraseClaims(deps, plan, options.timeoutSeconds, signal)
+  const deletions = choices.deleteData
+    ? await eraseClaims(deps, plan, choices.timeoutSeconds, signal)
     : [];
   yield* reportDeletions(deletions);
-  if (signal.aborted) return yield* cancelled(deps, plan, options, deletions);
-  yield* removeSecrets(deps, plan, options);
-  yield* reportKept(plan, options);
-  const left = deletions.filter(({ fate }) => fate !== 'gone');
-  if (left.length > 0)
+  if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices, deletions);
+  yield* removeSecrets(deps, plan, choices);
+  yield* reportKept(plan, choices);
+  const incomplete = yield* checkLeftovers(deps, plan, choices, deletions, lingering);
+  if (incomplete) return incomplete;
+  return yield* concludeDone({
+    message: describeRemoval(plan, choices),
+    state: finalState(plan, choices),
+    brief: { state: finalState(plan, choices, { isBrief: true }) },
+    next: nextSteps(plan, { ...choices, valuesFile }, files[0]),
+  });
+}
+
+/**
+ * Checks that the PVCs and objects are really gone.
+ * @param lingering the objects that still existed shortly after helm had finished
+ * @returns the failed outcome if any are left
+ */
+async function* checkLeftovers(
+  deps: ReleaseWriter,
+  plan: UninstallPlan,
+  choices: UninstallChoices,
+  deletions: readonly Deletion[],
+  lingering: readonly ObjectState[],
+): AsyncGenerator<ReleaseEvent, Outcome | undefined> {
+  const { target } = plan;
+  const remaining = deletions.filter(({ fate }) => fate !== 'gone');
+  if (remaining.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
-      message: left.some(({ fate }) => fate === 'there')
+      message: remaining.some(({ fate }) => fate === 'there')
         ? 'The release is removed, but not all of its data.'
         : 'The release is removed, but it is unknown whether all of its data is.',
-      state: describeLeft(left),
-      problems: left.flatMap(({ problem }) => problem ?? []),
-      next: [finishCommand(plan, options)],
+      state: describeRemainingClaims(remaining),
+      problems: remaining.flatMap(({ problem }) => problem ?? []),
+      next: [finishCommand(plan, choices)],
     });
   const stuck = await readObjectStates(
     deps.api,
     target,
-    held.map(({ object }) => object),
+    lingering.map(({ object }) => object),
   );
   const problems = leftProblems(stuck, target);
   if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
       message: 'The release is removed, but not all of its objects.',
-      state: finalState(plan, options),
+      state: finalState(plan, choices),
       problems,
     });
   const unread = stuck.filter(({ state }) => state === 'unknown');
   if (unread.length > 0)
     yield notice(
-      `Could not check whether these objects are gone: ${unread.map((one) => nameObject(one, target)).join(', ')}`,
+      `Could not check whether these objects are gone: ${unread.map((state) => nameObject(state, target)).join(', ')}`,
       'warning',
     );
-  return yield* concludeDone({
-    message: plan.release
-      ? `XERV is removed: release ${target.release} in namespace ${target.namespace}`
-      : `Release ${target.release} was already gone from namespace ${target.namespace}; ${options.deleteData ? 'its leftovers are removed too' : 'its data is kept'}`,
-    state: finalState(plan, options),
-    brief: { state: finalState(plan, options, { isBrief: true }) },
-    next: nextSteps(plan, { ...options, valuesFile }, files[0]),
-  });
+  return undefined;
 }
 
 /** Checks what could stop the uninstall halfway, and saves the pipelines unless the data goes, too. */
@@ -141,10 +163,10 @@ async function* prepare(
     : yield* savePipelines(deps, plan, pipelineFile);
 }
 
-async function* cancelled(
+async function* concludeCancelledUninstall(
   { releases }: ReleaseWriter,
   plan: UninstallPlan,
-  options: UninstallChoices,
+  choices: UninstallChoices,
   deletions: readonly Deletion[] = [],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { namespace, release: name } = plan.target;
@@ -158,7 +180,7 @@ async function* cancelled(
       ...(ownClaims(plan).length > 0 ? [describeDeletions(deletions)] : []),
     ].join(' '),
     problems: deletions.flatMap(({ problem }) => problem ?? []),
-    next: [finishCommand(plan, options)],
+    next: [finishCommand(plan, choices)],
   });
 }
 
@@ -168,8 +190,11 @@ async function* removeSecrets(
   { target, secrets, reservations = [] }: UninstallPlan,
   { keepsOtherSecrets }: UninstallChoices,
 ): AsyncGenerator<ReleaseEvent, void> {
-  const ours = keepsOtherSecrets ? undefined : await listOurSecrets(deps.api, target);
-  const names = new Set([...secrets, ...(ours?.ok ? ours.value.map(({ name }) => name) : [])]);
+  const ourSecrets = keepsOtherSecrets ? undefined : await listOurSecrets(deps.api, target);
+  const names = new Set([
+    ...secrets,
+    ...(ourSecrets?.ok ? ourSecrets.value.map(({ name }) => name) : []),
+  ]);
   const { removed, used, reserved, left } = await deleteUnusedSecrets(deps, target, [...names], {
     ignoredReservations: keepsOtherSecrets ? [] : reservations,
   });

@@ -17,7 +17,7 @@ export type PodsStopped =
   | { readonly kind: 'stuck'; readonly pods: readonly Pod[] }
   | { readonly kind: 'unknown'; readonly message: string };
 
-/** Added to the grace period, for unmounting volumes and for the kubelet's report. */
+/** The time beyond the grace period that the kubelet may need to unmount volumes and report. */
 const extraSeconds = 60;
 const defaultGraceSeconds = 30;
 const pauseMilliseconds = 300;
@@ -39,7 +39,7 @@ export async function* waitForPodsToStop(
     ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
   ];
   const startedAt = now();
-  let shown = '';
+  let reportedKey = '';
   let pods: readonly Pod[] = [];
   for (;;) {
     const read = await listPods(api, target.namespace, selectors, signal);
@@ -48,10 +48,10 @@ export async function* waitForPodsToStop(
       return { kind: 'unknown', message: read.failure.message };
     const elapsed = (now() - startedAt) / 1000;
     if (read.ok) {
-      pods = read.value.filter((item) => !isLeftover(item));
-      const states = pods.map((item) => describePod(item, true, now()));
+      pods = read.value.filter((listedPod) => !isLeftover(listedPod));
+      const states = pods.map((listedPod) => describePod(listedPod, true, now()));
       const key = states.map(({ name, state }) => `${name} ${state}`).join();
-      if (key !== shown)
+      if (key !== reportedKey)
         yield {
           type: 'rollout',
           ready: states.filter(({ state }) => state === 'ready').length,
@@ -60,7 +60,7 @@ export async function* waitForPodsToStop(
           claims: [],
           elapsedSeconds: Math.round(elapsed),
         };
-      shown = key;
+      reportedKey = key;
       if (pods.length === 0) return { kind: 'gone' };
     }
     const grace = Math.max(
@@ -96,7 +96,7 @@ export function describeStuckPods(
   if (stopped.kind === 'unknown')
     return { message: 'Could not read whether the pods have stopped.', why: stopped.message };
   const names = stopped.pods.map(({ metadata }) => metadata.name);
-  const first = names[0] ?? '';
+  const firstName = names[0] ?? '';
   const where = stopped.pods.map(
     ({ metadata, spec }) =>
       `${metadata.name}${spec.nodeName ? ` on node ${spec.nodeName}` : ''}${metadata.finalizers.length > 0 ? `, held by finalizer ${metadata.finalizers.join(', ')}` : ''}`,
@@ -104,6 +104,6 @@ export function describeStuckPods(
   return {
     message: `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} not stopped.`,
     why: where.join('; '),
-    next: `See why: ${kubectlCommand(target, 'describe', 'pod', first)}\nOnly if the node is gone for good: ${kubectlCommand(target, 'delete', 'pod', first, '--force', '--grace-period=0')}`,
+    next: `See why: ${kubectlCommand(target, 'describe', 'pod', firstName)}\nOnly if the node is gone for good: ${kubectlCommand(target, 'delete', 'pod', firstName, '--force', '--grace-period=0')}`,
   };
 }

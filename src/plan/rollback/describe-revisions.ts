@@ -25,8 +25,8 @@ interface Revision extends StoredRelease {
 const parallelReads = 5;
 
 /**
- * What each revision changed.
- * @param records oldest first; undefined where one cannot be read
+ * Describes what each revision changed.
+ * @param records helm's records, oldest first. A record that cannot be read is undefined.
  */
 export async function describeRevisions(
   api: ReadApi,
@@ -44,7 +44,9 @@ export async function describeRevisions(
       queue: await readQueue(typed, { api, namespace, signal }),
     };
   });
-  return revisions.map((one, index) => one && describeRevision(one, revisions[index - 1]));
+  return revisions.map(
+    (revision, index) => revision && describeRevision(revision, revisions[index - 1]),
+  );
 }
 
 const versionOf = ({ manifest, appVersion }: StoredRelease) =>
@@ -59,19 +61,20 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
   const chart = { reference: 'xerv', bundled: true };
   const chartDefaults = record.chartValues as Tree;
   const effective = coalesce(chartDefaults, record.values as Tree);
-  const moves = record.queue?.text !== before.queue?.text;
-  const read = ({ values, manifest: { objects }, queue }: Revision) => {
+  const changesQueue = record.queue?.text !== before.queue?.text;
+  const settingsIn = ({ values, manifest: { objects }, queue }: Revision) => {
     const settings = settingsOf(chart, {
       effective: coalesce(chartDefaults, values as Tree),
       objects,
     });
-    return moves ? withQueue(settings, queue) : settings;
+    return changesQueue ? withQueue(settings, queue) : settings;
   };
-  const now = read(record);
-  const was = read(before);
+  const newSettings = settingsIn(record);
+  const oldSettings = settingsIn(before);
   const isNewVersion = versionOf(record) !== versionOf(before);
-  // The version says it all, unless the image comes from elsewhere.
-  const hidesImage = isNewVersion && now.values.image.repository === was.values.image.repository;
+  // A new version implies a new image, so the image is named only if its repository changes, too.
+  const hidesImage =
+    isNewVersion && newSettings.values.image.repository === oldSettings.values.image.repository;
   const shown = ({ values, texts }: Settings) => ({
     values,
     texts: { ...texts, ...(hidesImage && { image: undefined }) },
@@ -79,7 +82,7 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
   const changes = [
     ...(isNewVersion ? [`XERV ${versionOf(record)}`] : []),
     ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
-    ...changedChoices(shown(now), shown(was)),
+    ...changedChoices(shown(newSettings), shown(oldSettings)),
     ...describePipeline(before.pipeline, record.pipeline),
     ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
   ];
@@ -91,7 +94,9 @@ function describePipeline(
   after: OwnPipeline | undefined,
 ): string[] {
   if (before?.secret === after?.secret) return [];
-  const isUnread = [before, after].some((one) => one && one.definition === undefined);
+  const isUnread = [before, after].some(
+    (pipeline) => pipeline && pipeline.definition === undefined,
+  );
   if (isUnread) return [after ? 'a new pipeline' : 'the pipeline is removed'];
   return [
     `pipeline ${before ? describePipelineChange(before, after, true) : `${after?.name} is added`}`,

@@ -17,18 +17,19 @@ export async function describeFormerPassword(
 ): Promise<string[]> {
   const server = serverOf(backendOf(goal.manifest.objects));
   if (!server || server !== backendOf(live.manifest.objects)) return [];
-  // A bundled server returns together with its password.
+  // A rollback restores a bundled server together with its password.
   if (isBundled(goal.values, server)) return [];
   const current = sourceOf(live, server);
   const former = sourceOf(goal, server);
   if (JSON.stringify(current) === JSON.stringify(former)) return [];
-  const [now, then] = await Promise.all(
-    [current, former].map((one) => readLogin(api, live.namespace, one, signal)),
+  const [currentLogin, formerLogin] = await Promise.all(
+    [current, former].map((source) => readLogin(api, live.namespace, source, signal)),
   );
-  const isKnown = now !== undefined && then !== undefined;
-  if (isKnown && now === then) return [];
+  const isKnown = currentLogin !== undefined && formerLogin !== undefined;
+  if (isKnown && currentLogin === formerLogin) return [];
   const { product } = servers[server];
-  if (then === '') return [`Revision ${goal.revision} connects to ${product} without a password.`];
+  if (formerLogin === '')
+    return [`Revision ${goal.revision} connects to ${product} without a password.`];
   const from = former.name ? `, from Secret ${former.name}` : '';
   return [
     `This ${isKnown ? 'returns' : 'may return'} to the previous ${product} password${from}. Make sure that ${product} still accepts it.`,
@@ -43,15 +44,18 @@ interface UrlSource {
 }
 
 function sourceOf({ values }: Release, server: ServerName): UrlSource {
-  const at = connectionPaths(server);
+  const valuePaths = connectionPaths(server);
   return {
-    name: String(getNode(values, at.existingSecret) ?? ''),
+    name: String(getNode(values, valuePaths.existingSecret) ?? ''),
     key: String(getNode(values, ['dispatch', server, 'existingSecretKey']) || urlKey),
-    url: String(getNode(values, at.url) ?? ''),
+    url: String(getNode(values, valuePaths.url) ?? ''),
   };
 }
 
-/** @returns the URL's user and password, empty without a password; undefined if its Secret cannot be read */
+/**
+ * Reads the user and password in a URL.
+ * @returns an empty text if the URL has no password, or undefined if its Secret cannot be read
+ */
 async function readLogin(
   api: ReadApi,
   namespace: string,

@@ -19,7 +19,7 @@ const parallelReads = 5;
 
 type Reader = Pick<ReleaseReader, 'api' | 'releases'>;
 
-/** Every revision that helm keeps, oldest first, with its record if that can be read. */
+/** Returns every revision that helm keeps, oldest first, with its record if that can be read. */
 export async function readRecords(deps: Reader, history: ReleaseHistory, signal: AbortSignal) {
   const { namespace, name } = history.newest;
   const kept = history.revisions.toReversed();

@@ -21,10 +21,10 @@ export interface KeptRevision extends StoredRelease {
 }
 
 /**
- * Adds what was changed by hand to the values of an earlier revision, and renders them with the
+ * Adds the manual changes to the values of an earlier revision, and renders them with the
  * chart that made it, which helm keeps in its record.
  * @param draft the revision, in the form that the checks read
- * @param earlier manual changes that have become values since that revision
+ * @param earlierChanges manual changes that have become values since that revision
  * @returns undefined if a rollback would revert nothing
  * @throws DeployError (3) if the record cannot be read
  */
@@ -32,15 +32,15 @@ export async function keepInRevision(
   context: CommandContext,
   draft: Draft,
   revision: StoredRelease,
-  earlier?: Tree,
+  earlierChanges?: Tree,
 ): Promise<KeptRevision | undefined> {
   const { session, live } = draft;
   const manual =
     draft.manualChanges === 'keep'
       ? await readManualValues(context, draft, 'rollback', revision)
       : undefined;
-  if (!manual && !earlier) return undefined;
-  const kept = mergeTrees(earlier ?? {}, manual ?? {});
+  if (!manual && !earlierChanges) return undefined;
+  const kept = mergeTrees(earlierChanges ?? {}, manual ?? {});
   const read = await session.releases.chart(revision, context.signal);
   if (!read.ok) {
     const doing = `read the chart of revision ${revision.revision}`;
@@ -52,9 +52,9 @@ export async function keepInRevision(
   const values = mergeTrees(revision.values as Tree, kept);
   const manifest = await renderDraft({ ...draft, chart, values }, context.signal);
   // An upgrade keeps the apply method of the newest revision.
-  const { applyMethod: _, ...rest } = revision;
+  const { applyMethod: _, ...withoutMethod } = revision;
   const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
-  return { ...rest, ...method, chart, values, manifest };
+  return { ...withoutMethod, ...method, chart, values, manifest };
 }
 
 /** Writes a chart's files to a folder that lasts as long as this process. */

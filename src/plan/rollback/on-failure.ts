@@ -10,37 +10,37 @@ export type OnFailure = { readonly text: string } & (
   | { readonly action: 'none'; readonly why: string }
 );
 
-const stay = (why: string): OnFailure => ({
+const noUndo = (why: string): OnFailure => ({
   action: 'none',
   why,
   text: `the release stays as it is, because ${why}`,
 });
 
-/** For a change that only replaces the API key. */
-export const keepNewApiKey = stay('no rollback brings the old API key back');
+/** A change that only replaces the API key cannot be undone. */
+export const keepNewApiKey = noUndo('no rollback brings the old API key back');
 
 /**
- * For a change of an installed release.
- * @param revision the one that runs before the change, or ran last
+ * Plans what happens if a change of an installed release fails.
+ * @param revision the revision that runs before the change, or else ran last
  * @param kept the manual changes that the change keeps: they run now, but that revision lacks them
  */
 export function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): OnFailure {
-  if (revision === undefined) return stay('no earlier revision is known to have run');
+  if (revision === undefined) return noUndo('no earlier revision is known to have run');
   const text = `roll back to revision ${revision}, unless that needs separate consent`;
   return { action: 'rollback', revision, kept, text };
 }
 
-/** For a first install. Its removal must not take anything with it that was there before. */
+/** Plans what happens if a first install fails. Its removal must not delete objects that existed before. */
 export function onFailedInstall(
   { takesOver, copy, manifest }: Pick<InstallPlan, 'takesOver' | 'copy' | 'manifest'>,
   { objects }: Pick<Preview, 'objects'>,
 ): OnFailure {
-  const staying = manifest.objects.filter(isKeptOnUninstall).map(keyOf);
+  const keptObjects = manifest.objects.filter(isKeptOnUninstall).map(keyOf);
   // helm also adopts the objects of a release whose record is lost.
   const adopts = objects.some(
-    ({ object, action }) => action !== 'created' && !staying.includes(object),
+    ({ object, action }) => action !== 'created' && !keptObjects.includes(object),
   );
   return takesOver || copy || adopts
-    ? stay('this install takes over existing objects')
+    ? noUndo('this install takes over existing objects')
     : { action: 'uninstall', text: 'remove the release, and keep its data' };
 }

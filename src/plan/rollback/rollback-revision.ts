@@ -11,19 +11,19 @@ import type { ReleaseReader } from '../../release/types.ts';
 
 /**
  * Reads the revision to roll back to.
- * @param wanted by default the last earlier revision that worked
- * @throws DeployError (3) if there is none
+ * @param requested the revision that the user names. The default is the last earlier revision that ran.
+ * @throws DeployError (3) if there is no such revision, or a rollback to it would do harm
  */
 export async function readRollbackRevision(
   { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
   target: Target,
   history: ReleaseHistory,
-  wanted: number | undefined,
+  requested: number | undefined,
   signal?: AbortSignal,
 ): Promise<StoredRelease> {
   const { namespace, release: name } = target;
   const { newest } = history;
-  const revision = wanted ?? ranBefore(history);
+  const revision = requested ?? ranBefore(history);
   if (revision === undefined) throw refuse(noneRan(target, history));
   if (revision === newest.revision)
     throw refuse({
@@ -62,10 +62,10 @@ function refuse(problem: Problem): DeployError {
 }
 
 function noneRan(target: Target, history: ReleaseHistory): Problem {
-  const [, before] = history.revisions;
+  const [, previous] = history.revisions;
   const message = `No earlier revision of release ${target.release} is known to have run.`;
-  if (!before) return { message, next: describeEarlier(history) };
-  const command = ownCommand(target, 'rollback', String(before.revision));
+  if (!previous) return { message, next: describeEarlier(history) };
+  const command = ownCommand(target, 'rollback', String(previous.revision));
   return { message, why: describeEarlier(history), next: `Choose one: ${command}` };
 }
 

@@ -50,16 +50,16 @@ import { readRollbackRevision } from './rollback-revision.ts';
 
 /**
  * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
- * that need consent. `judgeServer` replaces XV-904.
+ * that need consent. `checkServerDowngrade` replaces XV-904.
  */
 const rollbackChecks: readonly Check[] = catalogue.filter(
   (check) => check.stopsHelm || (check.needsTypedName && check !== chartVersionCheck),
 );
 
 interface RollbackRequest {
-  /** What happens to manual changes that the rollback would revert; undefined refuses it. */
+  /** What happens to manual changes that the rollback would revert. Without a choice, they stop it. */
   readonly manualChanges?: ManualChoice | undefined;
-  /** Undefined for the last earlier one that ran. */
+  /** The revision to roll back to. The default is the last earlier revision that ran. */
   readonly revision: number | undefined;
   readonly skips: Skips;
   readonly description?: string | undefined;
@@ -91,12 +91,20 @@ export async function makeRollbackPlan(
   const stored = isCurrent
     ? live
     : await readRollbackRevision(session, target, history, revision, signal);
-  const read = { session, api, state, served, live, manualChanges };
-  const whole = { ...stored, manifest: withReplicas(stored.manifest, replicasOf(stored)) };
-  const kept = await keepInRevision(context, toDraft(read, whole), whole, failed?.kept);
-  const goal = kept ?? whole;
+  const draftBase = { session, api, state, served, live, manualChanges };
+  const storedWithReplicas = {
+    ...stored,
+    manifest: withReplicas(stored.manifest, replicasOf(stored)),
+  };
+  const kept = await keepInRevision(
+    context,
+    toDraft(draftBase, storedWithReplicas),
+    storedWithReplicas,
+    failed?.kept,
+  );
+  const goal = kept ?? storedWithReplicas;
   const secrets = await planGeneratedSecrets(api, target, goal.values as Tree, signal);
-  const draft = { ...toDraft(read, goal), secrets };
+  const draft = { ...toDraft(draftBase, goal), secrets };
   const { objects } = goal.manifest;
   const { dryRuns, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
     checks: rollbackChecks,
@@ -104,12 +112,13 @@ export async function makeRollbackPlan(
   });
   const problems: Problem[] = [];
   const values = goal.values as Tree;
-  const former = live.values as Tree;
   const input = { topmostFile: undefined };
-  const usual = await planValuesFile(context, target, input, values, problems, {
+  const plannedFile = await planValuesFile(context, target, input, values, problems, {
     live: comparedReleaseOf(session.releases, live, signal),
   });
-  const written = failed ? restoreValuesFile(failed.valuesFile, usual, live.revision) : usual;
+  const written = failed
+    ? restoreValuesFile(failed.valuesFile, plannedFile, live.revision)
+    : plannedFile;
   refuseProblems(exitCodes.usage, problems);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
   const { filesNote, leftBehind } = failed
@@ -132,7 +141,7 @@ export async function makeRollbackPlan(
     live,
     ranBefore: lastWorkingRevision(history),
     manifest: goal.manifest,
-    lacksReplicas: whole.manifest !== stored.manifest && !kept,
+    lacksReplicas: storedWithReplicas.manifest !== stored.manifest && !kept,
     claimsToKeep: claimsToProtect(live.manifest.objects, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
@@ -160,7 +169,7 @@ export async function makeRollbackPlan(
   const usesData = compared.preview.data.some(({ fate }) => fate === 'used');
   const findings = [
     ...skipFindings(report.findings, skips),
-    ...(ranLive && usesData ? judgeServer(versionOf(live), { objects }) : []),
+    ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
   const change = await describeChange(draft, plan, compared.preview, signal);
   const makesRevision = compared.steps.some(({ run }) => run === runHelm);
@@ -181,7 +190,7 @@ export async function makeRollbackPlan(
       { objects },
       { findings, preview: compared.preview },
     ),
-    changes: diffTrees(former, values),
+    changes: diffTrees(live.values as Tree, values),
     notices: [
       ...change.risks,
       ...compared.notices,
@@ -226,13 +235,13 @@ async function readSettled(
   }
 }
 
-/** A revision in the form that the checks and the review read. */
+/** Returns a revision in the form that the checks and the review read. */
 function toDraft(
-  read: Pick<Draft, 'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges'>,
+  draftBase: Pick<Draft, 'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges'>,
   { chartVersion, appVersion, chartValues, values }: StoredRelease,
 ): Draft {
   return {
-    ...read,
+    ...draftBase,
     chart: { reference: 'xerv', bundled: true },
     chartName: 'xerv',
     chartVersion,
@@ -250,8 +259,8 @@ function toDraft(
 const replicasOf = ({ chartValues, values }: StoredRelease): number =>
   typedValues(coalesce(chartValues as Tree, values as Tree)).replicaCount;
 
-/** XV-904 for a rollback: an older server may not read the data of a newer one. */
-function judgeServer(
+/** Stands in for check XV-904 in a rollback: an older server may not read the data of a newer one. */
+function checkServerDowngrade(
   live: Pick<ReleaseVersion, 'objects'>,
   goal: Pick<ReleaseVersion, 'objects'>,
 ): Finding[] {

@@ -14,12 +14,12 @@ import type { Session } from '../session.ts';
 
 /**
  * Finds out whether the last upgrade failed without touching a revision that still runs.
- * @param wanted the revision that the user names
- * @returns the outcome of a rollback with nothing to do; undefined to roll back as usual
+ * @param requested the revision that the user names
+ * @returns the outcome of a rollback with nothing to do, or undefined to roll back as usual
  */
 export async function findUntouchedRevision(
   session: Session,
-  wanted: number | undefined,
+  requested: number | undefined,
   signal: AbortSignal,
 ): Promise<ReturnType<typeof concludeDone> | undefined> {
   const { api, releases, target } = session;
@@ -27,7 +27,7 @@ export async function findUntouchedRevision(
   const read = await releases.history({ namespace, name }, signal);
   if (!read.ok || !read.value?.isUntouched) return undefined;
   const { revision, manifest, status } = read.value.newest;
-  if (status !== 'deployed' || (wanted ?? revision) !== revision) return undefined;
+  if (status !== 'deployed' || (requested ?? revision) !== revision) return undefined;
 
   const live = await readSnapshot(api, namespace, releaseShape(manifest.objects), signal);
   if (!live.ok) return undefined;
@@ -36,15 +36,15 @@ export async function findUntouchedRevision(
   const isDown = !main || (main.replicas > 0 && !main.pods.some(isPodReady));
   if (isDown || currentRevision(revisions) !== revision) return undefined;
 
-  const before = ranBefore(revisions) ?? revisions.revisions[1]?.revision;
+  const previous = ranBefore(revisions) ?? revisions.revisions[1]?.revision;
   return concludeDone({
     message: `Nothing to roll back: revision ${revision} still runs.`,
     state: 'The last upgrade failed before it touched XERV, and made no revision.',
     next:
-      before === undefined
+      previous === undefined
         ? []
         : [
-            `To undo revision ${revision} itself: ${ownCommand(target, 'rollback', String(before))}`,
+            `To undo revision ${revision} itself: ${ownCommand(target, 'rollback', String(previous))}`,
           ],
   });
 }

@@ -5,15 +5,21 @@ import { Text } from './Text.tsx';
 
 const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
 
-/** Shown while the program works; `said` is what a login plugin printed. */
-export function Busy({ text, said }: { readonly text: string; readonly said: readonly string[] }) {
+/** Shown while the program works; `messages` holds what a login plugin printed. */
+export function Busy({
+  text,
+  messages,
+}: {
+  readonly text: string;
+  readonly messages: readonly string[];
+}) {
   return (
     <Screen title="">
       <Box marginBottom={1}>
         <Spinner />
         <Text> {text}…</Text>
       </Box>
-      <Lines lines={said.map((line) => ({ text: line }))} />
+      <Lines lines={messages.map((line) => ({ text: line }))} />
     </Screen>
   );
 }

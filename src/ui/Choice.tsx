@@ -1,15 +1,16 @@
-import { Box, type DOMElement, type Key, useBoxMetrics, useWindowSize } from 'ink';
+import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import {
   type Advice,
   type ChoiceScreen,
   filterOptions,
   hasFilter,
+  indexOfValue,
   type Option,
   type Reply,
   type TopicRow,
-  toggle,
 } from '../wizard/ui.ts';
+import { effectOfKey } from './choice-keys.ts';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
 import { hintOf, OptionRow } from './OptionRow.tsx';
@@ -17,7 +18,6 @@ import { Overview } from './Overview.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { Topics, topicWidth } from './Trail.tsx';
-import { fieldWith, typeInto } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
@@ -32,16 +32,15 @@ interface ChoiceProps {
 }
 
 /** Choose one of several, or tick some; below them, what the checks say about the highlighted one. */
-export function Choice({ screen: first, onReply }: ChoiceProps) {
-  const [screen, newestScreen, setScreen] = useLiveState(first);
+export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
+  const [screen, newestScreen, setScreen] = useLiveState(initialScreen);
   const { title, lines = [], selected, advise, trail, offersReview, preview, footer = [] } = screen;
   const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
   const isFiltered = hasFilter(screen);
   const takesText = isFiltered || screen.options.some(({ isField }) => isField);
   const [text, newestText, setText] = useLiveState('');
   const options = optionsFor(screen, text);
-  const start = options.findIndex(({ value }) => value === selected);
-  const [index, newest, setIndex] = useLiveState(Math.max(0, start));
+  const [index, newestIndex, setIndex] = useLiveState(indexOfValue(options, selected));
   const advice = useAdvice(advise, options[index]?.value ?? '');
   const actions = [...(screen.actions ?? []), ...advice.actions];
   const highlighted = useRef<DOMElement>(null);
@@ -50,52 +49,43 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: the functions of live state only use refs
   useEffect(() => {
     const closed = new AbortController();
-    const show = (next: ChoiceScreen) => {
+    const show = (updated: ChoiceScreen) => {
       if (closed.signal.aborted) return;
-      const value = newestScreen().options[newest()]?.value;
-      setScreen(next);
-      setIndex(
-        Math.max(
-          0,
-          next.options.findIndex((option) => option.value === value),
-        ),
-      );
+      const value = newestScreen().options[newestIndex()]?.value;
+      setScreen(updated);
+      setIndex(indexOfValue(updated.options, value));
     };
-    void first.live?.(show, closed.signal);
+    void initialScreen.live?.(show, closed.signal);
     return () => closed.abort();
-  }, [first]);
+  }, [initialScreen]);
 
-  const type = (next: string) => {
-    const from = optionsFor(newestScreen(), newestText())[newest()];
-    setText(next);
-    setIndex(rowFor(newestScreen(), next, from));
+  const type = (typed: string) => {
+    const from = optionsFor(newestScreen(), newestText())[newestIndex()];
+    setText(typed);
+    setIndex(rowFor(newestScreen(), typed, from));
   };
   useKeys((input, key) => {
-    const now = newest();
-    const typed = newestText();
-    const shown = optionsFor(newestScreen(), typed);
-    const value = shown[now]?.value;
-    // Fixes belong to the option that is drawn, which the cursor may have left.
-    const offered = now === index ? actions : screen.actions;
-    const action = offered?.find((one) => one.key === input && key.ctrl === takesText);
-    if (key.escape) return typed === '' ? onReply({ kind: 'back' }) : type('');
-    const isEntered = shown[now]?.isField && typed !== '';
-    if (value !== undefined) {
-      const ticks = newestTicked();
-      const answer = ticks?.join() ?? value;
-      if (ticks && input === ' ') return setTicked(toggle(ticks, value));
-      const chosen = { kind: 'chosen', value: answer, ...(isEntered && { typed }) } as const;
-      if (key.return) return onReply(chosen);
-      if (key.tab && !key.shift && offersReview) return onReply({ ...chosen, skipsToReview: true });
-      if (action) return onReply({ kind: 'action', id: action.id, value: answer });
-      const next = moveTo(takesText ? '' : input, key, now, shown.length);
-      // Another row would show the password unmasked.
-      if (next !== undefined && shown[now]?.isSecret) setText('');
-      if (next !== undefined) return setIndex(next);
-    }
-    if (takesText && (input !== '?' || isEntered)) {
-      const next = typeInto(fieldWith(typed), input, key).text.trimStart();
-      if (next !== typed) type(next);
+    const list = {
+      options: optionsFor(newestScreen(), newestText()),
+      cursor: newestIndex(),
+      typed: newestText(),
+      ticked: newestTicked(),
+      // Fixes belong to the option that is drawn, which the cursor may have left.
+      actions: newestIndex() === index ? actions : (screen.actions ?? []),
+      takesText,
+      offersReview: offersReview === true,
+    };
+    const effect = effectOfKey(list, input, key);
+    switch (effect?.kind) {
+      case 'reply':
+        return onReply(effect.reply);
+      case 'tick':
+        return setTicked(effect.ticked);
+      case 'type':
+        return type(effect.text);
+      case 'move':
+        if (effect.clearsText) setText('');
+        return setIndex(effect.cursor);
     }
   });
 
@@ -108,7 +98,10 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
   const isOnField = options[index]?.isField === true;
   const field = isOnField ? options[index] : options.find(({ isField }) => isField);
   const typedIn = (option: Option) => (option === field ? text : '');
-  const rows = options.map((one) => ({ label: one.label, hint: hintOf(one, typedIn(one)) }));
+  const rows = options.map((option) => ({
+    label: option.label,
+    hint: hintOf(option, typedIn(option)),
+  }));
   const widths = labelColumns(rows, width, room);
   const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
@@ -134,19 +127,11 @@ export function Choice({ screen: first, onReply }: ChoiceProps) {
       }
       actions={actions}
       backLabel={screen.backLabel ?? 'back'}
-      said={[...options, ...notes].map((one) => Object.values(one).join(' ')).join('\n')}
+      childrenText={[...options, ...notes].map((row) => Object.values(row).join(' ')).join('\n')}
       follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
       isTyping={takesText}
       hasHelp={!isOnField || text === ''}
-      bottom={
-        isFiltered && (
-          <Text dimColor={text === ''}>
-            {text === ''
-              ? 'Type to filter.'
-              : `Filter: ${showTyped(text, field?.isSecret === true)}`}
-          </Text>
-        )
-      }
+      bottom={isFiltered && <Filter text={text} isSecret={field?.isSecret === true} />}
     >
       {screen.panel && <Overview panel={screen.panel} optionRows={options.length} />}
       {lines.length > 0 && (
@@ -195,6 +180,14 @@ function rowFor(screen: ChoiceScreen, typed: string, from: Option | undefined): 
   return from?.isField ? options.indexOf(from) : options.findIndex(({ isField }) => isField);
 }
 
+function Filter({ text, isSecret }: { readonly text: string; readonly isSecret: boolean }) {
+  return (
+    <Text dimColor={text === ''}>
+      {text === '' ? 'Type to filter.' : `Filter: ${showTyped(text, isSecret)}`}
+    </Text>
+  );
+}
+
 /** The answers that the highlighted option fills in. */
 function Preview({
   preview,
@@ -208,15 +201,6 @@ function Preview({
       <Topics rows={rows} />
     </Box>
   );
-}
-
-/** Where a key moves the highlight: arrows, `j` and `k`, and the number of an option. */
-function moveTo(input: string, key: Key, now: number, count: number): number | undefined {
-  if (key.downArrow || input === 'j') return (now + 1) % count;
-  if (key.upArrow || input === 'k') return (now + count - 1) % count;
-  if (key.home) return 0;
-  if (key.end) return count - 1;
-  return /^[1-9]$/.test(input) && Number(input) <= count ? Number(input) - 1 : undefined;
 }
 
 /** Asks about the highlighted option once the cursor rests on it. */

@@ -43,7 +43,7 @@ export function Reader({ title, text, from, onReply }: ReaderProps) {
       keys={last === 0 ? [] : [top < last ? '↓ more' : '↑ more']}
       follow={{ top: 0, height: 0 }}
       backLabel="back"
-      said={text}
+      childrenText={text}
     />
   );
 }

@@ -32,7 +32,7 @@ export function Review({ screen, onReply }: ReviewProps) {
   const longest = reasonRows * (useWindowSize().columns - 2);
   useKeys((input, key) => {
     if (key.escape) onReply({ kind: 'back' });
-    const action = actions.find((one) => one.key === input && key.ctrl === isTyping);
+    const action = actions.find((action) => action.key === input && key.ctrl === isTyping);
     // Esc and a quick y arrive as Alt+Y.
     const isYes = input === 'y' && !key.ctrl && !key.meta;
     if (action) onReply({ kind: 'action', id: action.id, value: '' });

@@ -58,8 +58,8 @@ function describeReady({
   wanted,
   pods,
 }: Extract<ReleaseEvent, { type: 'rollout' }>): string {
-  const all = pods.filter(({ state }) => state === 'ready').length;
-  return countPods({ ready, wanted, earlierReady: all - ready });
+  const allReady = pods.filter(({ state }) => state === 'ready').length;
+  return countPods({ ready, wanted, earlierReady: allReady - ready });
 }
 
 /** Each step once: started, then done. */
@@ -90,10 +90,10 @@ function Elapsed() {
     return () => clearInterval(timer);
   }, []);
   const seconds = Math.round((now - startedAt) / 1000);
-  const rest = String(seconds % 60).padStart(2, '0');
+  const paddedSeconds = String(seconds % 60).padStart(2, '0');
   return (
     <Text dimColor>
-      {Math.floor(seconds / 60)}:{rest}
+      {Math.floor(seconds / 60)}:{paddedSeconds}
     </Text>
   );
 }

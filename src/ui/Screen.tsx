@@ -43,7 +43,7 @@ interface ScreenProps {
   readonly onEndVisible?: (isVisible: boolean) => void;
   readonly children?: ReactNode;
   /** What the children say, so that the help explains its words. */
-  readonly said?: string;
+  readonly childrenText?: string;
 }
 
 /** A screen, or the help that `?` puts over it. */
@@ -70,8 +70,8 @@ export function Screen(props: ScreenProps) {
 }
 
 /** The words and keys of a screen. */
-function HelpFrame({ title, lines = [], actions = [], said = '' }: ScreenProps) {
-  const texts = [...lines.flatMap(({ label = '', text }) => [label, text]), said];
+function HelpFrame({ title, lines = [], actions = [], childrenText = '' }: ScreenProps) {
+  const texts = [...lines.flatMap(({ label = '', text }) => [label, text]), childrenText];
   const words = explainWords([title, ...texts, ...actions.map(({ label }) => label)].join('\n'));
   return (
     <Frame
@@ -156,7 +156,9 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const named = actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
   const shown = [
     // In the middle, a long fix would spread the keys over three rows.
-    ...(named.some((one) => one.length > columns / 2) ? [...named, ...keys] : [...keys, ...named]),
+    ...(named.some((hint) => hint.length > columns / 2)
+      ? [...named, ...keys]
+      : [...keys, ...named]),
     ...(last > 0 ? [`${offset < last ? down : up} more`] : []),
     ...(backLabel ? [`esc ${backLabel}`] : []),
     ...(hasHelp ? ['? help'] : []),

@@ -101,14 +101,14 @@ function fitNotes(
 ): readonly Line[] {
   const shown: Line[] = [];
   for (const [index, note] of notes.entries()) {
-    const rest = notes.slice(index);
-    const leftFor = (one: Line) => limitOf(one) - shown.length;
-    const all = rest.flatMap(rowsOf);
-    if (all.length <= Math.max(1, Math.min(...rest.map(leftFor)))) return [...shown, ...all];
+    const remaining = notes.slice(index);
+    const leftFor = (line: Line) => limitOf(line) - shown.length;
+    const rows = remaining.flatMap(rowsOf);
+    if (rows.length <= Math.max(1, Math.min(...remaining.map(leftFor)))) return [...shown, ...rows];
     // A part of a sentence could say something else.
-    const start = startsOf(note).find((one) => rowsOf(one).length < leftFor(note));
+    const start = startsOf(note).find((part) => rowsOf(part).length < leftFor(note));
     if (start) shown.push(...rowsOf(start));
-    if (start?.text !== note.text) return [...shown, countRow(rest.length - (start ? 1 : 0))];
+    if (start?.text !== note.text) return [...shown, countRow(remaining.length - (start ? 1 : 0))];
   }
   return shown;
 }
@@ -142,11 +142,15 @@ function wrapNote({ sign, ...note }: Line, columns: number, shell: Shell): Line[
   }));
 }
 
+function foldRank({ sign }: PodRow): number {
+  if (sign === 'failed') return 0;
+  return sign === 'done' ? 2 : 1;
+}
+
 /** Ready pods fold first. The others keep their order. */
 function foldPods(pods: readonly PodRow[], rows: number): readonly PodRow[] {
   if (pods.length <= rows) return pods;
-  const rank = ({ sign }: PodRow) => (sign === 'failed' ? 0 : sign === 'done' ? 2 : 1);
-  const hidden = pods.toSorted((one, other) => rank(one) - rank(other)).slice(rows - 1);
+  const hidden = pods.toSorted((a, b) => foldRank(a) - foldRank(b)).slice(rows - 1);
   const ready = hidden.filter(({ sign }) => sign === 'done').length;
   const count = `${hidden.length} ${rows > 1 ? 'more' : 'pods'}`;
   return [

@@ -37,7 +37,7 @@ export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: 
       <WithHelp>{screen}</WithHelp>
     </Look>
   );
-  const app = render(frame(<Busy text="Starting" said={[]} />), {
+  const app = render(frame(<Busy text="Starting" messages={[]} />), {
     stdin,
     stdout,
     alternateScreen: true,
@@ -67,13 +67,13 @@ export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: 
       place = text;
     },
     busy: async (text, work) => {
-      const said = pendingMessages.splice(0);
-      const draw = () => app.rerender(frame(<Busy text={text} said={[...said]} />));
+      const messages = pendingMessages.splice(0);
+      const draw = () => app.rerender(frame(<Busy text={text} messages={[...messages]} />));
       draw();
       const result = await work((line) => {
         // A login plugin may print long after we connected. That must not replace the question.
         if (held) return void held.push(line.trim());
-        said.push(line.trim());
+        messages.push(line.trim());
         draw();
       });
       signal.throwIfAborted();
@@ -86,7 +86,7 @@ export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: 
       const seen: ReleaseEvent[] = [];
       for (;;) {
         const next = await events.next();
-        const event = seen.findLast((one) => one.type === 'outcome');
+        const event = seen.findLast((event) => event.type === 'outcome');
         if (next.done && event) return { outcome: next.value, event };
         if (next.done) throw new Error('a change ended without an outcome');
         seen.push(next.value);

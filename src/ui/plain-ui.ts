@@ -1,24 +1,19 @@
 import { AskCancelled } from '../plain/ask.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
-import { formatLines, type Line } from '../plain/line.ts';
+import { formatLines, type Line, type Sign } from '../plain/line.ts';
 import { type LineInput, openLineReader } from '../plain/line-reader.ts';
 import type { Palette } from '../plain/palette.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { explainWords } from '../wizard/glossary.ts';
 import {
-  type ChoiceScreen,
   describeStep,
-  filterOptions,
-  hasFilter,
-  type KeyAction,
-  type Option,
   type Reply,
   type ReviewScreen,
   type TextScreen,
   type Trail,
-  toggle,
   type Ui,
 } from '../wizard/ui.ts';
+import { choose, describeActions } from './plain-choice.ts';
 
 interface PlainUiOptions {
   readonly stdin: LineInput;
@@ -58,7 +53,7 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     print(
       topics.map(({ label, answer }, index) => ({
         text: `${label.padEnd(width)}${index === current ? 'this step' : answer}`,
-        sign: index < current ? 'done' : index === current ? 'running' : 'waiting',
+        sign: signOfTopic(index, current),
       })),
     );
   };
@@ -83,87 +78,17 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     }
   };
 
-  const tick = async (screen: ChoiceScreen): Promise<Reply> => {
-    const { title, lines, trail, options, footer = [] } = screen;
-    let { ticked = [] } = screen;
-    open(title, [...(lines ?? []), ...footer], trail);
-    for (;;) {
-      options.forEach((option, index) => {
-        say(
-          `  ${index + 1}. [${ticked.includes(option.value) ? 'x' : ' '}] ${describeOption(option)}\n`,
-        );
-      });
-      say(describeLetters(screen));
-      const typed = await read('Numbers to tick or untick, Enter to continue, or b to go back: ');
-      if (typed === '') return { kind: 'chosen', value: ticked.join() };
-      const reply = replyToLetter(screen, typed, ticked.join());
-      if (reply) return reply;
-      const named = typed.split(/[ ,]+/).map((number) => options[Number(number) - 1]?.value);
-      if (named.every((value) => value !== undefined)) ticked = named.reduce(toggle, ticked);
-      else say(`Type numbers from 1 to ${options.length}, such as 1 3.\n`);
-    }
-  };
-
-  const choose = async (screen: ChoiceScreen): Promise<Reply> => {
-    if (screen.ticked) return tick(screen);
-    const { title, lines, options, selected, advise, listsNumbers, backLabel = 'go back' } = screen;
-    // Beside numbers as answers, a number for each line would be taken for the answer.
-    const keys = options.map(({ label }, index) => (listsNumbers ? label : String(index + 1)));
-    const list = (shown: readonly Option[]) =>
-      options.forEach((option, index) => {
-        if (shown.includes(option))
-          say(`  ${listsNumbers ? '' : `${index + 1}. `}${describeOption(option)}\n`);
-      });
-    const { pods = [], facts = [], notes = [] } = screen.panel ?? {};
-    open(title, [...pods, ...facts, ...notes, ...(lines ?? [])], screen.trail);
-    list(listsNumbers ? options.filter(({ isField }) => !isField) : options);
-    print(screen.footer ?? []);
-    say(describeLetters(screen));
-    const part = hasFilter(screen) ? ', part of a name,' : ',';
-    const usual = Math.max(
-      0,
-      options.findIndex(({ value }) => value === selected),
-    );
-    for (;;) {
-      const typed = await read(`Number${part} or b to ${backLabel} [${keys[usual]}]: `);
-      const reply = replyToLetter(screen, typed, options[usual]?.value ?? '');
-      if (reply) return reply;
-      const chosen = options[typed === '' ? usual : keys.indexOf(typed)];
-      if (!chosen && listsNumbers) {
-        const { value = '' } = options.find(({ isField }) => isField) ?? {};
-        if (/^\d+$/.test(typed)) return { kind: 'chosen', value, typed };
-        say('Type a whole number.\n');
-        continue;
-      }
-      if (!chosen) {
-        const found = filterOptions(options, typed);
-        if (found.length > 0) list(found);
-        else say(`Type a number from 1 to ${options.length}.\n`);
-        continue;
-      }
-      const advice = await advise?.(chosen.value, signal);
-      if (!advice || advice.lines.length === 0) return { kind: 'chosen', value: chosen.value };
-      print(advice.lines);
-      const letter = await read(`${describeActions(advice.actions)}Enter: choose it anyway: `);
-      const action = advice.actions.find(({ key }) => key === letter);
-      if (action) return { kind: 'action', id: action.id, value: chosen.value };
-      if (letter === '') return { kind: 'chosen', value: chosen.value };
-    }
-  };
-
   const type = async (screen: TextScreen) => {
-    const { title, lines, value, placeholder, check, complete, isSecret, trail } = screen;
+    const { title, lines, value, check, complete, isSecret, trail } = screen;
     open(title, lines, trail);
     if (complete) say('Type part of it to see the matches.\n');
-    const usual = value
-      ? ` [${isSecret ? 'unchanged' : value}]`
-      : placeholder
-        ? ` (e.g. ${placeholder})`
-        : '';
     // Enter alone keeps the value.
     const empty = value && !check('') ? `, '' for none` : '';
     for (;;) {
-      const answer = await read(`Text${empty}, or b to go back${usual}: `, isSecret);
+      const answer = await read(
+        `Text${empty}, or b to go back${describeDefault(screen)}: `,
+        isSecret,
+      );
       if (answer === 'b') return { kind: 'back' } as const;
       const typed = answer === `''` ? '' : answer || value || '';
       const problem = check(typed);
@@ -199,7 +124,7 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
       const closed = new AbortController();
       // A panel changes too often to print it each time: its screen has a key to refresh it.
       if (!screen.panel) void screen.live?.(({ lines = [] }) => print(lines), closed.signal);
-      return choose(screen).finally(() => closed.abort());
+      return choose({ open, say, print, read, signal }, screen).finally(() => closed.abort());
     },
     type,
     review,
@@ -231,29 +156,13 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
   };
 }
 
-const reviewKey: KeyAction = { id: 'review', key: 'v', label: 'skip to the review' };
-
-function lettersOf({ actions = [], offersReview }: ChoiceScreen): readonly KeyAction[] {
-  return offersReview ? [...actions, reviewKey] : actions;
+function signOfTopic(index: number, current: number): Sign {
+  if (index < current) return 'done';
+  return index === current ? 'running' : 'waiting';
 }
 
-function describeLetters(screen: ChoiceScreen): string {
-  return describeActions(lettersOf(screen)).replace(/, $/, '\n');
-}
-
-/** @param value the current answer */
-function replyToLetter(screen: ChoiceScreen, typed: string, value: string): Reply | undefined {
-  if (typed === 'b') return { kind: 'back' };
-  const action = lettersOf(screen).find(({ key }) => key === typed);
-  if (action === reviewKey) return { kind: 'chosen', value, skipsToReview: true };
-  return action && { kind: 'action', id: action.id, value };
-}
-
-function describeOption({ label, hint, note, blocked }: Option): string {
-  const detail = blocked ? `unavailable, ${blocked}` : hint;
-  return [label, note && `(${note})`, detail && `- ${detail}`].filter(Boolean).join(' ');
-}
-
-function describeActions(actions: readonly KeyAction[]): string {
-  return actions.map(({ key, label }) => `${key}: ${label}, `).join('');
+/** Returns the end of a text prompt: the value that Enter keeps, or else an example. */
+function describeDefault({ value, placeholder, isSecret }: TextScreen): string {
+  if (value) return ` [${isSecret ? 'unchanged' : value}]`;
+  return placeholder ? ` (e.g. ${placeholder})` : '';
 }

@@ -44,6 +44,12 @@ export function filterOptions(options: readonly Option[], typed: string): readon
   );
 }
 
+/** Returns the index of the option with this value, or 0 if no option has it. */
+export function indexOfValue(options: readonly Option[], value: string | undefined): number {
+  const index = options.findIndex((option) => option.value === value);
+  return Math.max(0, index);
+}
+
 /** The text after Tab: as far as all completions agree. */
 export function completed(text: string, completions: readonly string[]): string {
   const [first = text] = completions;

@@ -1,0 +1,75 @@
+import type { Key } from 'ink';
+import { type KeyAction, type Option, type Reply, toggle } from '../wizard/ui.ts';
+import { fieldWith, typeInto } from './text-field.ts';
+
+/** A list of options at the moment when a key arrives. */
+interface List {
+  /** The options that the filter leaves. */
+  readonly options: readonly Option[];
+  readonly cursor: number;
+  readonly typed: string;
+  /** The ticked values, or undefined if the list has nothing to tick. */
+  readonly ticked: readonly string[] | undefined;
+  readonly actions: readonly KeyAction[];
+  /** Whether letters go to a filter or a field. The keys of actions then need Ctrl. */
+  readonly takesText: boolean;
+  readonly offersReview: boolean;
+}
+
+type KeyEffect =
+  | { readonly kind: 'reply'; readonly reply: Reply }
+  | { readonly kind: 'tick'; readonly ticked: readonly string[] }
+  | { readonly kind: 'move'; readonly cursor: number; readonly clearsText: boolean }
+  | { readonly kind: 'type'; readonly text: string };
+
+/** Returns what a key does on a list, or undefined if it does nothing. */
+export function effectOfKey(list: List, input: string, key: Key): KeyEffect | undefined {
+  if (key.escape && list.typed === '') return { kind: 'reply', reply: { kind: 'back' } };
+  if (key.escape) return { kind: 'type', text: '' };
+  const option = list.options[list.cursor];
+  if (!option) return effectOnText(list, input, key);
+  if (list.ticked && input === ' ')
+    return { kind: 'tick', ticked: toggle(list.ticked, option.value) };
+  const reply = replyTo(list, option, input, key);
+  if (reply) return { kind: 'reply', reply };
+  const cursor = cursorAfter(list, input, key);
+  // Leaving a secret field clears its text, because any other row would show the password unmasked.
+  if (cursor !== undefined) return { kind: 'move', cursor, clearsText: option.isSecret === true };
+  return effectOnText(list, input, key);
+}
+
+function isTypingInField({ options, cursor, typed }: List): boolean {
+  return options[cursor]?.isField === true && typed !== '';
+}
+
+/** Returns the reply for a key that closes the screen: Enter, Tab or the key of an action. */
+function replyTo(list: List, option: Option, input: string, key: Key): Reply | undefined {
+  const { typed, ticked, actions, takesText, offersReview } = list;
+  const value = ticked?.join() ?? option.value;
+  const chosen = { kind: 'chosen', value, ...(isTypingInField(list) && { typed }) } as const;
+  if (key.return) return chosen;
+  if (key.tab && !key.shift && offersReview) return { ...chosen, skipsToReview: true };
+  const action = actions.find((action) => action.key === input && key.ctrl === takesText);
+  return action && { kind: 'action', id: action.id, value };
+}
+
+/** Returns the row that a key moves to. `j`, `k` and digits move only where they are not text. */
+function cursorAfter(list: List, input: string, key: Key): number | undefined {
+  const { cursor, options, takesText } = list;
+  const count = options.length;
+  const shortcut = takesText ? '' : input;
+  if (key.downArrow || shortcut === 'j') return (cursor + 1) % count;
+  if (key.upArrow || shortcut === 'k') return (cursor + count - 1) % count;
+  if (key.home) return 0;
+  if (key.end) return count - 1;
+  if (/^[1-9]$/.test(shortcut) && Number(shortcut) <= count) return Number(shortcut) - 1;
+  return undefined;
+}
+
+function effectOnText(list: List, input: string, key: Key): KeyEffect | undefined {
+  if (!list.takesText) return undefined;
+  const opensHelp = input === '?' && !isTypingInField(list);
+  if (opensHelp) return undefined;
+  const text = typeInto(fieldWith(list.typed), input, key).text.trimStart();
+  return text === list.typed ? undefined : { kind: 'type', text };
+}

@@ -24,10 +24,10 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       isAsked: () => !start.given.start,
       isBehind: hasStart(start) || start.isCustom === true,
       ask: async (state) => {
-        const chosen = await askStart(state);
-        if (!chosen || !('moved' in chosen)) return chosen;
-        // Leaving the first screen ends the walk.
-        moved = chosen.moved;
+        const result = await askStart(state);
+        if (result.kind === 'chosen') return result.state;
+        if (result.kind === 'moved') moved = result.state;
+        // The walk ends when its first screen returns no state.
         return undefined;
       },
     },

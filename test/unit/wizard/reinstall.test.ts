@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { reinstallStops } from '../../../src/wizard/first-install/reinstall.ts';
 import { askStart } from '../../../src/wizard/first-install/start.ts';
 import { describeOtherData } from '../../../src/wizard/kept-data.ts';
@@ -86,11 +86,12 @@ test('without a values file, the kept volumes give the answers', async () => {
     storageClass: 'fast',
   }));
   const keptData = [{ namespace: 'xerv', name: 'xerv', volumes }];
-  const chosen = await askStart({
+  const result = await askStart({
     ...state,
     cluster: state.cluster && { ...state.cluster, keptData },
   });
-  expect(currentValues(chosen as WizardState).values).toMatchObject({
+  assert(result.kind === 'chosen');
+  expect(currentValues(result.state).values).toMatchObject({
     dispatch: { backend: 'raft' },
     replicaCount: 3,
     storage: { size: '20Gi', class: 'fast' },

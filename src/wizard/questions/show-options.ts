@@ -1,0 +1,143 @@
+import { serverAddressCheck } from '../../checks/backend/server-address.ts';
+import type { Finding } from '../../checks/types.ts';
+import { answerOf } from '../../questions/describe.ts';
+import type { Question } from '../../questions/question.ts';
+import { findingLines } from '../../review/warning-lines.ts';
+import { originOf } from '../../values/layers.ts';
+import { checkAgainKey } from '../connect.ts';
+import { actionsFor, isFixedByKey } from '../fixes.ts';
+import {
+  currentValues,
+  type WizardState,
+  withAnswers,
+  withoutAnswers,
+  writtenPaths,
+} from '../state.ts';
+import type { ChoiceScreen, Option, Reply } from '../ui.ts';
+import { addOnNote, addOnsToShow } from './add-ons.ts';
+import { checkOptions } from './check-options.ts';
+import {
+  type Decision,
+  type DecisionOption,
+  listsNames,
+  sectionCategories,
+  selectedOption,
+} from './path.ts';
+
+export interface ListedOption extends DecisionOption {
+  /** The reason why the option cannot work here. */
+  readonly blocked: string | undefined;
+  readonly needsAddOn: boolean;
+}
+
+/** The value of the option "Other…". Every listed option has its index as its value. */
+const otherValue = 'other';
+
+export const takesText = ({ kind }: Question) => kind !== 'choice';
+
+/**
+ * Shows the options of a decision once, and checks each option that the cursor rests on.
+ * @returns the reply, and the failed checks of the option that was checked last
+ */
+export async function showOptions(
+  state: WizardState,
+  decision: Decision,
+  options: readonly ListedOption[],
+  highlighted: string | undefined,
+): Promise<{ readonly reply: Reply; readonly failed: readonly Finding[] }> {
+  const [question] = decision.questions;
+  const { rows, preselected } = listOptions(state, question, options);
+  const keysAndFooter = await offerCheckAgain(state, decision, options);
+  const findFailures = checkOptions(state, sectionCategories[decision.section]);
+  let failed: readonly Finding[] = [];
+  const reply = await state.ui.choose({
+    title: decision.title,
+    listsNames: listsNames(decision),
+    listsNumbers: takesText(question) && options.every(({ label }) => /^\d+$/.test(label)),
+    options: rows,
+    selected: highlighted ?? preselected,
+    ...keysAndFooter,
+    advise: async (value, signal) => {
+      const option = options[Number(value)];
+      // The next screens ask for the server and the replicas, or show how to install the add-on.
+      if (!option || option.needsAddOn || question.id === 'backend')
+        return { lines: [], actions: [] };
+      failed = await findFailures(withAnswers(state, option.answers), signal);
+      return adviceOn(failed, option.answers);
+    },
+  });
+  return { reply, failed };
+}
+
+/** Returns the rows of the list, and the value of the row on which the cursor starts. */
+function listOptions(
+  state: WizardState,
+  question: Question,
+  options: readonly ListedOption[],
+): { readonly rows: readonly Option[]; readonly preselected: string | undefined } {
+  const chosen = currentValues(state);
+  const current = selectedOption(options, chosen);
+  const unanswered = withoutAnswers(state, [question.id]);
+  const fallback = selectedOption(options, currentValues(unanswered));
+  const note = fallback && noteOf(unanswered, question, fallback);
+  const hasTypedAnswer = !current && Boolean(question.read(chosen.values));
+  const typed = hasTypedAnswer ? answerOf(question, chosen.values) : undefined;
+
+  const listed = options.map((option, index) => ({
+    ...option,
+    value: String(index),
+    note: option === fallback ? note : undefined,
+  }));
+  const field = { value: otherValue, label: 'Other…', hint: typed, isField: true };
+  const rows = takesText(question) ? [...listed, field] : listed;
+  if (!current) return { rows, preselected: typed && otherValue };
+
+  // The chart's default may not work with a preset, such as Memory with KEDA.
+  // The cursor then starts on the first option that works.
+  const isUnusableDefault =
+    current === fallback && note === 'default' && current.blocked && !current.needsAddOn;
+  const working = isUnusableDefault ? options.find(({ blocked }) => !blocked) : undefined;
+  return { rows, preselected: String(options.indexOf(working ?? current)) };
+}
+
+/** Offers "Check again" where the user may install an add-on, or create a Secret or class, meanwhile. */
+async function offerCheckAgain(
+  state: WizardState,
+  decision: Decision,
+  options: readonly ListedOption[],
+): Promise<Pick<ChoiceScreen, 'actions' | 'footer'>> {
+  const needingAddOn = options.filter(({ needsAddOn }) => needsAddOn);
+  if (needingAddOn.length > 0) {
+    const addOns = await Promise.all(
+      needingAddOn.map(({ answers }) => addOnsToShow(state, answers)),
+    );
+    return { actions: [checkAgainKey], footer: addOns.flat().length > 0 ? [addOnNote] : [] };
+  }
+  return state.cluster && listsNames(decision) ? { actions: [checkAgainKey] } : {};
+}
+
+function adviceOn(failed: readonly Finding[], answers: Readonly<Record<string, string>>) {
+  const actions = actionsFor(failed, { answers });
+  const lines = failed.flatMap((finding, index) => [
+    ...(finding.check === serverAddressCheck.id ? [{ text: 'About an earlier answer:' }] : []),
+    ...findingLines(
+      index === 0 && isFixedByKey(finding, actions) ? { ...finding, remedies: [] } : finding,
+    ),
+  ]);
+  return { lines, actions };
+}
+
+/** Names where the answer comes from if the user gives none: the release, a preset, a values file or the chart. */
+function noteOf(
+  state: WizardState,
+  question: Question,
+  { saysDefault }: DecisionOption,
+): 'current' | 'preset' | 'values file' | 'default' | undefined {
+  const { values, layers } = currentValues(state);
+  const paths = writtenPaths({ [question.id]: question.read(values) ?? '' });
+  const origin = paths.flatMap((path) => originOf(layers, path) ?? [])[0]?.kind;
+  if (state.choices.intent === 'change') return origin === 'flag' ? undefined : 'current';
+  if (origin === 'preset') return 'preset';
+  if (origin === 'file') return 'values file';
+  return saysDefault ? undefined : 'default';
+}

@@ -7,7 +7,7 @@ import type { Ui } from './ui.ts';
 
 /**
  * Shows how to build XERV's image and bring it to the nodes.
- * @param architecture of the nodes, if known
+ * @param architecture the architecture of the nodes, if it is known
  * @returns the state with that image, or undefined if the user goes back
  */
 export async function buildImage(
@@ -27,7 +27,7 @@ async function guideBuild(
   const isLocal = isLocalCluster(target);
   let image: string | undefined;
   for (;;) {
-    image = isLocal ? localImage : await askName(ui, image);
+    image = isLocal ? localImage : await askImageName(ui, image);
     if (!image) return undefined;
     const notes = buildNotes(target, image, architecture).join('\n');
     const reply = await ui.choose({
@@ -44,7 +44,7 @@ async function guideBuild(
   }
 }
 
-async function askName(ui: Ui, value = ''): Promise<string | undefined> {
+async function askImageName(ui: Ui, value = ''): Promise<string | undefined> {
   const reply = await ui.type({
     title: 'Where will you push the image?',
     lines: [{ text: 'Name a repository that the nodes can pull from. The commands come next.' }],

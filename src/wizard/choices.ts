@@ -1,26 +1,26 @@
-/** What the user wants to happen. `change` is an upgrade of a release that is there. */
+/** What the user wants to happen. `change` is an upgrade of an installed release. */
 export type Intent = 'install' | 'change' | 'uninstall';
 
 /**
- * Everything that the user has chosen. It holds no secret and is saved to disk; the review, a resumed
+ * Everything that the user has chosen. It holds no secret and is saved to disk. The review, a resumed
  * session and the equivalent command come from it.
  */
 export interface Choices {
   readonly intent: Intent;
-  /** Undefined until chosen or found to be the only one. */
+  /** The kubeconfig context. It may be undefined until the wizard has connected. */
   readonly context: string | undefined;
   readonly namespace: string;
   readonly release: string;
   readonly presets: readonly string[];
-  /** Paths of values files to start from; the later one wins. */
+  /** The paths of the values files to start from. A later file wins. */
   readonly files: readonly string[];
   /** The file of `--pipeline`, or false for `--no-pipeline`. */
   readonly pipeline?: string | false | undefined;
-  /** A change that leaves the live values out. */
+  /** Whether a change ignores the release's current values. */
   readonly resetValues: boolean;
-  /** By question id, written as for its flag. Answers to hidden questions stay here, unused. */
+  /** The answers by question id, written as for their flags. Those to hidden questions are unused. */
   readonly answers: Readonly<Record<string, string>>;
-  /** Values set by path (advanced view, remedies of checks), as JSON text; above the answers. */
+  /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;
   /** Ids of skipped checks, with the reason. */
   readonly skips: Readonly<Record<string, string>>;

@@ -25,15 +25,23 @@ export async function chooseRelease(
       owner: parseHeader(await readTextFile(path, context).catch(() => '')),
     })),
   );
-  const other = findOtherRelease(context, files, targetOf(state));
-  if (!other) return state;
-  const theirs = {
-    place: other.place,
-    label: describeFileOwner(other.place),
+  const fileOwner = findOtherRelease(context, files, targetOf(state));
+  if (!fileOwner) return state;
+  const ownerOption = {
+    place: fileOwner.place,
+    label: describeFileOwner(fileOwner.place),
     hint: 'as the file says',
   };
-  const ours = { label: describeFileOwner(targetOf(state)), hint: describeTargetForFile(state) };
-  return askWhich(state, other.message, other.isReachable ? [theirs, ours] : [ours], backLabel);
+  const targetOption = {
+    label: describeFileOwner(targetOf(state)),
+    hint: describeTargetForFile(state),
+  };
+  return askWhich(
+    state,
+    fileOwner.message,
+    fileOwner.isReachable ? [ownerOption, targetOption] : [targetOption],
+    backLabel,
+  );
 }
 
 function describeTargetForFile(state: WizardState): string {
@@ -84,7 +92,7 @@ const newRelease = '(new)';
 
 /**
  * Lets the user go to another release of this cluster, to kept data, or to a new release.
- * @returns the state for that one, with the old session closed; undefined if the user stays
+ * @returns the state for that release, with the old session closed, or undefined if the user stays
  */
 export async function switchRelease(state: WizardState): Promise<WizardState | undefined> {
   const { ui, context, cluster, choices } = state;
@@ -95,14 +103,17 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
       return { releases: [], keptData: [], notices };
     }),
   );
-  const here = `${choices.namespace}/${choices.release}`;
+  const currentValue = `${choices.namespace}/${choices.release}`;
   const options = [
-    ...found.releases.map((one) =>
-      optionFor(one, `${one.backend ?? 'unknown backend'}, ${one.ready} of ${one.wanted} ready`),
+    ...found.releases.map((release) =>
+      optionFor(
+        release,
+        `${release.backend ?? 'unknown backend'}, ${release.ready} of ${release.wanted} ready`,
+      ),
     ),
-    ...found.keptData.map((one) => optionFor(one, `uninstalled, kept ${describeVolumes(one)}`)),
-  ].map((option) => ({ ...option, note: option.value === here ? 'current' : undefined }));
-  let selected = options.find(({ value }) => value !== here)?.value ?? newRelease;
+    ...found.keptData.map((data) => optionFor(data, `uninstalled, kept ${describeVolumes(data)}`)),
+  ].map((option) => ({ ...option, note: option.value === currentValue ? 'current' : undefined }));
+  let selected = options.find(({ value }) => value !== currentValue)?.value ?? newRelease;
   for (;;) {
     const reply = await ui.choose({
       title: 'Which release?',
@@ -113,7 +124,7 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
       footer: found.notices.map((text) => ({ text, sign: 'warning' })),
       selected,
     });
-    if (reply.kind !== 'chosen' || reply.value === here) return undefined;
+    if (reply.kind !== 'chosen' || reply.value === currentValue) return undefined;
     selected = reply.value;
     const [namespace = '', release = ''] = selected.split('/');
     const chosen =
@@ -130,7 +141,7 @@ function optionFor({ namespace, name }: { namespace: string; name: string }, hin
   return { value: `${namespace}/${name}`, label, hint };
 }
 
-/** Keeps only the place. Answers, files and passwords were meant for the release before. */
+/** Keeps only the target, because answers, files and passwords belong to the previous release. */
 export function withoutChoices(state: WizardState): WizardState {
   const { context, ui, ended, presets, cluster, choices } = state;
   return {

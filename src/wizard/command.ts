@@ -21,16 +21,16 @@ export function equivalentCommand(state: WizardState, needsName: boolean): strin
   return withVariables(Object.fromEntries(variables), command);
 }
 
-/** Flags that no screen asks about; the command repeats them. */
-const passedOn = ['timeout', 'history-max'];
+/** No screen asks about these flags, so the command repeats them as they were given. */
+const repeatedFlags = ['timeout', 'history-max'];
 
-/** The choices, as if the user had typed them; without URLs that have a password. */
+/** Returns the choices as a typed command. URLs with a password are left out. */
 export function chosenCommand(state: WizardState): TypedCommand {
   const { choices, context } = state;
   const isChange = choices.intent === 'change';
   const answers = currentValues(state).answers.filter(({ isSecret }) => !isSecret);
-  const pairs = (of: Readonly<Record<string, string>>) =>
-    Object.entries(of).map(([name, text]) => `${name}=${text}`);
+  const pairs = (record: Readonly<Record<string, string>>) =>
+    Object.entries(record).map(([name, text]) => `${name}=${text}`);
   return {
     command: isChange ? 'upgrade' : 'install',
     operands: [],
@@ -48,17 +48,18 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ['new-api-key', replacesApiKey(state) ? [true] : []],
       ['pipeline', choices.pipeline ? [choices.pipeline] : []],
       ['no-pipeline', choices.pipeline === false ? [true] : []],
-      ...passedOn.map((name) => [name, context.flags.list(name)] as const),
+      ...repeatedFlags.map((name) => [name, context.flags.list(name)] as const),
     ]),
   };
 }
 
-/** @param edits JSON by path */
+/** Turns the edits, which are JSON texts by path, into `--set` flags. */
 function editFlags(edits: Readonly<Record<string, string>>): [string, string[]][] {
   const paths = Object.keys(edits);
+  const overlap = (a: string, b: string) => a !== b && (a.startsWith(b) || b.startsWith(a));
   const flags = Object.entries(edits).map(([path, json]) =>
-    // Only flags of one kind apply in their order, which matters where paths overlap.
-    paths.some((other) => other !== path && (other.startsWith(path) || path.startsWith(other)))
+    // Overlapping paths must apply in their order, and only flags of the same kind do that.
+    paths.some((otherPath) => overlap(path, otherPath))
       ? { kind: 'set-json', expression: `${path}=${json}` }
       : setFlag(path, JSON.parse(json)),
   );

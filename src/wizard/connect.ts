@@ -28,47 +28,53 @@ import type { KeyAction } from './ui.ts';
 
 /**
  * Connects to the chosen cluster. Where that fails, the user tries again, chooses another
- * cluster, or continues without one.
- * @param backLabel what Esc does; the previous connection stays open until the new one is up
- * @returns undefined where the user leaves
+ * cluster, or continues without one. The previous connection stays open until the new one is up.
+ * @param backLabel what Esc does
+ * @returns undefined if the user leaves
  */
 export async function connect(
   state: WizardState,
   backLabel = 'quit',
 ): Promise<WizardState | undefined> {
   const { ui, context } = state;
-  let now = state;
-  // On the same cluster, the user has just chosen the namespace.
-  let mayOffer = state.choices.context !== state.cluster?.session.target.context || !state.cluster;
+  let attempt = state;
+  // On the same cluster the user has just chosen the namespace, so no other one is offered.
+  let mayOfferNamespace =
+    state.choices.context !== state.cluster?.session.target.context || !state.cluster;
   for (;;) {
-    const { choices } = now;
+    const { choices } = attempt;
     const name = choices.context ?? currentContext(context);
     const result = await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (showOnStderr) =>
-      connectTo({ ...contextFor(context, choices), showOnStderr }, mayOffer).catch(problemsOf),
+      connectTo({ ...contextFor(context, choices), showOnStderr }, mayOfferNamespace).catch(
+        problemsOf,
+      ),
     );
     if ('session' in result) {
       await state.cluster?.session.close();
       ui.setPlace(describeConnection(result));
-      return { ...withChoices(now, { context: result.session.target.context }), cluster: result };
+      return {
+        ...withChoices(attempt, { context: result.session.target.context }),
+        cluster: result,
+      };
     }
     const isOffer = 'namespace' in result;
     const next = isOffer
-      ? await chooseNamespace(now, result, backLabel)
-      : await chooseRecovery(now, result, name, backLabel);
+      ? await chooseNamespace(attempt, result, backLabel)
+      : await chooseRecovery(attempt, result, name, backLabel);
     if (next === 'offline') {
       await state.cluster?.session.close();
-      return { ...now, cluster: undefined };
+      return { ...attempt, cluster: undefined };
     }
     if (!next) {
       if (state.cluster) ui.setPlace(describeConnection(state.cluster));
       return undefined;
     }
-    now = next;
-    mayOffer = !isOffer;
+    attempt = next;
+    mayOfferNamespace = !isOffer;
   }
 }
 
-/** @returns the state with which to try again; undefined where the user leaves */
+/** @returns the state with which to try again; undefined if the user leaves */
 async function chooseRecovery(
   state: WizardState,
   problems: readonly Problem[],
@@ -77,7 +83,7 @@ async function chooseRecovery(
 ): Promise<WizardState | 'offline' | undefined> {
   const { ui, context } = state;
   ui.setPlace('no cluster');
-  const others = contexts(context).filter((one) => one !== name);
+  const hasOtherContext = contextNames(context).some((contextName) => contextName !== name);
   for (;;) {
     const reply = await ui.choose({
       title: 'Cannot use the cluster',
@@ -85,7 +91,7 @@ async function chooseRecovery(
       lines: problems.flatMap(problemLines),
       options: [
         { value: 'retry', label: 'Try again' },
-        ...(others.length > 0 ? [{ value: 'other', label: 'Use another cluster' }] : []),
+        ...(hasOtherContext ? [{ value: 'other', label: 'Use another cluster' }] : []),
         {
           value: 'offline',
           label: 'Continue without a cluster',
@@ -100,7 +106,7 @@ async function chooseRecovery(
   }
 }
 
-/** Lets the user choose a context of the kubeconfig. @returns undefined where it stays */
+/** Lets the user choose a context of the kubeconfig. @returns undefined if the user goes back */
 export async function chooseCluster(state: WizardState): Promise<WizardState | undefined> {
   const { context, ui, choices } = state;
   const { contexts: found } = listContexts(context.flags.text('kubeconfig'), context);
@@ -118,17 +124,17 @@ export async function chooseCluster(state: WizardState): Promise<WizardState | u
 }
 
 /** The namespace of HELM_NAMESPACE or of the user's context, where it may suit better than the default. */
-interface Offer {
+interface NamespaceOffer {
   readonly namespace: string;
   readonly hint: string;
-  /** `certain` needs no question; with `unlikely`, Enter keeps the default. */
+  /** With `certain`, the wizard does not ask. With `unlikely`, Enter keeps the default. */
   readonly fit?: 'certain' | 'unlikely';
 }
 
-/** @returns undefined where the user leaves */
+/** @returns undefined if the user leaves */
 async function chooseNamespace(
   state: WizardState,
-  { namespace, hint, fit }: Offer,
+  { namespace, hint, fit }: NamespaceOffer,
   backLabel: string,
 ): Promise<WizardState | undefined> {
   const { ui, choices } = state;
@@ -145,11 +151,11 @@ async function chooseNamespace(
   return reply.kind === 'chosen' ? withChoices(state, { namespace: reply.value }) : undefined;
 }
 
-async function findOffer(
+async function findNamespaceOffer(
   { invocation: { helmNamespace }, signal }: CommandContext,
   session: Session,
   here: LocatedRelease,
-): Promise<Offer | undefined> {
+): Promise<NamespaceOffer | undefined> {
   if (helmNamespace && session.target.namespace === defaultNamespace) {
     const place = await findInHelmNamespace(
       session.releases,
@@ -165,24 +171,26 @@ async function findOffer(
   }
   const found = await readInContextNamespace(session, here, signal);
   if (found) return { namespace: found.target.namespace, hint: 'XERV is installed there' };
-  const own = session.contextNamespace;
-  return own && !here.unrecorded && (await needsContextNamespace(session, here.state, signal))
-    ? { namespace: own.namespace, hint: 'the namespace of your context' }
+  const { contextNamespace } = session;
+  return contextNamespace &&
+    !here.unrecorded &&
+    (await needsContextNamespace(session, here.state, signal))
+    ? { namespace: contextNamespace.namespace, hint: 'the namespace of your context' }
     : undefined;
 }
 
-/** @param mayOffer whether to offer another namespace instead */
+/** Opens a session and reads the release, or offers a namespace that may suit better. */
 async function connectTo(
   context: CommandContext,
-  mayOffer: boolean,
-): Promise<ConnectedCluster | Offer> {
+  mayOfferNamespace: boolean,
+): Promise<ConnectedCluster | NamespaceOffer> {
   const { signal } = context;
   const session = await openSession(context, []);
   try {
     const { api, state } = await readLiveState(session, signal);
     const here = await readReleaseAt(session, session.target, signal, state);
     const { unrecorded } = here;
-    const offer = mayOffer ? await findOffer(context, session, here) : undefined;
+    const offer = mayOfferNamespace ? await findNamespaceOffer(context, session, here) : undefined;
     if (offer) {
       await session.close();
       return offer;
@@ -207,8 +215,10 @@ async function findKeptData(
   isNamed: boolean,
   signal: AbortSignal,
 ): Promise<readonly KeptData[]> {
-  const all = isNamed ? undefined : await listKeptData(session, undefined, signal);
-  const found = all?.ok ? all : await listKeptData(session, session.target.namespace, signal);
+  const everywhere = isNamed ? undefined : await listKeptData(session, undefined, signal);
+  const found = everywhere?.ok
+    ? everywhere
+    : await listKeptData(session, session.target.namespace, signal);
   return found.ok ? found.value : [];
 }
 
@@ -241,12 +251,12 @@ export async function refreshFacts(
   if (!cluster || names.length === 0) return;
   const reads = openReads(cluster.session, shareReads(cluster.session.api), context.signal);
   const fresh = await readFacts(reads, names);
-  const isNews = (name: FactName) =>
+  const hasChanged = (name: FactName) =>
     fresh[name]?.state === 'known' && !isDeepStrictEqual(fresh[name], cluster.facts[name]);
-  const news = names.filter(isNews).map((name) => [name, fresh[name]]);
-  if (news.length === 0) return;
-  // The checks of the options must see what the list shows.
-  Object.assign(cluster, { reads, facts: { ...cluster.facts, ...Object.fromEntries(news) } });
+  const changed = names.filter(hasChanged).map((name) => [name, fresh[name]]);
+  if (changed.length === 0) return;
+  // The reads are replaced too, so that the checks of the options see the same facts as the list.
+  Object.assign(cluster, { reads, facts: { ...cluster.facts, ...Object.fromEntries(changed) } });
 }
 
 export function problemsOf(error: unknown): readonly Problem[] {
@@ -273,7 +283,7 @@ function describeConnection({ session: { target }, facts: { server } }: Connecte
   ].join(' · ');
 }
 
-function contexts(context: CommandContext): readonly string[] {
+function contextNames(context: CommandContext): readonly string[] {
   const found = listContexts(context.flags.text('kubeconfig'), context);
   return found.contexts.map(({ name }) => name);
 }

@@ -4,8 +4,8 @@ import { setKinds } from '../values/set.ts';
 import type { Choices } from './choices.ts';
 
 /**
- * The invocation with the chosen target in its flags, and without `--set`: the choices hold those
- * values already.
+ * Returns the context with the chosen target in its flags. `--set` is removed, because the choices
+ * already hold those values.
  */
 export function contextFor(
   context: CommandContext,

@@ -23,9 +23,9 @@ export async function reviewWithDetails(
 }
 
 /**
- * Everything that the review cuts or leaves out, in the same order: checks, values, objects; then the
- * command, and the manifests.
- * @param command does the same without the wizard
+ * Returns everything that the review cuts or leaves out: the checks, values and objects, then the
+ * command and the manifests.
+ * @param command the command that does the same without the wizard
  */
 export function describeDetails(
   { findings, notices, changes = [], preview, live, manifest }: Plan,

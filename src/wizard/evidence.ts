@@ -3,13 +3,13 @@ import { formatLogText } from '../plain/log-lines.ts';
 import { createPalette } from '../plain/palette.ts';
 import { logMark } from '../release/rollout/causes/possible-cause.ts';
 
-/** Screens colour their lines themselves. */
+/** The palette for texts on a screen, which adds the colours itself. */
 export const noColors = createPalette({ colors: false, unicode: true });
 
-/** What is left for evidence at 80x24, beside the cause and the options. */
+/** The space that the cause and the options leave for evidence on an 80x24 screen. */
 const room = { rows: 7, columns: 74 };
 const maxStatusLines = 2;
-/** How Rust, its loggers, Redis and NATS mark an error; then any other program. */
+/** The first pattern finds the errors of Rust, Redis and NATS. The second is for other programs. */
 const errorPatterns = [
   /\b(?:ERROR|FATAL)\b|\[(?:ERR|FTL)]|panicked at|^Error\b/,
   /\b(?:error|fatal|failed|denied|cannot)\b/i,
@@ -19,7 +19,7 @@ function readLog(evidence: readonly string[]) {
   const log = evidence
     .filter((line) => line.startsWith(logMark))
     .map((line) => formatLogText(line.slice(logMark.length), noColors))
-    // The crash is recent, and a timestamp takes a third of the row.
+    // Timestamps are removed: the crash is recent, and they would take a third of the row.
     .map((line) => line.replace(/^\d{4}-\d\d-\d\dT\S+ +/, '').replaceAll(/\s+/g, ' '));
   const errorAt = errorPatterns
     .map((pattern) => log.findLastIndex((line) => pattern.test(line)))
@@ -35,17 +35,17 @@ export function errorLineOf(evidence: readonly string[]): string | undefined {
 
 /** The evidence that fits on a small screen: what the cluster says, then the log around its last error. */
 export function evidenceLines(evidence: readonly string[]): readonly Line[] {
-  const said = evidence.filter((line) => !line.startsWith(logMark));
+  const statusLines = evidence.filter((line) => !line.startsWith(logMark));
   const { log, errorAt } = readLog(evidence);
-  if (log.length === 0) return said.slice(0, 3).map((text) => ({ text, tone: 'faint' }));
-  const status = said.slice(0, maxStatusLines).map((text) => cut(text, 1));
+  if (log.length === 0) return statusLines.slice(0, 3).map((text) => ({ text, tone: 'faint' }));
+  const status = statusLines.slice(0, maxStatusLines).map((text) => cut(text, 1));
   const anchor = errorAt ?? log.length - 1;
   const shown = log.map((text, index) => cut(text, index === anchor ? 3 : 1));
   const anchorRows = Math.ceil((shown[anchor]?.length ?? 0) / (room.columns - 10));
-  const others = Math.max(0, room.rows - status.length - anchorRows);
-  // The reason of a panic follows it, so later lines come first.
-  const end = Math.min(log.length, anchor + 1 + others);
-  const start = Math.max(0, end - 1 - others);
+  const neighbours = Math.max(0, room.rows - status.length - anchorRows);
+  // The lines after the error get the space first, because a panic prints its reason there.
+  const end = Math.min(log.length, anchor + 1 + neighbours);
+  const start = Math.max(0, end - 1 - neighbours);
   return [
     ...status.map((text): Line => ({ text, tone: 'faint' })),
     ...shown.slice(start, end).map(

@@ -5,14 +5,14 @@ import { overlap, printPath } from '../values/path.ts';
 import { type WizardState, withChoices, writtenPaths } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
-interface Given {
-  /** The highlighted choice, which no fix may revert. */
+interface Chosen {
+  /** The answers of the highlighted option, which no fix may revert. */
   readonly answers?: Readonly<Record<string, string>>;
-  /** What was chosen for manual changes already. */
+  /** The user's choice about manual changes, if there is one yet. */
   readonly choice?: ManualChoice | undefined;
 }
 
-/** A fix that changes values. */
+/** Returns the first fix of a check that changes values. */
 export function fixOf({ remedies = [] }: Finding): Remedy | undefined {
   return remedies.find(({ changes }) => changes && changes.length > 0);
 }
@@ -30,20 +30,20 @@ export function isFixedByKey(finding: Finding | undefined, actions: readonly Key
  */
 export function actionsFor(
   failed: readonly Finding[],
-  { answers = {}, choice }: Given = {},
+  { answers = {}, choice }: Chosen = {},
 ): readonly KeyAction[] {
   const [finding] = failed;
   if (!finding) return [];
   if (finding.check === manualChangesCheck.id && !choice) return manualActions;
   const fix = fixOf(finding);
   return [
-    ...(fix && !takesBack(fix, answers) ? [{ id: 'fix', key: 'f', label: labelOf(fix) }] : []),
+    ...(fix && !revertsAnswer(fix, answers) ? [{ id: 'fix', key: 'f', label: labelOf(fix) }] : []),
     { id: 'skip', key: 's', label: `skip ${finding.check}` },
   ];
 }
 
 /**
- * Why the user cannot agree yet; undefined if no check failed.
+ * Says why the user cannot agree yet. Returns undefined if no check failed.
  * @param actions the keys of the screen that help
  */
 export function whyNotYet(
@@ -100,9 +100,12 @@ export async function act(
   return withChoices(state, { skips });
 }
 
-function takesBack({ changes = [] }: Remedy, answers: Readonly<Record<string, string>>): boolean {
+function revertsAnswer(
+  { changes = [] }: Remedy,
+  answers: Readonly<Record<string, string>>,
+): boolean {
   const written = writtenPaths(answers);
-  return changes.some(({ path }) => written.some((own) => overlap(path, own)));
+  return changes.some(({ path }) => written.some((writtenPath) => overlap(path, writtenPath)));
 }
 
 function labelOf(fix: Remedy): string {

@@ -31,7 +31,9 @@ export async function folderOptions(
   releases: readonly FolderRelease[],
   isTargetInstalled: boolean,
 ): Promise<ReleaseOption[]> {
-  const options = await Promise.all(releases.map((one) => optionFor(context, session, one)));
+  const options = await Promise.all(
+    releases.map((release) => optionFor(context, session, release)),
+  );
   if (!releases.some(({ isTarget }) => isTarget)) {
     const name = describeFileOwner(session.target);
     options.push(
@@ -40,7 +42,7 @@ export async function folderOptions(
         : { state: 'not installed', label: 'A new release', hint: name },
     );
   }
-  return options.sort((one, other) => states.indexOf(one.state) - states.indexOf(other.state));
+  return options.sort((a, b) => states.indexOf(a.state) - states.indexOf(b.state));
 }
 
 async function optionFor(
@@ -57,7 +59,7 @@ async function optionFor(
   };
 }
 
-/** Asks no other cluster: that could start a login, or wait for a VPN. */
+/** Reads only the connected cluster, because asking another could start a login, or wait for a VPN. */
 async function readState(
   { env, signal }: CommandContext,
   session: Session,

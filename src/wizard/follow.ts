@@ -31,7 +31,7 @@ export async function follow(
   return endingOf(context, { outcome, event });
 }
 
-/** What is printed below the prompt once the screen is gone. */
+/** Returns the exit code of a change, and the lines to print once the screen is gone. */
 export function endingOf(
   context: Pick<WizardState['context'], 'palette' | 'env'>,
   { outcome, event }: Followed,
@@ -52,7 +52,7 @@ export function completeEnding({ context, ended }: WizardState, result: Ending |
     .slice(0, -1)
     .filter(({ event }) => event.outcome === 'done')
     .flatMap(({ outcome, event }) => {
-      // Only the last change knows what runs now.
+      // Only the last change can say what runs now, so earlier changes leave that out.
       const brief = { ...event, state: '', xerv: [], next: [] };
       return endingOf(context, { outcome, event: brief }).lines;
     });

@@ -1,7 +1,7 @@
 import { catalogue } from '../checks/catalogue.ts';
 import { replaceCommands } from '../shell/command.ts';
 
-/** Words that somebody new to XERV or Kubernetes may not know; a screen explains those that it uses. */
+/** Words that somebody new to XERV or Kubernetes may not know. A screen explains those it uses. */
 const glossary: readonly (readonly [RegExp, string, string])[] = [
   [/\bpipelines?\b/i, 'pipeline', 'a workflow that you describe in YAML and give to XERV'],
   [/\bpresets?\b/i, 'preset', 'ready-made settings for a common way to run XERV'],

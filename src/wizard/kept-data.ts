@@ -6,7 +6,7 @@ import type { WizardState } from './state.ts';
 /** The data that an uninstall of this release has left, and how to install on it. */
 export interface OwnData {
   readonly text: string;
-  /** The values file that fits it, if this folder has one. */
+  /** The values file that fits the data, if this folder has one. */
   readonly path: string | undefined;
   /** The answers that lead to these volumes, if their names are the usual ones. */
   readonly answers: Readonly<Record<string, string>> | undefined;
@@ -17,7 +17,7 @@ const isOwn = ({ choices }: WizardState, { namespace, name }: KeptData): boolean
 
 export async function findOwnData(state: WizardState): Promise<OwnData | undefined> {
   const { cluster, context } = state;
-  const kept = cluster?.keptData.find((one) => isOwn(state, one));
+  const kept = cluster?.keptData.find((data) => isOwn(state, data));
   if (!cluster || !kept) return undefined;
   const path = await findKeptValues(context, cluster.session.target);
   const answers = answersFor(kept);
@@ -25,22 +25,22 @@ export async function findOwnData(state: WizardState): Promise<OwnData | undefin
   return { path, answers, text: `An earlier install left ${describeVolumes(kept)}.${advice}` };
 }
 
-/** Says what data other releases have left in this namespace, or in all. */
+/** Says what data other releases have left in this namespace, or in all namespaces. */
 export function describeOtherData(
   state: WizardState,
   { allNamespaces = false } = {},
 ): string | undefined {
   const [first, ...more] = (state.cluster?.keptData ?? [])
     .filter(({ namespace }) => allNamespaces || namespace === state.choices.namespace)
-    .filter((one) => !isOwn(state, one));
+    .filter((data) => !isOwn(state, data));
   if (!first) return undefined;
   const release = describeFileOwner({ namespace: first.namespace, release: first.name });
-  const rest = more.length > 0 ? `, and ${more.length} more` : '';
-  return `Kept data: ${describeVolumes(first)} from ${release}${rest}.`;
+  const suffix = more.length > 0 ? `, and ${more.length} more` : '';
+  return `Kept data: ${describeVolumes(first)} from ${release}${suffix}.`;
 }
 
 function answersFor({ name: release, volumes }: KeptData): OwnData['answers'] {
-  // As the chart names its objects.
+  // The chart builds the names of its objects in the same way.
   const fullName = release.includes('xerv') ? release : `${release}-xerv`;
   const members = volumes.filter(({ name }) => name.replace(/\d+$/, '') === `data-${fullName}-`);
   const [first] = members.length > 0 ? members : volumes;

@@ -33,7 +33,8 @@ export async function readSavedPipeline(
 }
 
 /**
- * Reads the pipeline again, which the user may have corrected. A pipe can be read only once.
+ * Reads the pipeline's file again, because the user may have corrected it. A pipe is not read
+ * again, because it can be read only once.
  * @throws DeployError (2) if the file is no pipeline any more
  */
 export function withCurrentPipeline(context: CommandContext, layers: Layers): Promise<Layers> {

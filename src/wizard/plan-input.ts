@@ -28,7 +28,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
   };
 }
 
-/** The file whose comments stay in the one that is written. */
+/** Reads the last of the chosen values files. The written values file keeps its comments. */
 export async function readTopmostFile({
   context,
   choices,

@@ -36,7 +36,7 @@ export async function recover(
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
       lines: failureLines(failure),
-      options: recoveries(failure),
+      options: recoveryOptions(failure),
       actions: failure.event.diagnoses.some(isAboutImage) ? [imageKey] : [],
       backLabel,
       selected,
@@ -96,13 +96,13 @@ async function recoverBy(
 
 function failureLines({ event }: Failure): readonly Line[] {
   const { message, state, diagnoses, problems } = event;
-  const [first, ...others] = diagnoses;
+  const [mainDiagnosis, ...moreDiagnoses] = diagnoses;
   return [
     { text: message, sign: 'failed' },
-    // Say first whether XERV is still up.
+    // Whether XERV is still up matters most, so it comes before the evidence.
     { text: state, tone: 'strong' },
-    ...evidenceLines(first?.evidence ?? []),
-    ...others.map((other): Line => ({ text: other.message, sign: 'failed' })),
+    ...evidenceLines(mainDiagnosis?.evidence ?? []),
+    ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
     ...problems.flatMap(({ why, next }): Line[] => [
       ...(why ? [{ text: why, tone: 'faint' as const }] : []),
       ...(next ? [{ text: adviceForKeys(next) }] : []),
@@ -110,8 +110,8 @@ function failureLines({ event }: Failure): readonly Line[] {
   ];
 }
 
-/** Rolling back comes first where something still serves. */
-function recoveries({ event, ranBefore }: Failure): readonly Option[] {
+/** The options after a failure. Rolling back comes first if an earlier revision ran. */
+function recoveryOptions({ event, ranBefore }: Failure): readonly Option[] {
   const causes = new Set(event.diagnoses.map(({ cause }) => cause));
   return [
     ...(ranBefore === undefined

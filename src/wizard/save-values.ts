@@ -33,13 +33,13 @@ export async function savePlannedValues(
   const { target, draft, manifest } = plan;
   const file = fileToSave(plan);
   const refusal =
-    (await findPasswordRefusal(state, draft.values, file)) ?? (file ? undefined : noFile(plan));
+    (await findPasswordRefusal(state, draft.values, file)) ?? (file ? undefined : whyNoFile(plan));
   const pending = draft.secrets
     .filter(({ exists, pending }) => !exists && !pending.isGenerated)
     .map(({ name, pending }) => ({ ...pending, name }));
   const release = { target, values: draft.values, objects: manifest.objects, pending };
   const secrets = findMissingSecrets(release).filter(({ name }) =>
-    pending.some((one) => one.name === name),
+    pending.some((secret) => secret.name === name),
   );
   let problems: readonly Line[] = [];
   for (;;) {
@@ -52,10 +52,10 @@ export async function savePlannedValues(
     if (reply.kind !== 'chosen' || !file) return undefined;
     const saved = await ui.follow(savingTitle, saveValues(state, file, release, secrets));
     if (saved.event.outcome === 'done') {
-      // The wizard's ending names all changes but the last, whose own ending this one replaces.
-      const last = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
+      // `completeEnding` reports all changes but the last, so this ending must report the last.
+      const lastChange = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
       const { exitCode, lines } = endingOf(context, saved);
-      return { kind: 'ended', exitCode, lines: [...last, ...lines] };
+      return { kind: 'ended', exitCode, lines: [...lastChange, ...lines] };
     }
     problems = saved.event.problems.flatMap(problemLines);
   }
@@ -80,7 +80,7 @@ function describeSaving({ valuesFile, findings }: DraftPlan): Line[] {
   return [...lines, { text: '' }, { text, sign: 'warning' }];
 }
 
-const noFile = ({ editFiles = [] }: DraftPlan) =>
+const whyNoFile = ({ editFiles = [] }: DraftPlan) =>
   editFiles.length > 0
     ? `There is nothing to save: the values are those of ${editFiles.join(' and ')}.`
     : 'This run has no values file that it may write. Start again with --values-out FILE.';
@@ -102,7 +102,7 @@ export const savingTitle = 'Writing the values file';
 
 /**
  * Writes the file, and says what to do next.
- * @param secrets those that the file names in place of a URL or a pipeline that the user gave
+ * @param secrets the Secrets that the file names in place of a URL or a pipeline that the user gave
  */
 export async function* saveValues(
   { context, choices }: WizardState,
@@ -122,12 +122,12 @@ export async function* saveValues(
     '--skip-check',
     `${id}=${why}`,
   ]);
-  const first = 'The file only names its Secrets. First create what the cluster lacks:';
+  const secretsIntro = 'The file only names its Secrets. First create what the cluster lacks:';
   return yield* concludeDone({
     message: `The values are in ${file.shown}`,
     state: context.writes.any() ? 'They are not applied.' : 'No cluster was changed.',
     next: [
-      ...(secrets.length > 0 ? [first, ...describeMissing(release, secrets), ''] : []),
+      ...(secrets.length > 0 ? [secretsIntro, ...describeMissing(release, secrets), ''] : []),
       row('Apply them', ownCommand(target, 'install', '-f', file.shown, ...skips)),
       row('Render for GitOps', ownCommand(target, 'render', '-f', file.shown)),
     ],

@@ -27,20 +27,20 @@ import { type ChosenValues, type ValueSources, valuesOf } from './values-of.ts';
 /** The cluster that the wizard is connected to, and the release as it was when it connected. */
 export interface ConnectedCluster {
   readonly session: Session;
-  /** helm's record of the release; undefined where there is none. */
+  /** helm's record of the release, if there is one. */
   readonly history: ReleaseHistory | undefined;
   /** Set if XERV's objects exist without that record. */
   readonly unrecorded?: Unrecorded | undefined;
-  /** What uninstalls have left: of this release, and of others. */
+  /** The volumes that uninstalls have left, of this release and of others. */
   readonly keptData: readonly KeptData[];
-  /** Tells which options can work. "Check again" replaces it and the facts, for all states. */
+  /** The reads for the checks of options. "Check again" replaces them and the facts in place. */
   reads: Cluster;
-  /** The options are made from these. */
+  /** The facts from which the questions build their options. */
   facts: ClusterFacts;
 }
 
 export interface Given {
-  /** Whether it names presets or values files. */
+  /** Whether the invocation names presets or values files. */
   readonly start: boolean;
   /** Ids of the questions that flags and variables have answered. */
   readonly answers: readonly string[];
@@ -49,18 +49,18 @@ export interface Given {
 /** Everything that the screens share. Each screen returns the next state. */
 export interface WizardState {
   readonly context: CommandContext;
-  /** What the invocation has said: the wizard does not ask it. */
+  /** The answers that the invocation gives. The wizard does not ask for them again. */
   readonly given: Given;
   readonly ui: Ui;
   /** How each change ended. All states share this list, because going back undoes no change. */
   readonly ended: Followed[];
   readonly presets: readonly PresetFile[];
-  /** Undefined where the user continues without one. */
+  /** Undefined if the user continues without a cluster. */
   readonly cluster: ConnectedCluster | undefined;
   readonly choices: Choices;
-  /** URLs that were typed, by question; never saved. */
+  /** The typed URLs that hold a password, by question id. They are never saved. */
   readonly secrets: Readonly<Record<string, SecretMaterial>>;
-  /** The layer of `choices.pipeline`, with the definition; never saved. */
+  /** The layer of `choices.pipeline`, with the definition. It is never saved. */
   readonly pipeline?: Layers;
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;
@@ -70,17 +70,17 @@ export interface WizardState {
   readonly isReinstall?: boolean;
   /** `choices.pipeline` is the answer to the offer of a saved pipeline. */
   readonly hasSavedPipeline?: boolean;
-  /** The user will put a login in front of the API. No value says so. */
+  /** The user will put a login in front of the API. The values cannot express that. */
   readonly hasOwnLogin?: boolean;
   /** The user came here from another release. */
   readonly isSwitched?: boolean;
   /** The choices come from a saved session. */
   readonly isResumed?: boolean;
-  /** The user has asked for the review: only what has no answer yet is asked before it. */
+  /** The user has asked for the review, so only questions that still need an answer are asked. */
   readonly skipsToReview?: boolean;
-  /** What happens to manual changes. Not saved: later there may be others. */
+  /** The choice about manual changes. It is not saved, because there may be new ones later. */
   readonly manualChanges?: ManualChoice;
-  /** The user wants a new API key. Not saved: a resumed session must not replace it again. */
+  /** The user wants a new API key. This is not saved, or a resumed session would replace it again. */
   readonly newApiKey?: true;
 }
 
@@ -88,7 +88,7 @@ export function withChoices(state: WizardState, changes: Partial<Choices>): Wiza
   return { ...state, choices: { ...state.choices, ...changes } };
 }
 
-/** Adds answers; each replaces a secret that was typed for it, and edits that would override it. */
+/** Adds answers. Each replaces the secret typed for its question, and edits that would override it. */
 export function withAnswers(
   state: WizardState,
   answers: Readonly<Record<string, string>>,
@@ -102,7 +102,7 @@ export function withAnswers(
   });
 }
 
-/** The values that these answers set. */
+/** Returns the paths of the values that these answers set. */
 export function writtenPaths(answers: Readonly<Record<string, string>>): readonly Path[] {
   return questions
     .filter(({ id }) => id in answers)
@@ -130,7 +130,7 @@ export function forgetAnswers(state: WizardState, ids: readonly string[]): Wizar
   );
 }
 
-/** The release that is installed; undefined where there is none. */
+/** Returns the newest revision if the release is installed. */
 export function liveOf({ cluster }: WizardState): StoredRelease | undefined {
   return isInstalled(cluster?.history) ? cluster?.history?.newest : undefined;
 }
@@ -157,13 +157,13 @@ export function currentValues(state: WizardState): ChosenValues {
   return valuesOf(state.choices, valueSourcesOf(state));
 }
 
-/** Whether the change replaces the key. An edit on the review may have left no generated key. */
+/** Whether the change replaces the key. An edit in the review may have turned the generated key off. */
 export function replacesApiKey(state: WizardState): boolean {
   if (!state.newApiKey) return false;
   return apiKeySecretIn(currentValues(state).values, state.choices.release)?.isGenerated ?? false;
 }
 
-/** What printed commands and checks name. */
+/** Returns the context, namespace and release that printed commands and checks name. */
 export function targetOf({ context, cluster, choices }: WizardState): CommandTarget {
   if (cluster) return cluster.session.target;
   const { context: name = '', namespace, release } = choices;

@@ -3,7 +3,7 @@ import type { Line, Sign } from '../plain/line.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
 
-/** A key of this screen, besides the arrows, Enter, Esc and `?`; the reply holds its `id`. */
+/** A key of this screen, besides the arrows, Enter, Esc and `?`. The reply holds its `id`. */
 export interface KeyAction {
   readonly id: string;
   readonly key: string;
@@ -16,15 +16,15 @@ export interface Option {
   readonly hint?: string | undefined;
   /** Such as `current` or `preset`. */
   readonly note?: string | undefined;
-  /** Why it cannot work here. The user can still choose it; the checks then say more. */
+  /** Why the option cannot work here. The user can still choose it, and the checks then say more. */
   readonly blocked?: string | undefined;
-  /** Cuts it at the edge of the screen, so that a list stays a list. */
+  /** Whether the option is cut at the edge of the screen instead of wrapped. */
   readonly onOneLine?: true;
-  /** Stays in a filtered list, as the way to something that is not in it. */
+  /** Whether the option stays in a filtered list, whatever the user types. */
   readonly stays?: boolean;
-  /** It leads to a text field, and takes what the user types on the list. */
+  /** Whether the option leads to a text field, and takes what the user types on the list. */
   readonly isField?: boolean;
-  /** Its field may hold a password, which the list masks. */
+  /** Whether the option's field may hold a password, which the list masks. */
   readonly isSecret?: boolean;
 }
 
@@ -50,10 +50,12 @@ export function indexOfValue(options: readonly Option[], value: string | undefin
   return Math.max(0, index);
 }
 
-/** The text after Tab: as far as all completions agree. */
+/** Returns the text after Tab, which completes it as far as all completions agree. */
 export function completed(text: string, completions: readonly string[]): string {
   const [first = text] = completions;
-  const end = [...first].findIndex((letter, at) => completions.some((one) => one[at] !== letter));
+  const end = [...first].findIndex((letter, at) =>
+    completions.some((completion) => completion[at] !== letter),
+  );
   const shared = end === -1 ? first : first.slice(0, end);
   return shared.toLowerCase().includes(text.trim().toLowerCase()) ? shared : text;
 }
@@ -62,7 +64,9 @@ export function completed(text: string, completions: readonly string[]): string 
 export function describeCompletions(completions: readonly string[]): string {
   const max = 12;
   const more = completions.length > max ? [`and ${completions.length - max} more`] : [];
-  return [...completions.slice(0, max).map((one) => one.replace(/[.=]$/, '')), ...more].join('  ');
+  return [...completions.slice(0, max).map((text) => text.replace(/[.=]$/, '')), ...more].join(
+    '  ',
+  );
 }
 
 /** A topic of the walk, with its answer so far. */
@@ -79,14 +83,16 @@ export interface Trail {
   readonly isFollowUp: boolean;
 }
 
-/** Such as `Step 3 of 6: Mesh`. */
+/** Returns a heading such as `Step 3 of 6: Mesh`. */
 export function describeStep({ topics, current }: Trail): string {
   return `Step ${current + 1} of ${topics.length}: ${topics[current]?.label}`;
 }
 
 /** Ticks an option, or takes its tick away. */
 export function toggle(ticked: readonly string[], value: string): readonly string[] {
-  return ticked.includes(value) ? ticked.filter((one) => one !== value) : [...ticked, value];
+  return ticked.includes(value)
+    ? ticked.filter((tickedValue) => tickedValue !== value)
+    : [...ticked, value];
 }
 
 interface Screen {
@@ -115,18 +121,18 @@ export interface PodRow extends Line {
   readonly sign: Sign;
 }
 
-/** Choose one of several. */
+/** A screen on which the user chooses from a list. */
 export interface ChoiceScreen extends Screen {
   readonly options: readonly Option[];
   /** The options are things that users know by name, such as Secrets or files. */
   readonly listsNames?: boolean;
-  /** The labels are numbers, and the field takes any other. Lines ask for the number itself. */
+  /** The labels are numbers, and the field takes any other. Line mode asks for the number itself. */
   readonly listsNumbers?: boolean;
   /** What Esc does, if it does not go back. */
   readonly backLabel?: string;
-  /** By default the first one. */
+  /** The value of the option under the cursor, by default the first. */
   readonly selected?: string | undefined;
-  /** Makes it a list to tick. The reply holds the ticked values, with commas between them. */
+  /** The ticked values, which make the list a checklist. The reply joins them with commas. */
   readonly ticked?: readonly string[];
   /** Whether a key accepts the answer and skips to the review. */
   readonly offersReview?: boolean;
@@ -135,34 +141,34 @@ export interface ChoiceScreen extends Screen {
   /** Notes below the options. */
   readonly footer?: readonly Line[];
   readonly advise?: (value: string, signal: AbortSignal) => Promise<Advice>;
-  /** Shown before the title. */
+  /** The sign before the title. */
   readonly sign?: Sign;
   readonly panel?: Panel;
   /** Keeps the screen current until the signal aborts. The cursor stays on its option. */
   readonly live?: (show: (screen: ChoiceScreen) => void, signal: AbortSignal) => Promise<void>;
 }
 
-/** Type a text. */
+/** A screen on which the user types a text. */
 export interface TextScreen extends Screen {
   readonly value?: string;
   readonly placeholder?: string;
-  /** It may hold a password: lines do not echo it, screens mask the password. */
+  /** Whether the text may hold a password. Line mode does not echo it, and screens mask it. */
   readonly isSecret?: boolean;
   /** The texts that the user may mean. Tab takes what they have in common. */
   readonly complete?: (text: string) => readonly string[];
-  /** The problem of a text; the screen stays until there is none. */
+  /** Returns the problem with a text. The screen stays until there is none. */
   readonly check: (text: string) => Problem | undefined;
   /** What is wrong with `value`, if the user has already entered it on a list. */
   readonly problem?: Problem;
 }
 
-/** Read what will happen, and agree or not. */
+/** A screen that shows what will happen, and asks for consent. */
 export interface ReviewScreen extends Screen {
-  /** Such as `install`. */
+  /** The action that the user agrees to, such as `install`. */
   readonly verb: string;
   /** Why the user cannot agree yet, and what to do first. */
   readonly refusal?: string | undefined;
-  /** Its risks come last, so the user can agree only while its end is visible. */
+  /** The screen's risks come last, so the user can agree only while the end is visible. */
   readonly endsWithRisks?: boolean;
   /** A word that must be typed, because `y` is not enough, and why. */
   readonly typed?: { readonly word: string; readonly why: string } | undefined;
@@ -188,18 +194,18 @@ export type Reply =
 export interface Ui {
   /** Sets what the heading of every screen names, such as the cluster. */
   readonly setPlace: (place: string) => void;
-  /** Shows that something takes a while; `say` adds a line, such as the words of a login program. */
+  /** Shows that something takes a while. `say` adds a line, such as the words of a login program. */
   readonly busy: <T>(text: string, work: (say: (line: string) => void) => Promise<T>) => Promise<T>;
   readonly choose: (screen: ChoiceScreen) => Promise<Reply>;
   readonly type: (screen: TextScreen) => Promise<Reply>;
-  /** `chosen` is the consent. */
+  /** Shows a review. The reply `chosen` means that the user agrees. */
   readonly review: (screen: ReviewScreen) => Promise<Reply>;
   /** Follows a change to its end. */
   readonly follow: (
     title: string,
     events: AsyncGenerator<ReleaseEvent, Outcome>,
   ) => Promise<Followed>;
-  /** Shows a long text until the user goes back; by default from its start. */
+  /** Shows a long text until the user goes back. By default it opens at the start. */
   readonly read: (title: string, text: string, from?: 'start' | 'end') => Promise<void>;
   /** Restores the terminal. */
   readonly close: () => Promise<void>;
@@ -216,6 +222,7 @@ export async function takeOrAsk(
   return problem ? ui.type({ ...screen, value: typed, problem }) : { kind: 'chosen', value: typed };
 }
 
+/** The end of a change that the screen has followed. */
 export interface Followed {
   readonly outcome: Outcome;
   /** The event with the outcome. */

@@ -17,9 +17,9 @@ export interface ValueSources {
   readonly presets: readonly PresetFile[];
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;
-  /** Passwords and URLs that were typed, by question; never saved. */
+  /** Passwords and URLs that were typed, by question id. They are never saved. */
   readonly secrets: Readonly<Record<string, SecretMaterial>>;
-  /** What `--pipeline` or `--no-pipeline` says. */
+  /** The layer of `--pipeline` or `--no-pipeline`. */
   readonly pipeline?: Layers;
   /** The release that a change starts from. */
   readonly live: { readonly revision: number; readonly values: Tree } | undefined;
@@ -35,9 +35,9 @@ export interface GivenAnswer {
 
 /** The values that the user's choices make. */
 export interface ChosenValues {
-  /** Presets, files, answers and edits, the weakest first; not the live values. */
+  /** Presets, files, answers and edits, the weakest first. The live values are not included. */
   readonly layers: Layers;
-  /** With the live values and the chart's defaults. */
+  /** The layers merged with the live values and the chart's defaults. */
   readonly values: Values;
   readonly effective: Tree;
   readonly given: Tree;
@@ -51,41 +51,41 @@ export interface ChosenValues {
  * Applies the answers in the order of the questions. An answer to a question that another answer
  * hides stays among the choices, and is not applied.
  */
-export function valuesOf(choices: Choices, known: ValueSources): ChosenValues {
+export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues {
   const live: Layers =
-    known.live && choices.intent === 'change' && !choices.resetValues
-      ? [{ origin: { kind: 'live', revision: known.live.revision }, values: known.live.values }]
+    sources.live && choices.intent === 'change' && !choices.resetValues
+      ? [{ origin: { kind: 'live', revision: sources.live.revision }, values: sources.live.values }]
       : [];
   const edits = Object.entries(choices.edits).map(([path, json]) => ({
     kind: 'set-json' as const,
     expression: `${path}=${json}`,
   }));
-  const look = (layers: Layers) => {
+  const merge = (layers: Layers) => {
     const set = applySets(userValues([...live, ...layers]), edits, () => '');
-    const all = [...layers, ...set.layers];
-    const given = userValues([...live, ...all]);
+    const withEdits = [...layers, ...set.layers];
+    const given = userValues([...live, ...withEdits]);
     const effective = coalesce(chartDefaults, given);
-    return { layers: all, given, effective, values: typedValues(effective) };
+    return { layers: withEdits, given, effective, values: typedValues(effective) };
   };
 
-  let layers = startLayers(choices, known);
-  let now = look(layers);
+  let layers = startLayers(choices, sources);
+  let merged = merge(layers);
   const answers: GivenAnswer[] = [];
   const open = new Set<Question>();
   const changed = new Set<string>();
   const problems: Problem[] = [];
   for (const question of questions) {
-    if (question.when && !question.when(now.values)) continue;
+    if (question.when && !question.when(merged.values)) continue;
     open.add(question);
-    const secret = known.secrets[question.id];
+    const secret = sources.secrets[question.id];
     const text =
       secret?.reveal() ?? choices.answers[question.id] ?? implied(question) ?? suggestion(question);
     if (text === undefined) continue;
-    const isSame = question.read(now.values) === text;
+    const isSame = question.read(merged.values) === text;
     // "No mesh" or "the default class" needs no flag where nothing else is set.
     if (isSame && ['', 'none'].includes(text)) continue;
     const written = question.write(text);
-    const conflict = question.conflict?.(text, now.values);
+    const conflict = question.conflict?.(text, merged.values);
     if (!written.ok || conflict) {
       const problem = written.ok ? conflict : written.problem;
       if (problem) problems.push({ ...problem, where: `--${question.flag}` });
@@ -94,34 +94,34 @@ export function valuesOf(choices: Choices, known: ValueSources): ChosenValues {
     if (!isSame) changed.add(question.id);
     answers.push({ question, text, isSecret: secret !== undefined });
     layers = [...layers, answerLayer(question, text, written)];
-    now = look(layers);
+    merged = merge(layers);
   }
-  return { ...now, answers, open, problems };
+  return { ...merged, answers, open, problems };
 
   function implied({ implied: rule }: Question): string | undefined {
-    return rule && changed.has(rule.by) ? rule.answer(now.values, now.given) : undefined;
+    return rule && changed.has(rule.by) ? rule.answer(merged.values, merged.given) : undefined;
   }
 
-  /** What this cluster needs where nobody has answered; a running release, or its file, has its values. */
+  /** Suggests an answer that fits the cluster, unless a running release or its file sets the values. */
   function suggestion(question: Question): string | undefined {
     const replacesLive = choices.resetValues && choices.files.length > 0;
     if (question.flagOnly || live.length > 0 || replacesLive) return undefined;
-    const { values } = now;
-    return question.suggest?.({ values, facts: known.facts, given: userValues(layers) });
+    const { values } = merged;
+    return question.suggest?.({ values, facts: sources.facts, given: userValues(layers) });
   }
 }
 
-function startLayers({ presets, files }: Choices, known: ValueSources): Layers {
+function startLayers({ presets, files }: Choices, sources: ValueSources): Layers {
   return [
     ...presets.flatMap((name): Layer[] => {
-      const preset = known.presets.find((one) => one.name === name);
+      const preset = sources.presets.find((file) => file.name === name);
       return preset ? [{ origin: { kind: 'preset', name }, values: preset.values }] : [];
     }),
     ...files.flatMap((path): Layer[] => {
-      const values = known.files[path];
+      const values = sources.files[path];
       return values ? [{ origin: { kind: 'file', path }, values }] : [];
     }),
-    ...(known.pipeline ?? []),
+    ...(sources.pipeline ?? []),
   ];
 }
 

@@ -31,7 +31,7 @@ import type { Ui } from './ui.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.
- * @throws DeployError (2) where the invocation is wrong
+ * @throws DeployError (2) if the invocation is wrong
  */
 export async function wizard(
   context: CommandContext,
@@ -58,7 +58,7 @@ export async function wizard(
     await ui.close();
     await state.cluster?.session.close();
   }
-  // Only a cluster leads to the question about HELM_NAMESPACE.
+  // Without a cluster the wizard has not asked about HELM_NAMESPACE, so it warns instead.
   const { helmNamespace } = context.invocation;
   if (helmNamespace && !state.cluster && state.choices.namespace === defaultNamespace)
     context.showOnStderr(`${helmNamespaceWarning(helmNamespace)}\n`);
@@ -67,7 +67,7 @@ export async function wizard(
   return exitCode;
 }
 
-/** Asks which release the user means, if the given values files or the folder's name another one. */
+/** Asks which release the user means, if the given values files, or those in the folder, name another. */
 async function confirmRelease(state: WizardState): Promise<WizardState | undefined> {
   if (state.given.start) return chooseRelease(state, 'quit');
   // A resumed session has chosen its release.
@@ -110,7 +110,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
     else if (hasPassword(text)) secrets[id] = new SecretMaterial(text);
     else answers[id] = text;
   }
-  // The Secret's question is hidden while the key is off.
+  // Naming a Secret turns the key on, because the Secret's question is hidden while the key is off.
   if (answers['api-key-secret']) answers['require-api-key'] ??= 'true';
   const sets = userValues(await readSets(context, [], problems));
   const pipeline = await readGivenPipeline(context, problems);

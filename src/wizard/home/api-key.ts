@@ -47,7 +47,7 @@ export async function manageApiKey(
     if (reply.value === restart.value) return restartFlow(state);
     const result = await reviewPlan({ ...state, newApiKey: true });
     if (result.kind !== 'back') return result;
-    // After a failed attempt the release is no longer as this screen knew it.
+    // A failed attempt has changed the release, so the home screen must read it again.
     if (result.state.cluster !== state.cluster) return undefined;
   }
 }

@@ -6,13 +6,13 @@ import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type WizardState, withChoices } from '../state.ts';
 
-async function compare({ context, cluster, choices }: WizardState) {
+async function compareValuesFile({ context, cluster, choices }: WizardState) {
   return cluster && compareOwnFile(contextFor(context, choices), cluster.session);
 }
 
 /** Says for the home screen that the values file has edits that do not run yet. */
 export async function findEdits(state: WizardState): Promise<string | undefined> {
-  const file = await compare(state);
+  const file = await compareValuesFile(state);
   return file?.edits.length ? `${countEdits(file, file.edits)}.` : undefined;
 }
 
@@ -20,13 +20,13 @@ export async function findEdits(state: WizardState): Promise<string | undefined>
  * Reviews the release with the file's edits. Where the file is merely older, the release's values stay.
  */
 export async function applyEdits(state: WizardState): Promise<ReviewResult | undefined> {
-  const file = await compare(state);
+  const file = await compareValuesFile(state);
   if (!file?.edits.length) return undefined;
   const { shown, live, edits, newer } = file;
-  // So that the same change as a command keeps them, too.
+  // The release's newer values become edits, so that the equivalent command keeps them too.
   const kept = newer
-    .filter((one) => !edits.includes(one) && one.kind !== 'added')
-    .map((one) => [printPath(one.path), JSON.stringify(valueBefore(one))]);
+    .filter((change) => !edits.includes(change) && change.kind !== 'added')
+    .map((change) => [printPath(change.path), JSON.stringify(valueBefore(change))]);
   return reviewPlan({
     ...withChoices(state, {
       intent: 'change',

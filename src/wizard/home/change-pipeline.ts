@@ -14,27 +14,29 @@ import { reviewPlan } from '../review-plan.ts';
 import { currentValues, type WizardState, withChoices } from '../state.ts';
 import { type Option, takeOrAsk } from '../ui.ts';
 
-/** No file of the list has these values: each has a folder. */
+/** These values cannot collide with a listed file, because each file's path includes a folder. */
 const typeOption = 'type';
 const removeOption = 'remove';
 
 /** Adds, replaces or removes the release's pipeline after a review. @returns undefined to go back */
 export async function changePipeline(
   state: WizardState,
-  own: OwnPipeline | undefined,
+  current: OwnPipeline | undefined,
 ): Promise<Ending | UpToDate | undefined> {
   const { ui, context } = state;
   let selected: string | undefined;
   for (;;) {
-    const found = await findPipelines(context, own);
-    const files = found.map((pipeline) => fileOption(pipeline, own));
+    const found = await findPipelines(context, current);
+    const files = found.map((pipeline) => fileOption(pipeline, current));
     const reply = await ui.choose({
-      title: own ? `What should happen to ${own.name}?` : 'Which pipeline should XERV load?',
-      lines: introduce(state, own, found.length > 0),
+      title: current
+        ? `What should happen to ${current.name}?`
+        : 'Which pipeline should XERV load?',
+      lines: introduce(state, current, found.length > 0),
       options: [
         ...files,
         { value: typeOption, label: 'Another file', hint: 'type its path', isField: true },
-        ...(own
+        ...(current
           ? [{ value: removeOption, label: 'Remove it', hint: 'your file stays', stays: true }]
           : []),
       ],
@@ -52,25 +54,32 @@ export async function changePipeline(
       pipeline: [pipelineLayer(pipeline)],
     });
     if (result.kind !== 'back') return result;
-    // After a failed attempt the release is no longer as this screen knew it.
+    // A failed attempt has changed the release, so the home screen must read it again.
     if (result.state.cluster !== state.cluster) return undefined;
   }
 }
 
-function introduce(state: WizardState, own: OwnPipeline | undefined, hasFiles: boolean): Line[] {
-  const holdsOne = !hasFeature('severalPipelines', currentValues(state).values.image);
+function introduce(
+  state: WizardState,
+  current: OwnPipeline | undefined,
+  hasFiles: boolean,
+): Line[] {
+  const holdsOnlyOne = !hasFeature('severalPipelines', currentValues(state).values.image);
   return [
     { text: 'A pipeline is a workflow in a YAML file. Every pod loads it when it starts.' },
-    ...(own && holdsOne ? [{ text: xervFeatures.severalPipelines.missing }] : []),
+    ...(current && holdsOnlyOne ? [{ text: xervFeatures.severalPipelines.missing }] : []),
     ...(hasFiles ? [] : [{ text: 'This folder has no pipeline file.' }]),
   ];
 }
 
-function fileOption({ file, name, definition }: Pipeline, own: OwnPipeline | undefined): Option {
+function fileOption(
+  { file, name, definition }: Pipeline,
+  current: OwnPipeline | undefined,
+): Option {
   const option = { value: file, label: file, onOneLine: true } as const;
-  if (!own) return { ...option, hint: `add ${name}` };
-  if (own.name !== name) return { ...option, hint: `replace it with ${name}` };
-  const isSame = isSameText(definition.reveal(), own.definition ?? '');
+  if (!current) return { ...option, hint: `add ${name}` };
+  if (current.name !== name) return { ...option, hint: `replace it with ${name}` };
+  const isSame = isSameText(definition.reveal(), current.definition ?? '');
   return isSame ? { ...option, note: 'current' } : { ...option, hint: 'deploy this version' };
 }
 
@@ -86,14 +95,14 @@ async function typePipeline(
       lines: problems.flatMap(problemLines),
       value: path,
       placeholder: './orders.yaml',
-      // Standard input is the keyboard.
+      // `-` would mean standard input, which the wizard needs for the keyboard.
       check: (text) =>
         ['', '-'].includes(text.trim()) ? { message: 'Enter a file path.' } : undefined,
     });
     if (reply.kind !== 'chosen') return undefined;
     path = reply.value.trim();
     problems = [];
-    // No shell has expanded it.
+    // The path was not typed in a shell, so nothing has expanded `~` yet.
     const file = path.replace(/^~(?=[/\\])/, () => context.homeDirectory);
     const pipeline = await collect(() => readPipelineFile(context, file), problems);
     if (pipeline) return pipeline;

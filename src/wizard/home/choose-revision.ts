@@ -21,11 +21,11 @@ export async function chooseRevision(state: WizardState): Promise<number | undef
     readHistory(session, history, context.signal),
   );
   const earlier = entries.toReversed().slice(1);
-  const ran = earlier.find((one) => one.state === 'ran')?.revision;
-  const hasUnknown = earlier.some((one) => shownState(one) === 'unknown');
+  const lastThatRan = earlier.find((entry) => entry.state === 'ran')?.revision;
+  const hasUnknown = earlier.some((entry) => shownState(entry) === 'unknown');
   const width = Math.max(
     unknown.length,
-    ...earlier.map((one) => stateTexts[shownState(one)].length),
+    ...earlier.map((entry) => stateTexts[shownState(entry)].length),
   );
   const reply = await ui.choose({
     title: 'Roll back to which revision?',
@@ -43,7 +43,7 @@ export async function chooseRevision(state: WizardState): Promise<number | undef
         .join('  '),
       onOneLine: true,
     })),
-    selected: ran === undefined ? undefined : String(ran),
+    selected: lastThatRan === undefined ? undefined : String(lastThatRan),
   });
   return reply.kind === 'chosen' ? Number(reply.value) : undefined;
 }

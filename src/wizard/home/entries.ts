@@ -20,7 +20,7 @@ import { testAddress } from './test-address.ts';
 import { uninstallFlow } from './uninstall.ts';
 import { upgradeFlow } from './upgrade.ts';
 
-/** What the entries depend on. */
+/** The facts that decide which entries the menu offers. */
 export interface Situation extends ReleaseOverview {
   /** Whether flags or an abandoned review have left changes that do not run yet. */
   readonly hasDraft: boolean;
@@ -33,15 +33,15 @@ export type EntryResult = ReviewResult | Failure | Switched | undefined;
 export interface Entry {
   readonly label: string;
   readonly hint: string | ((situation: Situation) => string);
-  /** By default it is always there. */
+  /** Whether the menu lists the entry. By default it always does. */
   readonly isOffered?: (situation: Situation) => boolean;
-  /** Whether it is also there for a release without a helm record. */
+  /** Whether the entry is also listed for a release without a helm record. */
   readonly needsNoRecord?: true;
-  /** Whether it is also there when the release is gone. */
+  /** Whether the entry is also listed when the release is gone. */
   readonly needsNoRelease?: true;
-  /** Why it cannot work now. */
+  /** Says why the entry cannot work now. */
   readonly blocked?: (situation: Situation) => string | undefined;
-  /** Whether it continues the user's changes, and keeps them if the user goes back. */
+  /** Whether the entry continues the user's changes, and keeps them if the user goes back. */
   readonly keepsDraft?: true;
   readonly run: (state: ConnectedState, overview: ReleaseOverview) => Promise<EntryResult>;
 }
@@ -51,8 +51,8 @@ function whyNoChange({ status: { release } }: Situation): string | undefined {
   return isPending(release?.status ?? '') ? 'not now: helm has not finished a change' : undefined;
 }
 
-/** Pods that cannot be read may well be there. */
-function withoutPods({ status }: Situation): string | undefined {
+/** An unknown state blocks nothing, because pods that cannot be read may still exist. */
+function whyNoPods({ status }: Situation): string | undefined {
   return status.pods.length === 0 && status.health !== 'unknown'
     ? 'not now: there is no pod'
     : undefined;
@@ -60,7 +60,7 @@ function withoutPods({ status }: Situation): string | undefined {
 
 const rollBackLabel = 'Roll back';
 
-/** The entry that undoes a failed rollout, if an earlier revision ran. */
+/** Returns the label of the entry that undoes a failed rollout, if an earlier revision ran. */
 export function suggestedRepair({ status: { rollout } }: ReleaseOverview): string | undefined {
   return rollout?.state === 'failed' && rollout.ranBefore !== undefined ? rollBackLabel : undefined;
 }
@@ -138,7 +138,7 @@ export const entries: readonly Entry[] = [
     label: 'Logs',
     hint: 'the last lines of each pod',
     needsNoRecord: true,
-    blocked: withoutPods,
+    blocked: whyNoPods,
     run: showLogs,
   },
   { label: 'History', hint: 'what each revision changed', run: showHistory },
@@ -158,7 +158,7 @@ export const entries: readonly Entry[] = [
   {
     label: 'Restart',
     hint: 'so that the pods read a changed Secret',
-    blocked: (situation) => whyNoChange(situation) ?? withoutPods(situation),
+    blocked: (situation) => whyNoChange(situation) ?? whyNoPods(situation),
     run: restartFlow,
   },
   {

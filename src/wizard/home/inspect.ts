@@ -19,6 +19,7 @@ import { problemsOf } from '../connect.ts';
 import { noColors as palette } from '../evidence.ts';
 import type { WizardState } from '../state.ts';
 
+/** The number of log lines to read from each pod. */
 const tail = 50;
 
 export function showHistory(state: WizardState): Promise<undefined> {
@@ -30,7 +31,7 @@ export function showHistory(state: WizardState): Promise<undefined> {
   });
 }
 
-/** All that `status` prints, below how the last change ended. */
+/** Shows how the last change ended, and then everything that `status` prints. */
 export async function showStatus(
   { ui }: WizardState,
   status: ReleaseStatus,
@@ -40,19 +41,19 @@ export async function showStatus(
   await ui.read('Details', lines.join('\n'));
 }
 
-/** Opens at the end, which has the logs of containers that still fail. */
+/** Shows the logs from their end, where the containers that still fail are listed. */
 export function showLogs(state: WizardState): Promise<undefined> {
   return show(state, 'Logs', readRecentLogs, 'end');
 }
 
 async function readRecentLogs(session: Session, signal: AbortSignal): Promise<string> {
-  // The wizard has already settled the namespace.
+  // The namespace is already chosen, so the context's namespace is not searched.
   const release = await findPods({ ...session, contextNamespace: undefined }, () => {}, signal);
   const [{ lines, notices, problems }, crashes] = await Promise.all([
     readLogs(release, { container: xervContainer, tail }, signal),
     readCrashes(release, tail, signal),
   ]);
-  // While a container waits for its restart, its current log is that of the crash.
+  // While a container waits for its restart, its current log repeats the crash's lines.
   const keyOf = ({ pod, time, text }: LogLine) => `${pod} ${time} ${text}`;
   const crashed = new Set(crashes.flatMap((crash) => crash.lines.map(keyOf)));
   const current = lines.filter((line) => !crashed.has(keyOf(line)));

@@ -40,16 +40,16 @@ export async function showPortForward(state: ConnectedState): Promise<undefined>
   }
 }
 
-/** @param say gets what kubectl says before the port is open, such as a login prompt */
+/** @param say shows kubectl's output before the port is open, such as a login prompt */
 async function forward(
   { cluster: { session }, context }: ConnectedState,
   report: (screen: ChoiceScreen) => void,
   say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let open: readonly Line[] | undefined;
+  let openLines: readonly Line[] | undefined;
   const onOpen = ({ url, pod, needsKey, access, request }: OpenPort) => {
-    open = [
+    openLines = [
       { text: `The API of ${pod} is at ${url} until you leave this screen.`, sign: 'done' },
       // A browser cannot send the key.
       ...(needsKey ? [] : [{ text: `In a browser: ${url}/api/v1/status` }]),
@@ -57,16 +57,16 @@ async function forward(
       { text: '' },
       needsKey ? { text: access } : { text: access, sign: 'warning' },
     ];
-    report(screenWith(open));
+    report(screenWith(openLines));
   };
   const notify = (text: string) =>
-    open ? report(screenWith([{ text, sign: 'running' }])) : say(`${text}\n`);
+    openLines ? report(screenWith([{ text, sign: 'running' }])) : say(`${text}\n`);
   try {
     const release = await findPods({ ...session, contextNamespace: undefined }, notify, signal);
     const kubectl = createStreamKubectl(context, session.access, (line) => {
       if (cannotListen.test(line)) return;
       // kubectl also complains of single requests, and the port stays open.
-      if (open) report(screenWith([...open, { text: line, tone: 'faint' }]));
+      if (openLines) report(screenWith([...openLines, { text: line, tone: 'faint' }]));
       else say(`${line}\n`);
     });
     await forwardApi(release, undefined, { kubectl, onOpen, notify }, signal);

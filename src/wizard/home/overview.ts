@@ -25,12 +25,12 @@ export interface ReleaseOverview {
   readonly history: ReleaseHistory | undefined;
   /** Set if the release has objects but no helm record. */
   readonly unrecorded: Unrecorded | undefined;
-  /** The one in the cluster comes first. */
+  /** The addresses of the API. The address inside the cluster comes first. */
   readonly addresses: readonly string[];
   readonly pipeline: OwnPipeline | undefined;
-  /** Says that the values file has edits that do not run yet. */
+  /** The notice that the values file has edits that do not run yet. */
   readonly edits: string | undefined;
-  /** Says that uninstalled releases have left data. */
+  /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
 }
 
@@ -68,7 +68,10 @@ export async function readOverview(
   };
 }
 
-/** Reports the overview until the signal aborts. It takes many requests, so one cheap list decides when. */
+/**
+ * Reports the overview until the signal aborts. An overview takes many requests, so it is read only
+ * when the list of pods has changed or the last overview is old.
+ */
 export async function watchOverview(
   state: ConnectedState,
   report: (overview: ReleaseOverview) => void,
@@ -76,15 +79,15 @@ export async function watchOverview(
 ): Promise<void> {
   const { api, target, sleep, now } = state.cluster.session;
   const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
-  let seen: string | undefined;
+  let seenVersions: string | undefined;
   let readAt = now();
   for (;;) {
     await sleep(refreshMilliseconds, signal);
     if (signal.aborted) return;
     const pods = await api.list(path, anyObject, signal);
     const versions = pods.ok ? pods.value.map(({ metadata }) => metadata.resourceVersion) : [];
-    if (versions.join() === seen && now() - readAt < maxAgeMilliseconds) continue;
-    seen = versions.join();
+    if (versions.join() === seenVersions && now() - readAt < maxAgeMilliseconds) continue;
+    seenVersions = versions.join();
     const overview = await readOverview(state, signal);
     if (signal.aborted) return;
     report(overview);

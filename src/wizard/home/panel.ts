@@ -20,7 +20,7 @@ export const healthSigns: Readonly<Record<Health, Sign>> = {
   unknown: 'warning',
 };
 
-/** Such as `xerv runs XERV 0.1.0 on Raft, revision 4`. */
+/** Returns a title such as `xerv runs XERV 0.1.0 on Raft, revision 4`. */
 export function describeRelease(status: ReleaseStatus): string {
   const {
     target,
@@ -58,7 +58,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     ...news,
     ...noticesOf(overview).map((text): Line => ({ text, sign: 'warning' })),
   ]
-    // What follows the first line is advice: the options do the same, and the details have it.
+    // Only the first line of a note is shown. The lines after it are advice, which the details show.
     .map((line) => ({ ...line, text: adviceForKeys(line.text.split('\n')[0] ?? '') }));
   const facts = [
     ...(status.managedBy ? [{ label: 'Tool', text: status.managedBy }] : []),
@@ -81,7 +81,7 @@ export function noticesOf({ edits, status, keptData }: ReleaseOverview): readonl
   return [edits, ...status.notices, keptData].filter((notice) => notice !== undefined);
 }
 
-/** Causes come before the summary: a small screen has rows for only a few. */
+/** Causes come before the summary: a small screen has room for only a few lines. */
 function faultsOf(status: ReleaseStatus): readonly Line[] {
   const { health, release, summary, diagnoses, problems } = status;
   // Without a release, the summary repeats the title or the first problem.
@@ -120,20 +120,20 @@ function podRows(pods: readonly PodState[]): readonly PodRow[] {
 
 /** The release's own pipeline, and those that only pods hold. */
 function describePipelines({ pipeline, status }: ReleaseOverview): string {
-  const ids = new Set(status.xerv.flatMap((one) => (one.answered ? one.pipelines : [])));
-  const posted = [...ids].filter((id) => !pipeline || !defines(pipeline.definition ?? '', id));
+  const ids = new Set(status.xerv.flatMap((pod) => (pod.answered ? pod.pipelines : [])));
+  const onlyInPods = [...ids].filter((id) => !pipeline || !defines(pipeline.definition ?? '', id));
   const names = [
     ...(pipeline ? [pipeline.name] : []),
-    ...(posted.length > 0 && (!pipeline || pipeline.definition)
-      ? [`${posted.join(', ')} (only in pods)`]
+    ...(onlyInPods.length > 0 && (!pipeline || pipeline.definition)
+      ? [`${onlyInPods.join(', ')} (only in pods)`]
       : []),
   ];
   return names.join(', ') || 'none';
 }
 
-/** Such as `3 × 50Gi`. */
+/** Returns a summary such as `3 × 50Gi`. */
 function describeVolumes(claims: readonly ClaimState[]): string {
   const sizes = claims.map(({ size, phase }) => (phase === 'Bound' ? size : phase.toLowerCase()));
-  const count = (size: string) => sizes.filter((one) => one === size).length;
+  const count = (size: string) => sizes.filter((claimSize) => claimSize === size).length;
   return [...new Set(sizes)].map((size) => `${count(size)} × ${size}`).join(', ') || 'none';
 }

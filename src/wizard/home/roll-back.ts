@@ -16,7 +16,7 @@ import type { WizardState } from '../state.ts';
 
 const verb = 'roll back';
 
-/** Rolls back after a review of its own. @returns undefined where the user goes back */
+/** Rolls back after a review. @returns undefined if the user goes back */
 export async function rollBack(
   state: WizardState,
   revision: number,

@@ -4,7 +4,7 @@ import { probeAddresses } from '../../release/probe/probe.ts';
 import type { KeyAction } from '../ui.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
 
-const again: KeyAction = { id: 'again', key: 'r', label: 'test again' };
+const againKey: KeyAction = { id: 'again', key: 'r', label: 'test again' };
 
 /** Asks the outside address from this machine, as `status --probe` does. */
 export async function testAddress(
@@ -20,7 +20,7 @@ export async function testAddress(
       title: 'The address, as this machine sees it',
       lines: probeLines(probe).map((line) => ({ ...line, text: adviceForKeys(line.text) })),
       options: [{ value: 'back', label: 'Back' }],
-      actions: [again],
+      actions: [againKey],
     });
     if (reply.kind !== 'action') return;
   }

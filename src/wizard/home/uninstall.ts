@@ -42,16 +42,16 @@ export async function uninstallFlow(state: WizardState): Promise<Ending | Failur
   return events && follow(state, 'Uninstalling XERV', events);
 }
 
-/** Keeping is the default. */
+/** Asks whether to keep or delete the volumes. Keeping them is the default. */
 async function chooseData(
   { ui }: WizardState,
   plan: UninstallPlan,
 ): Promise<'keep' | 'delete' | undefined> {
-  const own = ownClaims(plan);
-  const volumes = counted(own.length, 'volume');
+  const claims = ownClaims(plan);
+  const volumes = counted(claims.length, 'volume');
   const reply = await ui.choose({
     title: 'What should happen to the data?',
-    lines: own.map(({ name, size, storageClass }) => ({
+    lines: claims.map(({ name, size, storageClass }) => ({
       label: name,
       text: `${size} ${storageClass}`,
     })),

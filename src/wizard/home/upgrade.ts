@@ -8,10 +8,10 @@ import { currentValues, type WizardState, withAnswers } from '../state.ts';
 import { type Option, takeOrAsk, type Ui } from '../ui.ts';
 import { imageOf, versionOptions } from './version-options.ts';
 
-const field: Option = { value: 'other', label: 'Another version…', isField: true };
+const versionField: Option = { value: 'other', label: 'Another version…', isField: true };
 
 /**
- * The walk of an upgrade: the version, the review and the rollout.
+ * Asks for the version, and upgrades after a review.
  * @returns undefined if the user goes back
  */
 export async function upgradeFlow(start: WizardState): Promise<Ending | UpToDate | undefined> {
@@ -33,7 +33,7 @@ export async function upgradeFlow(start: WizardState): Promise<Ending | UpToDate
     if (chosen === undefined) return undefined;
     const result = await reviewPlan(withImage(state, planned, chosen));
     if (result.kind !== 'back') return result;
-    // A failed attempt has made a revision.
+    // The chosen version is dropped, but a failed attempt may have added a revision to the history.
     state = { ...start, cluster: result.state.cluster };
   }
 }
@@ -51,16 +51,16 @@ async function askVersion(
   const { repository } = splitImage(planned);
   const isListed = options.some(({ value }) => value === (earlier ?? planned));
   const typed = earlier === undefined || isListed ? '' : earlier.replace(`${repository}:`, '');
-  let selected = isListed ? (earlier ?? planned) : field.value;
+  let selected = isListed ? (earlier ?? planned) : versionField.value;
   for (;;) {
     const reply = await ui.choose({
       title: 'Which version?',
-      options: [...options, { ...field, hint: typed || 'type it' }],
+      options: [...options, { ...versionField, hint: typed || 'type it' }],
       selected,
     });
     if (reply.kind !== 'chosen') return undefined;
-    if (reply.value !== field.value) return reply.value;
-    selected = field.value;
+    if (reply.value !== versionField.value) return reply.value;
+    selected = versionField.value;
     const answer = await takeOrAsk(ui, reply.typed, {
       title: 'Which version?',
       lines: [{ text: `Type a tag of ${repository}, or the name of another image.` }],
@@ -82,7 +82,7 @@ function completeImage(text: string, repository: string): string {
   return text;
 }
 
-/** Changes no value if the image stays, so that a digest stays, too. */
+/** Sets the image. An unchanged image changes no value, so that its digest stays too. */
 function withImage(state: WizardState, planned: string, image: string): WizardState {
   if (image === planned) return state;
   const { tag } = splitImage(image);

@@ -20,15 +20,15 @@ export function imageOf({ image }: Values, appVersion = bundledServerVersion): s
 const imageIn = ({ values, chartValues, appVersion }: Stored): string =>
   imageOf(typedValues(coalesce(chartValues as Tree, values as Tree)), appVersion);
 
-/** With a few more, the list would need a filter. `history` has them all. */
+/** A much longer list would need a filter. `history` shows all revisions. */
 const maxOptions = 8;
 
-const fates = { ran: 'ran in', failed: 'failed in', unknown: 'was in' };
+const stateHints = { ran: 'ran in', failed: 'failed in', unknown: 'was in' };
 
 /**
- * The versions on offer, each with its image as the value: the one that runs comes first.
+ * Returns the versions on offer, each with its image as the value. The current version comes first.
  * @param chosen the image of the user's choices so far, whose repository stays
- * @param revisions oldest first
+ * @param revisions the release's revisions, oldest first
  */
 export function versionOptions(
   chosen: string,
@@ -39,7 +39,9 @@ export function versionOptions(
   const past = revisions
     .toReversed()
     .flatMap(({ revision, state, record }) =>
-      record ? { state, value: imageIn(record), hint: `${fates[state]} revision ${revision}` } : [],
+      record
+        ? { state, value: imageIn(record), hint: `${stateHints[state]} revision ${revision}` }
+        : [],
     );
   const running = past.filter(({ value }) => imageVersion(value) === version);
   const [newest] = past;
@@ -54,21 +56,21 @@ export function versionOptions(
       isNewer(bundledChartVersion, release.chartVersion) &&
       `upgrade the chart to ${bundledChartVersion}`,
   ];
-  const staying = ['keep it', ...tasks.filter(Boolean)].join(', ');
-  const all = [
-    { value: current, hint: staying, note: 'current' },
+  const currentHint = ['keep it', ...tasks.filter(Boolean)].join(', ');
+  const options = [
+    { value: current, hint: currentHint, note: 'current' },
     { value: `${repository}:${bundledServerVersion}`, hint: 'comes with this program' },
     ...(past.some(({ value }) => value === chosen) ? [] : [{ value: chosen, hint: 'your choice' }]),
     ...past.map(({ value, hint }) => ({ value, hint })),
   ];
-  return all
-    .filter(({ value }, index) => all.findIndex((one) => one.value === value) === index)
+  return options
+    .filter(({ value }, index) => options.findIndex((option) => option.value === value) === index)
     .slice(0, maxOptions)
     .map((option) => ({ ...option, label: labelOf(option.value, repository) }));
 }
 
-function labelOf(image: string, usual: string): string {
+function labelOf(image: string, usualRepository: string): string {
   const { repository, tag, digest } = splitImage(image);
   const version = `${imageVersion(image)}${tag && digest ? ' by digest' : ''}`;
-  return repository === usual ? version : `${version} from ${repository}`;
+  return repository === usualRepository ? version : `${version} from ${repository}`;
 }

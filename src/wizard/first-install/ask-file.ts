@@ -11,48 +11,53 @@ import { problemsOf } from '../connect.ts';
 import { type WizardState, withChoices } from '../state.ts';
 import { takeOrAsk } from '../ui.ts';
 
-const other = '(other)';
+const otherFile = '(other)';
 
-/** Offers the values files of the folder; the path of another one is typed. */
+/** Offers the values files in the working directory, and a field for any other path. */
 export async function askFile(state: WizardState): Promise<WizardState | undefined> {
   const found = await findValuesFiles(state.context);
   const paths = Object.keys(found);
   if (paths.length === 0) return typeFile(state);
-  const [last = ''] = state.choices.files.slice(-1);
-  let selected = last === '' || last in found ? last : other;
+  const [lastFile = ''] = state.choices.files.slice(-1);
+  let selected = lastFile === '' || lastFile in found ? lastFile : otherFile;
   for (;;) {
     const reply = await state.ui.choose({
       title: 'Which values file?',
       listsNames: true,
       options: [
         ...paths.map((path) => ({ value: path, label: path })),
-        { value: other, label: 'Other…', hint: last in found ? undefined : last, isField: true },
+        {
+          value: otherFile,
+          label: 'Other…',
+          hint: lastFile in found ? undefined : lastFile,
+          isField: true,
+        },
       ],
       selected,
     });
     if (reply.kind !== 'chosen') return undefined;
     const values = found[reply.value];
-    const next = values
+    const withFile = values
       ? startFrom(state, reply.value, values)
       : await typeFile(state, reply.typed);
-    if (next) return next;
+    if (withFile) return withFile;
     selected = reply.value;
   }
 }
 
-/** The YAML files of the folder that hold values of the chart and nothing else; the usual one first. */
+/** Finds the folder's YAML files that hold only values of the chart. The default name comes first. */
 async function findValuesFiles(context: CommandContext): Promise<Readonly<Record<string, Tree>>> {
   const names = await readdir(context.workingDirectory).catch(() => []);
   const read = names
     .filter((name) => /\.ya?ml$/.test(name))
     .sort()
-    .sort((one, next) => Number(next === defaultName) - Number(one === defaultName))
+    .sort((a, b) => Number(b === defaultName) - Number(a === defaultName))
     .map(async (name) => {
       const options = { ...context, maximumBytes: 256 * 1024 };
       const values = await readValues(options, join(context.workingDirectory, name));
       const keys = typeof values === 'string' ? [] : Object.keys(values);
-      const isOurs = keys.length > 0 && keys.every((key) => key in chartDefaults);
-      return isOurs ? [[`./${name}`, values as Tree]] : [];
+      const isValuesFile = keys.length > 0 && keys.every((key) => key in chartDefaults);
+      return isValuesFile ? [[`./${name}`, values as Tree]] : [];
     });
   return Object.fromEntries((await Promise.all(read)).flat());
 }
@@ -85,7 +90,7 @@ export function startFrom(state: WizardState, path: string, values: Tree): Wizar
   };
 }
 
-/** The values of a file, or what is wrong with it. */
+/** Returns the values of a file, or a text that says what is wrong with the file. */
 export async function readValues(options: ReadOptions, path: string): Promise<Tree | string> {
   try {
     const parsed = parseValuesFile(await readTextFile(path, options), path, true);
@@ -98,7 +103,7 @@ export async function readValues(options: ReadOptions, path: string): Promise<Tr
   }
 }
 
-/** The values of files by path, and the problems of unreadable ones. */
+/** Returns the values of each readable file by its path, and a problem for each unreadable file. */
 export async function readFiles(context: CommandContext, paths: readonly string[]) {
   const files: Record<string, Tree> = {};
   const problems: Problem[] = [];

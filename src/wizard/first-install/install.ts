@@ -2,7 +2,7 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { askDecision, isOpen, isWorthAsking } from '../questions/ask.ts';
 import { keyQuestion, lacksProtection } from '../questions/ask-callers.ts';
 import { askObservability, observabilityIds } from '../questions/ask-observability.ts';
-import { decisionFor, find, idsOf, lacksAddress } from '../questions/path.ts';
+import { decisionFor, findQuestion, idsOf, lacksAddress } from '../questions/path.ts';
 import { summarise, type Topic, topics } from '../questions/topics.ts';
 import { type Stop, walk } from '../questions/walk.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from '../results.ts';
@@ -14,8 +14,8 @@ import { reinstallStops } from './reinstall.ts';
 import { askStart, isComplete } from './start.ts';
 
 /**
- * The path of a new install: how to run XERV, the topics, the review, the rollout.
- * @returns the ending, or another release that the user has gone to
+ * Leads through a new install: the first screen, the topics, the review and the rollout.
+ * @returns the ending, or the state of another release that the user has switched to
  */
 export async function installFlow(start: WizardState): Promise<ReleaseResult> {
   let moved: WizardState | undefined;
@@ -39,7 +39,7 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       })),
     ),
   ];
-  const saving = stops.map((stop) => ({
+  const savingStops = stops.map((stop) => ({
     ...stop,
     ask: async (state: WizardState) => {
       const answered = await stop.ask(state);
@@ -47,7 +47,7 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       return answered;
     },
   }));
-  const ending = await walk<Ending | Quit>(start, saving, async (state) => {
+  const ending = await walk<Ending | Quit>(start, savingStops, async (state) => {
     const result = await reviewPlan(state);
     if (result.kind === 'back') return { back: result.state };
     return { end: result.kind === 'ended' ? result : quit };
@@ -61,21 +61,22 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
 const hasStart = ({ choices: { presets, files } }: WizardState) =>
   presets.length > 0 || files.length > 0;
 
+/** Whether the user answers the topics one by one instead of going straight to the review. */
 const isWalking = (state: WizardState) => !state.skipsToReview && !isComplete(state.choices);
 
 function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
   const isGiven = (id: string) => start.given.answers.includes(id);
-  const [main = ''] = topic.ids;
+  const [mainId = ''] = topic.ids;
   if (topic.isList)
     return [
       {
         isAsked: (state) => isWalking(state) && !topic.ids.every(isGiven),
-        isBehind: wasPassed(start, main),
+        isBehind: wasPassed(start, mainId),
         ask: askObservability,
       },
     ];
   return topic.ids.map((id) => {
-    const decision = decisionFor(find(id));
+    const decision = decisionFor(findQuestion(id));
     const { server, section } = decision;
     const isLacking = (state: WizardState) =>
       server !== undefined && lacksAddress(server, currentValues(state));
@@ -87,25 +88,31 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
         if (!isOpen(state, decision)) return false;
         if (isLacking(state)) return true;
         if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
-        if (id === main) return topic.decided?.(currentValues(state).values) === undefined;
+        if (id === mainId) return topic.decided?.(currentValues(state).values) === undefined;
         return section === 'storage' || isWorthAsking(state, decision);
       },
-      // Passwords are not saved, so such an address is asked for again.
+      // A session saves no passwords, so the wizard asks again for an address that had a password.
       isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
       ask: (state) => askDecision(state, decision),
     };
   });
 }
 
-/** Whether a resumed session has been at this question. */
+/** Whether the user had already passed this question when the resumed session was saved. */
 function wasPassed({ isResumed, choices }: WizardState, id: string): boolean {
   const ids = topics.flatMap((topic) => topic.ids);
-  // Earlier releases took the backend from the preset, and an unchanged list leaves no answer.
-  const proofs = ['backend', ...observabilityIds].includes(id) ? ids.slice(ids.indexOf(id)) : [id];
-  return isResumed === true && proofs.some((one) => one in choices.answers);
+  // Earlier releases took the backend from the preset, and an unchanged list to tick saves no answer.
+  // For these questions, an answer to any later question also shows that the user passed them.
+  const provingIds = ['backend', ...observabilityIds].includes(id)
+    ? ids.slice(ids.indexOf(id))
+    : [id];
+  return isResumed === true && provingIds.some((provingId) => provingId in choices.answers);
 }
 
-/** Gives every screen of a stop the trail, and the key that skips to the review. */
+/**
+ * Asks a stop's questions, and adds the trail of topics and the key that skips to the review to its
+ * screens.
+ */
 async function askOnTrail(
   state: WizardState,
   topic: Topic,
@@ -118,17 +125,17 @@ async function askOnTrail(
     current: topics.indexOf(topic),
     isFollowUp,
   };
-  let skips = false;
+  let wantsReview = false;
   const onTrail: Ui = {
     ...ui,
     type: (screen) => ui.type({ trail, ...screen }),
     choose: async (screen) => {
       const reply = await ui.choose({ trail, offersReview: true, ...screen });
       if (screen.offersReview !== false)
-        skips = reply.kind === 'chosen' && reply.skipsToReview === true;
+        wantsReview = reply.kind === 'chosen' && reply.skipsToReview === true;
       return reply;
     },
   };
   const answered = await stop.ask({ ...state, ui: onTrail });
-  return answered && { ...answered, ui, skipsToReview: state.skipsToReview || skips };
+  return answered && { ...answered, ui, skipsToReview: state.skipsToReview || wantsReview };
 }

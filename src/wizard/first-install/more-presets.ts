@@ -2,10 +2,13 @@ import type { PresetFile } from '../../values/presets.ts';
 import { failuresWith } from '../questions/blocked-options.ts';
 import { currentValues, type WizardState } from '../state.ts';
 
-/** The state that starts from these presets. */
+/** Returns the state that starts from these presets. */
 type StartWith = (presets: readonly string[]) => WizardState;
 
-/** Asks for a preset that adds to another one, and then for that other one. */
+/**
+ * Asks for a preset that only adds settings, such as Istio, and then for the base preset to add it
+ * to.
+ */
 export async function askMorePresets(
   state: WizardState,
   startWith: StartWith,
@@ -39,9 +42,9 @@ async function askBase(
     presets
       .filter(({ isAddition }) => !isAddition)
       .map(async ({ name, title, summary }) => {
-        const both = startWith([name, addition.name]);
-        const { backend } = currentValues(both).values.dispatch;
-        const [failure] = await failuresWith(both, { backend });
+        const combined = startWith([name, addition.name]);
+        const { backend } = currentValues(combined).values.dispatch;
+        const [failure] = await failuresWith(combined, { backend });
         return { value: name, label: title, hint: summary, blocked: failure?.message };
       }),
   );

@@ -17,11 +17,14 @@ import type { Back, Ending } from '../results.ts';
 import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
 import { currentValues, targetOf, type WizardState } from '../state.ts';
 
-/** Without a cluster the path ends with a values file and the commands to run. */
+/** Reviews an install without a cluster. It ends with a values file and the commands to run later. */
 export async function reviewOffline(state: WizardState): Promise<Ending | Back> {
   const { context, choices, ui } = state;
-  const { values, layers: all } = currentValues(state);
-  const { layers, pending } = extractSecrets(all, (backend) => `${choices.release}-${backend}`);
+  const { values, layers: layersWithSecrets } = currentValues(state);
+  const { layers, pending } = extractSecrets(
+    layersWithSecrets,
+    (backend) => `${choices.release}-${backend}`,
+  );
   const given = userValues(layers);
   const problems = [...validateLayers(layers)];
   const { path, notice } = await choosePath(contextFor(context, choices), choices);
@@ -29,8 +32,8 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
     topmostFile: await readTopmostFile(state),
     paths: choices.files,
   });
-  const password = await findPasswordRefusal(state, given, file);
-  if (password) problems.push({ message: password });
+  const passwordRefusal = await findPasswordRefusal(state, given, file);
+  if (passwordRefusal) problems.push({ message: passwordRefusal });
   const warnings = [
     notice,
     old.exists &&
@@ -44,7 +47,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
     title: 'Write the values file?',
     lines: [
       ...reviewRows(values, { replicas: undefined }),
-      ...all.flatMap(({ pipeline }) =>
+      ...layersWithSecrets.flatMap(({ pipeline }) =>
         pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
       ),
       { text: '' },

@@ -10,17 +10,20 @@ import { pipelineLayer } from '../../values/layers.ts';
 import { isPipelineSecret, isSecretFor, type Pipeline } from '../../values/pipeline.ts';
 import { backendOfSecret } from '../../values/secrets.ts';
 import { askText } from '../questions/ask-text.ts';
-import { find } from '../questions/path.ts';
+import { findQuestion } from '../questions/path.ts';
 import type { Stop } from '../questions/walk.ts';
 import { currentValues, type WizardState, withChoices, withoutAnswers } from '../state.ts';
 
-/** Asks for what an uninstall deleted and no values file holds: a URL with a password, and the pipeline. */
+/**
+ * These stops ask for a URL with a password and for the pipeline: an uninstall deletes both, and no
+ * values file holds them.
+ */
 export const reinstallStops: readonly Stop[] = [
   ...serverNames.map(urlStop),
   {
     isAsked: async (state) => {
       if (!lacksPipeline(state)) return false;
-      // Without an answer, the deleted Secret in the values would block the review.
+      // The values still name the deleted Secret. Without an answer here, that would block the review.
       if (state.isReinstall && pipelineSecretOf(state) !== '') return true;
       return (await findSavedPipelines(state)).length > 0;
     },
@@ -28,12 +31,12 @@ export const reinstallStops: readonly Stop[] = [
   },
 ];
 
-function isMissing({ cluster }: WizardState, secret: string): boolean {
+function isSecretMissing({ cluster }: WizardState, secret: string): boolean {
   return knownFact(cluster?.facts ?? {}, 'secretNames')?.opaque.includes(secret) === false;
 }
 
 function urlStop(server: ServerName): Stop {
-  const question = find(`${server}-url`);
+  const question = findQuestion(`${server}-url`);
   const note = `The uninstall deleted the Secret with the ${servers[server].product} URL.`;
   return {
     isAsked: (state) => {
@@ -41,13 +44,16 @@ function urlStop(server: ServerName): Stop {
       const { dispatch } = currentValues(withoutAnswers(state, [question.id])).values;
       const { existingSecret: secret, bundled } = dispatch[server];
       const isUsed = dispatch.backend === server && !bundled.enabled;
-      return isUsed && backendOfSecret(secret) === server && isMissing(state, secret);
+      return isUsed && backendOfSecret(secret) === server && isSecretMissing(state, secret);
     },
     ask: (state) => askText(state, question, { note }),
   };
 }
 
-/** The Secret that the values name, whatever the user has answered here. */
+/**
+ * Returns the pipeline Secret that the values name, and ignores the answer to the pipeline
+ * question.
+ */
 const pipelineSecretOf = (state: WizardState): string =>
   currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
 
@@ -55,10 +61,13 @@ function lacksPipeline(state: WizardState): boolean {
   if (state.choices.pipeline !== undefined) return state.hasSavedPipeline === true;
   if (!state.isReinstall && state.choices.files.length === 0) return false;
   const secret = pipelineSecretOf(state);
-  return secret === '' || (isPipelineSecret(secret) && isMissing(state, secret));
+  return secret === '' || (isPipelineSecret(secret) && isSecretMissing(state, secret));
 }
 
-/** An uninstall writes no copy of the user's own file, so the deleted Secret's name leads to it. */
+/**
+ * Finds the pipelines to offer. An uninstall saves no copy of a pipeline whose file is in the folder,
+ * so this function also looks for a file that matches the name of the deleted Secret.
+ */
 async function findSavedPipelines(state: WizardState): Promise<readonly Pipeline[]> {
   const secret = pipelineSecretOf(state);
   const fits = (pipeline: Pipeline) => isSecretFor(secret, state.choices.release, pipeline);
@@ -67,7 +76,7 @@ async function findSavedPipelines(state: WizardState): Promise<readonly Pipeline
   return [...(await findPipelines(state.context)).filter(fits), ...copies];
 }
 
-/** The pipelines that uninstalls of this release wrote to the folder, the newest first. */
+/** Finds the pipelines that uninstalls of this release saved in the folder, the newest first. */
 async function findCopies({ context, choices }: WizardState): Promise<readonly Pipeline[]> {
   const names = await readdir(context.workingDirectory).catch(() => []);
   const read = names
@@ -77,13 +86,13 @@ async function findCopies({ context, choices }: WizardState): Promise<readonly P
       const pipeline = await collect(() => readPipelineFile(context, path), []);
       if (!pipeline) return [];
       const file = `./${name}`;
-      const usual = fileOf({ pod: choices.release, pipeline: `${pipeline.name}-pipeline` });
-      if (file.replace(/-\d+\.yaml$/, '.yaml') !== usual) return [];
+      const expectedFile = fileOf({ pod: choices.release, pipeline: `${pipeline.name}-pipeline` });
+      if (file.replace(/-\d+\.yaml$/, '.yaml') !== expectedFile) return [];
       return [{ pipeline: { ...pipeline, file }, savedAt: (await stat(path)).mtimeMs }];
     });
   return (await Promise.all(read))
     .flat()
-    .sort((one, other) => other.savedAt - one.savedAt)
+    .sort((a, b) => b.savedAt - a.savedAt)
     .map(({ pipeline }) => pipeline);
 }
 

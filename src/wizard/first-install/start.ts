@@ -25,12 +25,18 @@ const reinstall = '(reinstall)';
 const namespaceKey: KeyAction = { id: 'namespace', key: 'n', label: 'namespace' };
 const releasesKey: KeyAction = { id: 'releases', key: 'o', label: 'other release' };
 
-/** The Evaluation preset and values files leave nothing to decide, so they lead straight to the review. */
+/**
+ * The Evaluation preset and values files leave nothing to decide, so they lead straight to the
+ * review.
+ */
 export function isComplete({ presets, files }: Choices): boolean {
   return files.length > 0 || presets.join() === 'evaluation';
 }
 
-/** How the user left the first screen. After `moved`, the state is about a release that may be installed. */
+/**
+ * How the user left the first screen. After `moved`, the state is about a release that may be
+ * installed.
+ */
 type StartResult =
   | { readonly kind: 'chosen' | 'moved'; readonly state: WizardState }
   | { readonly kind: 'quit' };
@@ -113,7 +119,10 @@ function previewOf(
   return summarise(currentValues(startWith(state, offer, value)));
 }
 
-/** Asks what the chosen option leaves open. Returns undefined if the user goes back to the first screen. */
+/**
+ * Asks what the chosen option leaves open. Returns undefined if the user goes back to the first
+ * screen.
+ */
 async function completeStart(
   state: WizardState,
   offer: ReinstallOffer | undefined,
@@ -145,7 +154,10 @@ function changePlace(state: WizardState, actionId: string): Promise<WizardState 
   return actionId === releasesKey.id ? switchRelease(state) : changeNamespace(state);
 }
 
-/** Asks for a namespace and connects to it. The user's flags still count, unless XERV already runs there. */
+/**
+ * Asks for a namespace and connects to it. The user's flags still count, unless XERV already runs
+ * there.
+ */
 async function changeNamespace(state: WizardState): Promise<WizardState | undefined> {
   const named = await askName(state, 'namespace');
   const connected = named && (await connect(named, 'back'));

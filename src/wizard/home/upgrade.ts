@@ -1,7 +1,7 @@
 import { readRecords } from '../../plan/rollback/history.ts';
 import { readStatus } from '../../release/status/status.ts';
 import { isBareVersion, isTag, joinImage, splitImage } from '../../values/image-name.ts';
-import { find } from '../questions/path.ts';
+import { findQuestion } from '../questions/path.ts';
 import type { Ending, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { currentValues, type WizardState, withAnswers } from '../state.ts';
@@ -67,7 +67,7 @@ async function askVersion(
       value: typed,
       placeholder: '0.1.2',
       check: (text) => {
-        const written = find('image').write(completeImage(text.trim(), repository));
+        const written = findQuestion('image').write(completeImage(text.trim(), repository));
         return written.ok ? undefined : { ...written.problem, message: 'That is not a version' };
       },
     });

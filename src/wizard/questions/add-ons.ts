@@ -9,7 +9,7 @@ import type { DecisionOption } from './path.ts';
 
 const namesOf = (addOns: readonly AddOn[]) => addOns.map(({ name }) => name).join(' and ');
 
-/** Why an option cannot work yet, and whether installing an add-on fixes that. */
+/** Says why an option cannot work yet, and whether installing an add-on fixes that. */
 export function describeBlocked(label: string, failed: readonly Finding[]) {
   if (missingAddOns(failed.slice(0, 1)).length === 0)
     return { blocked: failed[0]?.message, needsAddOn: false };
@@ -25,7 +25,10 @@ export const addOnNote: Line = {
   tone: 'faint',
 };
 
-/** The add-ons that these answers lack. None if earlier answers lack them all: the user installs those later. */
+/**
+ * Returns the add-ons that these answers need and the cluster lacks. The list is empty if earlier
+ * answers need all of them too, because the user has then already chosen to install them later.
+ */
 export async function addOnsToShow(
   state: WizardState,
   answers: DecisionOption['answers'],
@@ -36,11 +39,11 @@ export async function addOnsToShow(
   const ids = questions.slice(0, position).map(({ id }) => id);
   const earlier = Object.entries(state.choices.answers).filter(([id]) => ids.includes(id));
   const postponed = missingAddOns(await failuresWith(state, Object.fromEntries(earlier)));
-  const isPostponed = ({ name }: AddOn) => postponed.some((one) => one.name === name);
+  const isPostponed = ({ name }: AddOn) => postponed.some((addOn) => addOn.name === name);
   return missing.every(isPostponed) ? [] : missing;
 }
 
-/** What the check found, unless the title says the same, and how to install the add-on. */
+/** Says how to install the add-on, after the check's message unless the title already says the same. */
 function addOnLines({ name, reason, text, command }: AddOn): readonly Line[] {
   const isInTitle = reason.toLowerCase() === `${name} is not installed.`.toLowerCase();
   const advice: Line[] = isInTitle
@@ -50,7 +53,7 @@ function addOnLines({ name, reason, text, command }: AddOn): readonly Line[] {
 }
 
 /**
- * Shows how to install what the answers need, until it is there or the user continues without it.
+ * Shows how to install the missing add-ons, until they are installed or the user continues without them.
  * @returns false if the user goes back
  */
 export async function awaitAddOns(

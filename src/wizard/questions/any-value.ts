@@ -6,7 +6,7 @@ import { getNode, isTree, leaves } from '../../values/tree.ts';
 import { listOfValues, validateValues } from '../../values/validate.ts';
 import { type WizardState, withChoices } from '../state.ts';
 
-/** Asks for an expression as for `--set`. */
+/** Asks for any value of the chart, in the syntax of `--set`. */
 export async function askAnyValue(state: WizardState): Promise<WizardState | undefined> {
   const reply = await state.ui.type({
     title: 'Set a value',
@@ -20,18 +20,19 @@ export async function askAnyValue(state: WizardState): Promise<WizardState | und
     check: (text) => findProblem(text.trim()),
   });
   if (reply.kind !== 'chosen') return undefined;
-  const edits = [...leaves(read(reply.value.trim()).values)].map(({ path, node }) => [
+  const edits = [...leaves(parseExpression(reply.value.trim()).values)].map(({ path, node }) => [
     printPath(path),
     JSON.stringify(node),
   ]);
   return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
 }
 
-const read = (expression: string) => applySets({}, [{ kind: 'set', expression }], () => '');
+const parseExpression = (expression: string) =>
+  applySets({}, [{ kind: 'set', expression }], () => '');
 
 function findProblem(expression: string): Problem | undefined {
   if (!expression.includes('=')) return { message: 'Write PATH=VALUE.' };
-  const { values, problems } = read(expression);
+  const { values, problems } = parseExpression(expression);
   const [problem] = [...problems, ...validateValues(values)];
   const [name = ''] = expression.split('=');
   const isList = Array.isArray(getNode(chartDefaults, parsePath(name) ?? []));
@@ -40,16 +41,19 @@ function findProblem(expression: string): Problem | undefined {
     : problem;
 }
 
-/** The paths that continue a text by one key; if none does, those that contain it. */
+/**
+ * Completes a text by one key of a path. If no path begins with the text, returns the paths that
+ * contain it.
+ */
 export function completePath(text: string): readonly string[] {
   if (text.includes('=')) return [];
   const typed = text.trim().toLowerCase();
-  const all = [...leaves(chartDefaults)].map(
+  const paths = [...leaves(chartDefaults)].map(
     ({ path, node }) => `${printPath(path)}${isTree(node) ? '.' : '='}`,
   );
-  const continued = all
+  const continued = paths
     .filter((path) => path.toLowerCase().startsWith(typed))
     .map((path) => path.slice(0, path.indexOf('.', typed.length) + 1 || undefined));
   if (continued.length > 0) return [...new Set(continued)].sort();
-  return all.filter((path) => path.toLowerCase().includes(typed));
+  return paths.filter((path) => path.toLowerCase().includes(typed));
 }

@@ -12,10 +12,10 @@ import {
   withoutAnswers,
 } from '../state.ts';
 import { problemOf } from './ask-text.ts';
-import { find } from './path.ts';
+import { findQuestion } from './path.ts';
 
-export const keyQuestion = find('require-api-key');
-const addressQuestion = find('known-addresses');
+export const keyQuestion = findQuestion('require-api-key');
+const addressQuestion = findQuestion('known-addresses');
 
 const labels = {
   key: 'Callers with the API key',
@@ -26,16 +26,19 @@ const labels = {
 
 type Callers = keyof typeof labels;
 
-/** The protection that the values have. A login counts only if XV-701 would see it. */
+/**
+ * Returns who may call the API with these values. A login counts only if the check XV-701 would
+ * find it.
+ */
 function callersIn(values: Values): Callers {
   if (values.auth.enabled) return 'key';
-  if (seenLogin(values)) return 'login';
+  if (detectedLogin(values)) return 'login';
   return rangesOf(values) && !values.ingress.enabled && !values.httpRoute.enabled
     ? 'addresses'
     : 'anyone';
 }
 
-function seenLogin(values: Values): string | undefined {
+function detectedLogin(values: Values): string | undefined {
   const { ingress, httpRoute, service } = values;
   if (isGuardedByIstio(values)) return 'Istio’s policy';
   const isOnlyExposure = ingress.enabled && !httpRoute.enabled && service.type === 'ClusterIP';
@@ -44,7 +47,10 @@ function seenLogin(values: Values): string | undefined {
     : undefined;
 }
 
-/** Empty unless a load balancer keeps others out. */
+/**
+ * Returns the address ranges that the load balancer admits, or an empty text if nothing restricts
+ * the callers.
+ */
 function rangesOf({ service: { type, loadBalancerSourceRanges: ranges } }: Values): string {
   return type === 'LoadBalancer' && !admitsEveryone(ranges) ? ranges.join(',') : '';
 }
@@ -54,7 +60,7 @@ export function callersLabel(values: Values): string {
   return `${labels.anyone} in the cluster`;
 }
 
-/** Whether the API has an outside address, and only this screen says who may call it. */
+/** Whether the API is exposed to anyone unless an answer in the wizard protects it. */
 export function lacksProtection(state: WizardState): boolean {
   const { given } = state;
   const ids = [keyQuestion.id, addressQuestion.id].filter((id) => !given.answers.includes(id));
@@ -62,14 +68,17 @@ export function lacksProtection(state: WizardState): boolean {
   return isExposed(values) && callersIn(values) === 'anyone' && ids.includes(keyQuestion.id);
 }
 
-/** Whether flags or files expose a running release, and the user has not said to whom. */
+/** Whether flags or files newly expose the API, and the user has not said who may call it. */
 export function opensApi(state: WizardState): boolean {
   const live = liveValuesOf(state);
   const isAnswered = keyQuestion.id in state.choices.answers;
   return !isAnswered && !(live && isExposed(live)) && lacksProtection(state);
 }
 
-/** Asks who may call the API. @returns undefined if the user goes back */
+/**
+ * Asks who may call the API.
+ * @returns undefined if the user goes back
+ */
 export async function askCallers(state: WizardState): Promise<WizardState | undefined> {
   const { values } = currentValues(state);
   const live = state.choices.intent === 'change' ? liveValuesOf(state) : undefined;
@@ -93,7 +102,7 @@ export async function askCallers(state: WizardState): Promise<WizardState | unde
       { ...state, hasOwnLogin: selected === 'login' },
       {
         [keyQuestion.id]: String(selected === 'key'),
-        // The key and a login keep the known addresses: only this answer widens them.
+        // Only the answer "Anyone" removes the known addresses. The key and a login keep them.
         ...(selected === 'anyone' && rangesOf(values) && { [addressQuestion.id]: '' }),
       },
     );
@@ -110,11 +119,11 @@ function preselected({ choices, hasOwnLogin }: WizardState, values: Values): Cal
   return hasOwnLogin ? 'login' : 'anyone';
 }
 
-/** The answers that these values allow, each with what it means. */
+/** Returns the answers that these values allow, each with its hint. */
 function hintsFor(values: Values): readonly (readonly [Callers, string])[] {
   const { existingSecret } = values.auth;
   const ranges = rangesOf(values);
-  const login = seenLogin(values);
+  const login = detectedLogin(values);
   const source = existingSecret ? `from Secret ${existingSecret}` : 'generated for you';
   const key = ['key', ranges ? `${source}; known addresses stay` : source] as const;
   if (!isExposed(values)) return [key, ['anyone', 'in the cluster, without a key']];

@@ -5,15 +5,16 @@ import { currentValues, forgetAnswers, type WizardState, withAnswers } from '../
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askOption } from './ask-option.ts';
 import { failuresWith } from './blocked-options.ts';
-import { type Decision, decisionOn, find } from './path.ts';
+import { type Decision, decisionOn, findQuestion } from './path.ts';
 
 interface Item {
-  /** Its question. */
+  /** The id of the item's question. */
   readonly id: string;
   readonly label: string;
   readonly hint: string;
-  /** The answers that turn it on. */
+  /** The answers that turn the item on. */
   readonly on: Readonly<Record<string, string>>;
+  /** The answer to the item's question that turns it off. */
   readonly off: string;
 }
 
@@ -53,19 +54,24 @@ const items: readonly Item[] = [
 
 export const observabilityIds: readonly string[] = items.map(({ id }) => id);
 
-/** The items that are on with these values. */
+/** Returns the items that these values turn on. */
 export function tickedItems(values: Values): readonly Item[] {
   return items.filter(({ id, on }) =>
     id === tracing
       ? values.monitoring.tracing.enabled
-      : Object.entries(on).every(([one, answer]) => find(one).read(values) === answer),
+      : Object.entries(on).every(
+          ([questionId, answer]) => findQuestion(questionId).read(values) === answer,
+        ),
   );
 }
 
 const answersOf = (ticked: readonly Item[]): Item['on'] =>
   Object.fromEntries(ticked.flatMap(({ on }) => Object.entries(on)));
 
-/** One list to tick. @returns undefined if the user goes back */
+/**
+ * Asks how to monitor XERV, in one list to tick.
+ * @returns undefined if the user goes back
+ */
 export async function askObservability(state: WizardState): Promise<WizardState | undefined> {
   let ticked = tickedItems(currentValues(state).values);
   for (;;) {
@@ -81,10 +87,10 @@ export async function askObservability(state: WizardState): Promise<WizardState 
     ticked = items.filter(({ id }) => reply.value.split(',').includes(id));
     if (reply.kind === 'action') await checkAgain(state);
     else if (await awaitAddOns(state, answersOf(ticked))) {
-      const next = withTicks(state, ticked);
+      const withTicked = withTicks(state, ticked);
       const answered = ticked.some(({ id }) => id === tracing)
-        ? await askOption(next, collector)
-        : next;
+        ? await askOption(withTicked, collector)
+        : withTicked;
       if (answered) return answered;
     }
   }
@@ -96,7 +102,7 @@ async function optionFor(state: WizardState, { id, label, hint, on }: Item) {
   return {
     value: id,
     label,
-    // A dashboard waits for its Grafana, so this stops nothing.
+    // A missing Grafana does not block the option: a Grafana that is installed later finds the dashboard.
     hint: lacksGrafana ? `${hint}; none was found here` : hint,
     ...describeBlocked(label, await failuresWith(state, on)),
   };
@@ -117,9 +123,12 @@ function withTicks(state: WizardState, ticked: readonly Item[]): WizardState {
   });
 }
 
-const endpoint = decisionOn(find(tracing));
+const endpoint = decisionOn(findQuestion(tracing));
 
-/** Without "nowhere": the user has just ticked tracing. */
+/**
+ * The question for the collector omits the option that turns tracing off, because the user has just
+ * ticked it.
+ */
 const collector: Decision = {
   ...endpoint,
   options: (values, facts) =>

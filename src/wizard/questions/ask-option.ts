@@ -98,7 +98,10 @@ export async function optionsOf(
   });
 }
 
-/** Adds an option for each answer in `sources` that the usual options lack. A list of amounts stays sorted. */
+/**
+ * Adds an option for each answer in `sources` that the usual options lack. A list of amounts stays
+ * sorted.
+ */
 function withCurrent(
   usual: readonly DecisionOption[],
   { id, kind, read }: Question,

@@ -6,12 +6,15 @@ import { currentValues, type WizardState, withAnswers, withoutAnswers } from '..
 import { takeOrAsk } from '../ui.ts';
 import { askOption } from './ask-option.ts';
 import { askText, withText } from './ask-text.ts';
-import { decisionOn, find, lacksAddress } from './path.ts';
+import { decisionOn, findQuestion, lacksAddress } from './path.ts';
 
-/** Each way has a question, such as `redis-url`. */
+/** The ways to name a server. Each has a question of its own, such as `redis-url`. */
 const sources = ['bundled', 'secret', 'url'] as const;
 
-/** Asks where Redis or NATS is. @returns undefined if the user goes back */
+/**
+ * Asks where Redis or NATS is.
+ * @returns undefined if the user goes back
+ */
 export async function askServer(
   state: WizardState,
   server: ServerName,
@@ -22,10 +25,11 @@ export async function askServer(
   const current = lacksAddress(server, chosen)
     ? undefined
     : sources.find(
-        (source) => !['', 'false'].includes(find(`${server}-${source}`).read(chosen.values) ?? ''),
+        (source) =>
+          !['', 'false'].includes(findQuestion(`${server}-${source}`).read(chosen.values) ?? ''),
       );
   const hintOf = (source: string, hint: string) =>
-    source === current ? answerOf(find(`${server}-${source}`), chosen.values) : hint;
+    source === current ? answerOf(findQuestion(`${server}-${source}`), chosen.values) : hint;
   let selected: string | undefined = current;
   await refreshFacts(state, ['knownServices']);
   for (;;) {
@@ -71,14 +75,17 @@ export async function askServer(
     }
     const { typed } = reply;
     if (reply.skipsToReview && selected === current && typed === undefined) return state;
-    // Typing on the list leads to the host's field, also for a whole URL.
+    // Text that is typed on the list lands in the host's field, even if it is a whole URL.
     if (typed?.includes('://')) selected = 'url';
     const answered = await askSource(state, server, selected, typed);
     if (answered) return answered;
   }
 }
 
-/** @param source an entry of the list; its answer takes the place of the others */
+/**
+ * Asks for the details of the chosen source, and clears the answers of the other sources.
+ * @param source the value of an option: one of `sources`, `host`, or a host that was found in the cluster
+ */
 async function askSource(
   state: WizardState,
   server: ServerName,
@@ -86,38 +93,43 @@ async function askSource(
   typed: string | undefined,
 ): Promise<WizardState | undefined> {
   const bundled = `${server}-bundled`;
-  const others = sources.filter((one) => one !== source).map((one) => `${server}-${one}`);
-  const cleared = withoutAnswers(state, others);
+  const replacedIds = sources.filter((name) => name !== source).map((name) => `${server}-${name}`);
+  const cleared = withoutAnswers(state, replacedIds);
   if (source === 'bundled') return withAnswers(cleared, { [bundled]: 'true' });
   const before = currentValues(cleared);
-  const own = before.values.dispatch[server].bundled.enabled
+  const unbundled = before.values.dispatch[server].bundled.enabled
     ? withAnswers(cleared, { [bundled]: 'false' })
     : cleared;
   switch (source) {
     case 'secret': {
-      const question = find(`${server}-secret`);
-      return typed ? askText(own, question, { typed }) : askOption(own, decisionOn(question));
+      const question = findQuestion(`${server}-secret`);
+      return typed
+        ? askText(unbundled, question, { typed })
+        : askOption(unbundled, decisionOn(question));
     }
     case 'url':
-      return askText(own, find(`${server}-url`), {
+      return askText(unbundled, findQuestion(`${server}-url`), {
         value: lacksAddress(server, before) ? '' : undefined,
         typed,
       });
     case 'host':
-      return askHost(own, server, typed);
+      return askHost(unbundled, server, typed);
     default:
-      return askPassword(own, server, source);
+      return askPassword(unbundled, server, source);
   }
 }
 
-/** In a URL, any part may turn out to be a password. A field for the host alone can show every letter. */
+/**
+ * Asks for the host and then for the password. A field for a URL must mask whatever may turn out to be
+ * a password, but a field for the host alone can show every letter.
+ */
 async function askHost(
   state: WizardState,
   server: ServerName,
   typed: string | undefined,
 ): Promise<WizardState | undefined> {
   const isHost = (text: string) =>
-    /^[^\s@/?#]+$/.test(text) && find(`${server}-url`).write(`${server}://${text}`).ok;
+    /^[^\s@/?#]+$/.test(text) && findQuestion(`${server}-url`).write(`${server}://${text}`).ok;
   let host = '';
   for (;;) {
     const reply = await takeOrAsk(state.ui, host === '' ? typed : undefined, {
@@ -152,5 +164,5 @@ async function askPassword(
   const encoded = encodeURIComponent(reply.value);
   const login = takesToken ? encoded.replace('%3A', ':') : `:${encoded}`;
   const url = `${server}://${encoded === '' ? '' : `${login}@`}${host}`;
-  return withText(state, find(`${server}-url`), url);
+  return withText(state, findQuestion(`${server}-url`), url);
 }

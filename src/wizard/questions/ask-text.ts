@@ -6,15 +6,18 @@ import { currentValues, type WizardState, withAnswers, withoutAnswers } from '..
 import { takeOrAsk } from '../ui.ts';
 
 interface TextOptions {
-  /** The field's initial text; by default the current answer. */
+  /** The field's initial text. The default is the current answer. */
   readonly value?: string | undefined;
-  /** What the user has already typed on a list. */
+  /** The text that the user has already typed on a list. */
   readonly typed?: string | undefined;
-  /** Why it is asked. */
+  /** A line that says why the wizard asks. */
   readonly note?: string;
 }
 
-/** Asks for a text. @returns undefined for the screen before it */
+/**
+ * Asks a question in a text field.
+ * @returns undefined if the user goes back
+ */
 export async function askText(
   state: WizardState,
   question: Question,
@@ -38,7 +41,7 @@ export async function askText(
   return withText(state, question, reply.value.trim());
 }
 
-/** What is wrong with a typed answer. */
+/** Returns the problem of a typed answer, or undefined if the answer is valid. */
 export function problemOf(
   state: WizardState,
   question: Question,
@@ -48,7 +51,10 @@ export function problemOf(
   return answer.ok ? question.conflict?.(text, currentValues(state).values) : answer.problem;
 }
 
-/** Adds a typed answer. One with a password stays out of the choices, which are saved. */
+/**
+ * Adds a typed answer. An answer with a password stays out of the choices, because they are saved
+ * to disk.
+ */
 export function withText(state: WizardState, question: Question, text: string): WizardState {
   const answered = withAnswers(state, { [question.id]: text });
   if (!hasPassword(text)) return answered;

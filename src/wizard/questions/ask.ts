@@ -5,7 +5,7 @@ import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
 import { type Decision, dependentIds, idsOf, lacksAddress } from './path.ts';
 
-/** Whether the decision makes a difference with the other answers. */
+/** Whether the decision has any effect, given the answers to the other questions. */
 export function isOpen(state: WizardState, decision: Decision): boolean {
   const { open } = currentValues(withoutAnswers(state, idsOf(decision)));
   return decision.questions.some((question) => open.has(question));
@@ -22,7 +22,10 @@ export async function isWorthAsking(state: WizardState, decision: Decision): Pro
   return options.length === 0 || options.filter(({ blocked }) => !blocked).length > 1;
 }
 
-/** Asks for one decision. @returns undefined for the one before it */
+/**
+ * Asks for one decision.
+ * @returns undefined if the user goes back
+ */
 export async function askDecision(
   state: WizardState,
   decision: Decision,
@@ -31,7 +34,7 @@ export async function askDecision(
   if (decision.questions.includes(keyQuestion)) return askCallers(state);
   const answered = await askOption(state, decision);
   if (!answered || !isChanged(state, answered, decision)) return answered;
-  // What was chosen for another answer may not fit this one.
+  // The dependent answers were given for the previous answer, and may not fit the new answer.
   return forgetAnswers(answered, dependentIds(decision));
 }
 
@@ -41,6 +44,6 @@ export function isChanged(
   after: WizardState,
   { questions: [question] }: Decision,
 ): boolean {
-  const [one, other] = [before, after].map((state) => question.read(currentValues(state).values));
-  return one !== other;
+  const answerIn = (state: WizardState) => question.read(currentValues(state).values);
+  return answerIn(before) !== answerIn(after);
 }

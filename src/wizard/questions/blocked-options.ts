@@ -13,7 +13,10 @@ import {
 import { missingAddOns } from './missing-add-ons.ts';
 import type { DecisionOption } from './path.ts';
 
-/** The failed checks of each option. A check that fails with every option is not about this choice. */
+/**
+ * Returns the failed checks of each option. A check that fails with every option is left out,
+ * because this choice is not its cause.
+ */
 export async function whyBlocked(
   state: WizardState,
   options: readonly DecisionOption[],
@@ -21,11 +24,14 @@ export async function whyBlocked(
   const failures = await Promise.all(options.map(({ answers }) => failuresWith(state, answers)));
   const isRelevant = ({ check }: Finding) =>
     options.length === 1 ||
-    failures.some((findings) => findings.every((other) => other.check !== check));
+    failures.some((findings) => findings.every((finding) => finding.check !== check));
   return failures.map((findings) => findings.filter(isRelevant));
 }
 
-/** What rules out these answers on this cluster. Uses only checks that need no rendered manifest. */
+/**
+ * Returns the checks that fail with these answers on this cluster. It runs only checks that need no
+ * rendered manifest.
+ */
 export async function failuresWith(
   state: WizardState,
   answers: DecisionOption['answers'],
@@ -50,8 +56,10 @@ export async function failuresWith(
     },
     state.cluster?.reads ?? savedCluster({}),
   );
-  // An add-on of which only the CRDs are there is missing too, although its check only warns.
+  // A check only warns if an add-on's CRDs are installed without the add-on, but the add-on is still missing.
   return findings.filter(
-    (one) => one.status === 'fail' || (one.status === 'warn' && missingAddOns([one]).length > 0),
+    (finding) =>
+      finding.status === 'fail' ||
+      (finding.status === 'warn' && missingAddOns([finding]).length > 0),
   );
 }

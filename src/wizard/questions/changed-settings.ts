@@ -3,16 +3,21 @@ import type { Question } from '../../questions/question.ts';
 import { areEqual } from '../../values/tree.ts';
 import { currentValues, liveValuesOf, type WizardState, withChoices } from '../state.ts';
 
-/** The questions whose answers differ from the running release or, in an install, from the preset. */
+/**
+ * Returns the questions whose answers differ from the running release or, in an install, from the
+ * preset.
+ */
 export function changedQuestions(state: WizardState): readonly Question[] {
   const { values, open } = currentValues(state);
   const live = state.choices.intent === 'change' ? liveValuesOf(state) : undefined;
   const unanswered = withChoices({ ...state, secrets: {} }, { answers: {}, edits: {} });
   const before = live ?? currentValues(unanswered).values;
-  return questions.filter((one) => open.has(one) && one.read(values) !== one.read(before));
+  return questions.filter(
+    (question) => open.has(question) && question.read(values) !== question.read(before),
+  );
 }
 
-/** Whether a value that was set by its path makes a difference. */
+/** Whether the values that the user set by their paths change the effective values. */
 export function hasEditedValues(state: WizardState): boolean {
   const unedited = withChoices(state, { edits: {} });
   return !areEqual(currentValues(state).effective, currentValues(unedited).effective);

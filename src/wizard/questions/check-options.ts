@@ -9,28 +9,37 @@ import { contextFor } from '../context-for.ts';
 import { planInput } from '../plan-input.ts';
 import type { WizardState } from '../state.ts';
 
-/** The checks that would fail with an option. The signal aborts when the cursor leaves it. */
+/**
+ * Returns the checks that would fail with an option. The signal aborts when the cursor leaves the
+ * option.
+ */
 type FindFailures = (withOption: WizardState, signal: AbortSignal) => Promise<readonly Finding[]>;
 
-/** Judges the options of one screen. They share what they read; the next screen reads again. */
+/**
+ * Returns a function that checks the options of one screen. Its calls share what they read from the
+ * cluster, and the next screen reads again.
+ */
 export function checkOptions(
   { context, cluster, choices }: WizardState,
   categories: readonly Category[],
 ): FindFailures {
   if (!cluster) return async () => [];
-  // A request outlives the option that started it, because the next one needs its answer.
+  // A request outlives the option that started it, because the next option needs the same response.
   const session = { ...cluster.session, api: endingWith(context.signal, cluster.session.api) };
-  let shared: Promise<LiveState> | undefined;
+  let liveStateRead: Promise<LiveState> | undefined;
   return async (withOption, signal) => {
-    const here = { ...contextFor(context, choices), signal };
+    const optionContext = { ...contextFor(context, choices), signal };
     try {
-      shared ??= readLiveState(session, context.signal);
-      const [input, liveState] = await Promise.all([planInput(withOption), shared]);
-      const draft = await makeDraft(here, session, { ...input, liveState });
+      liveStateRead ??= readLiveState(session, context.signal);
+      const [input, liveState] = await Promise.all([planInput(withOption), liveStateRead]);
+      const draft = await makeDraft(optionContext, session, { ...input, liveState });
       const checks = checksFor(draft.chart).filter(
         ({ id, category }) => categories.includes(category) && !(id in choices.skips),
       );
-      const { findings } = await checkDraft(here, draft, 'install', { dryRun: false, checks });
+      const { findings } = await checkDraft(optionContext, draft, 'install', {
+        dryRun: false,
+        checks,
+      });
       return byCause(findings).filter(({ status }) => status === 'fail');
     } catch (error) {
       // The review reports problems of the values as a whole.

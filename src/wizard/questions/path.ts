@@ -7,21 +7,21 @@ import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
 import type { ChosenValues } from '../values-of.ts';
 
-/** One way to decide: an answer to each question that it is about. */
+/** An option of a decision, with the answers that choosing it gives. */
 export interface DecisionOption extends Pick<QuestionOption, 'saysDefault'> {
   readonly label: string;
   readonly hint: string;
   readonly answers: Readonly<Record<string, string>>;
 }
 
-/** One screen of the wizard: usually one question. */
+/** A screen of the wizard, which usually asks one question. */
 export interface Decision {
   readonly title: string;
   readonly section: Section;
-  /** The questions that it answers; the first one makes the options. */
+  /** The questions that the screen answers. The options come from the first question. */
   readonly questions: readonly [Question, ...Question[]];
   readonly options: (values: ChosenValues, facts: ClusterFacts) => readonly DecisionOption[];
-  /** Set where it asks for the address of this server. */
+  /** The server whose address the screen asks for, if any. */
   readonly server?: ServerName;
 }
 
@@ -38,13 +38,13 @@ export const sectionCategories: Readonly<Record<Section, readonly Category[]>> =
   resources: ['pods'],
 };
 
-export const find = (id: string): Question => {
+export const findQuestion = (id: string): Question => {
   const found = questions.find((question) => question.id === id);
   if (!found) throw new Error(`there is no question ${id}`);
   return found;
 };
 
-/** A question with its own options. */
+/** Returns the decision that asks only this question, with the question's options. */
 export function decisionOn(question: Question): Decision {
   const { id, section, title } = question;
   return {
@@ -65,12 +65,12 @@ export function decisionOn(question: Question): Decision {
 }
 
 function decisionOnServer(server: ServerName): Decision {
-  const url = find(`${server}-url`);
-  const secret = find(`${server}-secret`);
+  const url = findQuestion(`${server}-url`);
+  const secret = findQuestion(`${server}-secret`);
   return {
     ...decisionOn(url),
     title: `Where is ${servers[server].product}?`,
-    questions: [url, secret, find(`${server}-bundled`)],
+    questions: [url, secret, findQuestion(`${server}-bundled`)],
     server,
   };
 }
@@ -84,50 +84,58 @@ export function lacksAddress(server: ServerName, { values, layers, given }: Chos
   return originOf(layers, path)?.kind === 'preset' || !getNode(given, path);
 }
 
-const onServers = serverNames.map(decisionOnServer);
+const serverDecisions = serverNames.map(decisionOnServer);
 
-/** The screen that asks a question. */
+/** Returns the decision that asks a question. The questions about a server share one decision. */
 export function decisionFor(question: Question): Decision {
-  return onServers.find((one) => one.questions.includes(question)) ?? decisionOn(question);
+  return (
+    serverDecisions.find((decision) => decision.questions.includes(question)) ??
+    decisionOn(question)
+  );
 }
 
-/** What the answer can raise, in the order in which it is asked. */
+/**
+ * Returns the decisions that can follow from this decision, in the order in which the wizard asks
+ * them.
+ */
 export function followUps({ questions: [{ followedBy = [] }] }: Decision): readonly Decision[] {
   return followedBy.flatMap((id) => {
-    const next = decisionFor(find(id));
-    return [next, ...followUps(next)];
+    const followUp = decisionFor(findQuestion(id));
+    return [followUp, ...followUps(followUp)];
   });
 }
 
 export const idsOf = (decision: Decision): readonly string[] =>
   decision.questions.map(({ id }) => id);
 
-const range = ['min-replicas', 'max-replicas'];
+const replicaRangeIds = ['min-replicas', 'max-replicas'];
 
-/** Answers in later topics that depend on the answer to a question. */
+/** For each question, the questions of later topics whose answers depend on it. */
 const dependents: Readonly<Record<string, readonly string[]>> = {
-  backend: ['autoscaling', ...range],
-  replicas: range,
+  backend: ['autoscaling', ...replicaRangeIds],
+  replicas: replicaRangeIds,
 };
 
-/** The questions whose answers are cleared when this decision changes. */
+/** Returns the questions whose answers are cleared when this decision changes. */
 export function dependentIds(decision: Decision): readonly string[] {
   return [...followUps(decision).flatMap(idsOf), ...(dependents[decision.questions[0].id] ?? [])];
 }
 
-const namedThings: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];
+const factsWithNames: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];
 
-/** Whether its options are the Secrets or classes of the cluster. */
+/** Whether the decision's options are the Secrets or classes of the cluster. */
 export function listsNames({ questions: [{ kind, needs = [] }] }: Decision): boolean {
-  return kind === 'text' && needs.some((fact) => namedThings.includes(fact));
+  return kind === 'text' && needs.some((fact) => factsWithNames.includes(fact));
 }
 
-/** The option that the values correspond to. */
+/** Returns the option that the values correspond to. */
 export function selectedOption<T extends DecisionOption>(
   options: readonly T[],
   { values }: ChosenValues,
 ): T | undefined {
   return options.find(({ answers }) =>
-    Object.entries(answers).every(([id, answer]) => (find(id).read(values) ?? '') === answer),
+    Object.entries(answers).every(
+      ([id, answer]) => (findQuestion(id).read(values) ?? '') === answer,
+    ),
   );
 }

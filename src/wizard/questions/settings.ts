@@ -10,14 +10,17 @@ import { askAnyValue } from './any-value.ts';
 import { askDecision, isChanged, isWorthAsking } from './ask.ts';
 import { askCallers, callersLabel, keyQuestion, lacksProtection } from './ask-callers.ts';
 import { changedQuestions, hasEditedValues } from './changed-settings.ts';
-import { type Decision, decisionFor, find, followUps } from './path.ts';
+import { type Decision, decisionFor, findQuestion, followUps } from './path.ts';
 import { type Stop, walk } from './walk.ts';
 
-/** It has an entry of its own, as it has a step on the walk. */
-const replicas = find('replicas');
+/**
+ * The replicas have an entry of their own in the list, because they are also a topic of the first
+ * install.
+ */
+const replicas = findQuestion('replicas');
 
-/** What to show for a section in which nothing is on. */
-const off: Readonly<Partial<Record<Section, string>>> = {
+/** The hint of a section in which nothing is turned on. */
+const hintsIfOff: Readonly<Partial<Record<Section, string>>> = {
   storage: 'none',
   mesh: 'none',
   scaling: 'none',
@@ -29,7 +32,7 @@ const markIf = (differs: boolean) => (differs ? 'changed' : undefined);
 
 /**
  * Lets the user change any one setting, or apply the fix of a warning.
- * @returns undefined if none changed
+ * @returns undefined if the user goes back without a change
  */
 export async function changeSetting(
   state: WizardState,
@@ -44,11 +47,15 @@ export async function changeSetting(
     .map((section) => ({
       value: section as string,
       label: sections[section] as string,
-      note: markIf(differing.some((one) => one.section === section && one !== replicas)),
+      note: markIf(
+        differing.some((question) => question.section === section && question !== replicas),
+      ),
       hint:
         section === 'backend'
-          ? answerOf(find('backend'), values)
-          : (summaries.find((one) => one.section === section)?.text ?? off[section] ?? 'default'),
+          ? answerOf(findQuestion('backend'), values)
+          : (summaries.find((summary) => summary.section === section)?.text ??
+            hintsIfOff[section] ??
+            'default'),
     }));
   if (open.has(replicas))
     entries.splice(2, 0, {
@@ -68,7 +75,7 @@ export async function changeSetting(
       title: 'What do you want to change?',
       options: [
         ...entries,
-        // A running release stays where it is.
+        // An installed release cannot move to another cluster, namespace or name.
         ...(choices.intent === 'change' ? [] : places),
         {
           value: 'value',
@@ -93,34 +100,37 @@ export async function changeSetting(
   }
 }
 
-async function change(state: WizardState, what: string): Promise<WizardState | undefined> {
-  switch (what) {
+async function change(state: WizardState, entry: string): Promise<WizardState | undefined> {
+  switch (entry) {
     case 'cluster': {
       const chosen = await chooseCluster(state);
       return chosen && connect(chosen, 'back');
     }
     case 'namespace':
     case 'release': {
-      const named = await askName(state, what);
+      const named = await askName(state, entry);
       return named && connect(named, 'back');
     }
     case 'value':
-      return walk(state, [{ isAsked: () => true, ask: askAnyValue }, onceOpened(state)], arrive);
+      return walk(state, [{ isAsked: () => true, ask: askAnyValue }, callersStop(state)], arrive);
     case replicas.id:
-      return askSetting(state, what);
+      return askSetting(state, entry);
     default:
-      return changeIn(state, what as Section);
+      return changeSection(state, entry as Section);
   }
 }
 
-async function changeIn(state: WizardState, section: Section): Promise<WizardState | undefined> {
+async function changeSection(
+  state: WizardState,
+  section: Section,
+): Promise<WizardState | undefined> {
   const { values, open } = currentValues(state);
-  const own = questions.filter(
+  const sectionQuestions = questions.filter(
     (question) => question.section === section && open.has(question) && question !== replicas,
   );
-  const decisions = [...new Set(own.map(decisionFor))];
-  const [only, another] = decisions;
-  if (only && !another) return ask(state, only);
+  const decisions = [...new Set(sectionQuestions.map(decisionFor))];
+  const [firstDecision] = decisions;
+  if (firstDecision && decisions.length === 1) return ask(state, firstDecision);
   const differing = changedQuestions(state);
   let selected: string | undefined;
   for (;;) {
@@ -150,17 +160,17 @@ async function changeIn(state: WizardState, section: Section): Promise<WizardSta
 
 /** Asks one question by its id. */
 export async function askSetting(state: WizardState, id: string): Promise<WizardState | undefined> {
-  return ask(state, decisionFor(find(id)));
+  return ask(state, decisionFor(findQuestion(id)));
 }
 
-/** Asks one question, and after another answer those that it raises. */
+/** Asks for a decision, and for its follow-ups if the user changes the answer. */
 function ask(start: WizardState, decision: Decision): Promise<WizardState | undefined> {
   const stops: readonly Stop[] = [
     { isAsked: () => true, ask: (state) => askDecision(state, decision) },
-    ...followUps(decision).map((next) => ({
+    ...followUps(decision).map((followUp) => ({
       isAsked: (state: WizardState) =>
-        isChanged(start, state, decision) && isWorthAsking(state, next),
-      ask: (state: WizardState) => askDecision(state, next),
+        isChanged(start, state, decision) && isWorthAsking(state, followUp),
+      ask: (state: WizardState) => askDecision(state, followUp),
     })),
   ];
   return walk(start, stops, arrive);
@@ -168,8 +178,8 @@ function ask(start: WizardState, decision: Decision): Promise<WizardState | unde
 
 const arrive = async (state: WizardState) => ({ end: state });
 
-/** Asks who may call the API, if a value has exposed it since the start. */
-const onceOpened = (start: WizardState): Stop => ({
+/** Returns a stop that asks who may call the API, if a value has exposed the API since `start`. */
+const callersStop = (start: WizardState): Stop => ({
   isAsked: (state) => !lacksProtection(start) && lacksProtection(state),
   ask: askCallers,
 });

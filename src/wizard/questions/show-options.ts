@@ -100,7 +100,10 @@ function listOptions(
   return { rows, preselected: String(options.indexOf(working ?? current)) };
 }
 
-/** Offers "Check again" where the user may install an add-on, or create a Secret or class, meanwhile. */
+/**
+ * Offers "Check again" where the user may install an add-on, or create a Secret or class,
+ * meanwhile.
+ */
 async function offerCheckAgain(
   state: WizardState,
   decision: Decision,
@@ -127,7 +130,10 @@ function adviceOn(failed: readonly Finding[], answers: Readonly<Record<string, s
   return { lines, actions };
 }
 
-/** Names where the answer comes from if the user gives none: the release, a preset, a values file or the chart. */
+/**
+ * Names where the answer comes from if the user gives none: the release, a preset, a values file or
+ * the chart.
+ */
 function noteOf(
   state: WizardState,
   question: Question,

@@ -6,30 +6,33 @@ import type { Values } from '../../values/schema/index.ts';
 import type { TopicRow } from '../ui.ts';
 import type { ChosenValues } from '../values-of.ts';
 import { observabilityIds, tickedItems } from './ask-observability.ts';
-import { find, lacksAddress } from './path.ts';
+import { findQuestion, lacksAddress } from './path.ts';
 
-/** One step of the walk. */
+/** A step of the first install, such as Backend or Mesh. */
 export interface Topic {
   readonly label: string;
-  /** Its questions in their order; the first one is the main one. */
+  /** The ids of the topic's questions in their order, beginning with the main question. */
   readonly ids: readonly string[];
-  /** Whether one list to tick answers all of them. */
+  /** Whether one list to tick answers all of the topic's questions. */
   readonly isList?: true;
   readonly answer: (chosen: ChosenValues) => string;
-  /** The answer with its reason, where the backend leaves no choice. */
+  /** Returns the answer and its reason if the backend leaves no choice. */
   readonly decided?: (values: Values) => string | undefined;
 }
 
-const said = (id: string, values: Values) => answerOf(find(id), values);
-const isNone = (id: string, values: Values) => find(id).read(values) === 'none';
-const withFollowUps = (id: string) => [id, ...(find(id).followedBy ?? [])];
+const answerTo = (id: string, values: Values) => answerOf(findQuestion(id), values);
+const isNone = (id: string, values: Values) => findQuestion(id).read(values) === 'none';
+const withFollowUps = (id: string) => [id, ...(findQuestion(id).followedBy ?? [])];
 
 const cannotScale: Readonly<Record<string, string>> = {
   raft: 'none: Raft has fixed members',
   memory: 'none: Memory runs in one pod',
 };
 
-/** The walk between the first screen and the review. All else is changed from the review. */
+/**
+ * The steps between the first screen and the review. The user changes all other settings from the
+ * review.
+ */
 export const topics: readonly Topic[] = [
   {
     label: 'Backend',
@@ -51,7 +54,7 @@ export const topics: readonly Topic[] = [
   {
     label: 'Mesh',
     ids: ['mesh'],
-    answer: ({ values }) => (isNone('mesh', values) ? 'none' : said('mesh', values)),
+    answer: ({ values }) => (isNone('mesh', values) ? 'none' : answerTo('mesh', values)),
   },
   {
     label: 'Autoscaling',
@@ -60,7 +63,7 @@ export const topics: readonly Topic[] = [
       const { min, max } = replicaRange(values);
       return isNone('autoscaling', values)
         ? 'none'
-        : `${said('autoscaling', values)}, ${min} to ${max} replicas`;
+        : `${answerTo('autoscaling', values)}, ${min} to ${max} replicas`;
     },
     decided: (values) =>
       isNone('autoscaling', values) ? cannotScale[values.dispatch.backend] : undefined,
@@ -76,13 +79,13 @@ export const topics: readonly Topic[] = [
     ids: withFollowUps('expose'),
     answer: ({ values }) =>
       words(
-        isNone('expose', values) ? 'inside the cluster' : said('expose', values),
+        isNone('expose', values) ? 'inside the cluster' : answerTo('expose', values),
         values.auth.enabled && 'API key required',
       ),
   },
 ];
 
-/** Every topic with its answer. */
+/** Returns every topic with its answer. */
 export function summarise(chosen: ChosenValues): readonly TopicRow[] {
   return topics.map(({ label, answer, decided }) => ({
     label,
@@ -92,14 +95,14 @@ export function summarise(chosen: ChosenValues): readonly TopicRow[] {
 
 function describeBackend(chosen: ChosenValues): string {
   const { values } = chosen;
-  const name = said('backend', values);
+  const name = answerTo('backend', values);
   const server = serverOf(values.dispatch.backend);
   if (!server || lacksAddress(server, chosen)) return name;
   const { bundled, existingSecret } = values.dispatch[server];
   if (bundled.enabled) return `${name}, run for you`;
   return existingSecret
     ? `${name}, from Secret ${existingSecret}`
-    : `${name} at ${said(`${server}-url`, values)}`;
+    : `${name} at ${answerTo(`${server}-url`, values)}`;
 }
 
 function describeVolumes({ dispatch, storage, persistence }: Values): string {

@@ -2,11 +2,17 @@ import type { WizardState } from '../state.ts';
 
 /** One screen in a sequence. */
 export interface Stop {
-  /** False where only one answer is possible, or where it was given already. Its own answer changes nothing. */
+  /**
+   * Returns false if only one answer is possible, or if the answer is already given. The stop's own
+   * answer must not change the result, so that Esc can return to the stop.
+   */
   readonly isAsked: (state: WizardState) => boolean | Promise<boolean>;
-  /** A resumed session has answered it: only Esc leads to it. */
+  /**
+   * Whether the stop was answered before the walk began, as in a resumed session. The walk starts
+   * after such stops, and only Esc leads to them.
+   */
   readonly isBehind?: boolean;
-  /** @returns undefined where the user goes back */
+  /** @returns undefined if the user goes back */
   readonly ask: (state: WizardState) => Promise<WizardState | undefined>;
 }
 
@@ -14,8 +20,8 @@ export interface Stop {
 export type Arrival<T> = { readonly end: T } | { readonly back: WizardState };
 
 /**
- * Shows the screens in order. Esc returns to the previous one, with its answer preselected.
- * @returns undefined where the user goes back from the first screen
+ * Shows the screens in order. Esc returns to the previous screen, with its answer preselected.
+ * @returns undefined if the user goes back from the first screen
  */
 export async function walk<T>(
   start: WizardState,
@@ -27,16 +33,16 @@ export async function walk<T>(
   let ahead = stops;
   let isResuming = true;
   for (;;) {
-    const [stop, ...rest] = ahead;
+    const [stop, ...laterStops] = ahead;
     if (stop && !(await stop.isAsked(state))) {
-      ahead = rest;
+      ahead = laterStops;
       continue;
     }
     isResuming &&= stop?.isBehind === true;
     const answered = stop && (isResuming ? state : await stop.ask(state));
     if (stop && answered) {
       asked.push(stop);
-      ahead = rest;
+      ahead = laterStops;
       state = answered;
       continue;
     }
@@ -46,10 +52,10 @@ export async function walk<T>(
       state = arrival.back;
     }
     state = { ...state, skipsToReview: false };
-    // A change at the end may have made a screen unnecessary.
-    let before = asked.pop();
-    while (before && !(await before.isAsked(state))) before = asked.pop();
-    if (!before) return undefined;
-    ahead = stops.slice(stops.indexOf(before));
+    // An edit on the review may have made an earlier screen unnecessary, so Esc skips that screen.
+    let previous = asked.pop();
+    while (previous && !(await previous.isAsked(state))) previous = asked.pop();
+    if (!previous) return undefined;
+    ahead = stops.slice(stops.indexOf(previous));
   }
 }

@@ -20,35 +20,35 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
   const { flags, invocation } = context;
   if (flags.isOn('fresh')) await forgetSession(context);
   if (!flags.isOn('resume')) return start;
-  const kept = await readSession(context, (choices) => {
+  const saved = await readSession(context, (choices) => {
     if (invocation.command === 'uninstall' && choices.intent !== 'uninstall') return false;
     return (['context', 'namespace', 'release'] as const).every((name) => {
       const named = invocation.fromEnvironment.has(name) ? undefined : flags.text(name);
       return named === undefined || choices[name] === undefined || choices[name] === named;
     });
   });
-  if (!kept) {
+  if (!saved) {
     context.showOnStderr('There is no session to resume: starting over.\n');
     return start;
   }
-  const startsFresh = given.presets.length > 0 || given.files.length > 0 || given.resetValues;
-  const { presets, files, resetValues } = startsFresh ? given : kept;
+  const flagsNameStart = given.presets.length > 0 || given.files.length > 0 || given.resetValues;
+  const { presets, files, resetValues } = flagsNameStart ? given : saved;
   const read = await readFiles(context, files);
   const problems = [...read.problems];
   const pipeline = start.pipeline?.length
     ? start.pipeline
-    : await readSavedPipeline(context, kept, problems);
+    : await readSavedPipeline(context, saved, problems);
   refuseProblems(exitCodes.usage, problems);
   const choices: Choices = {
-    ...kept,
-    context: kept.context ?? given.context,
+    ...saved,
+    context: saved.context ?? given.context,
     presets,
     files,
-    pipeline: given.pipeline ?? kept.pipeline,
+    pipeline: given.pipeline ?? saved.pipeline,
     resetValues,
-    answers: { ...kept.answers, ...given.answers },
-    edits: { ...kept.edits, ...given.edits },
-    skips: { ...kept.skips, ...given.skips },
+    answers: { ...saved.answers, ...given.answers },
+    edits: { ...saved.edits, ...given.edits },
+    skips: { ...saved.skips, ...given.skips },
   };
   return {
     ...start,
@@ -61,27 +61,27 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
 }
 
 /**
- * Offers a session in which something was chosen, if it is about the same release.
+ * Offers to resume the saved session, if it is about the same release and the user chose something in it.
  * @returns undefined if the user quits
  */
 export async function offerSession(state: WizardState): Promise<WizardState | undefined> {
   const { context, choices, ui } = state;
   if (context.flags.isOn('resume') || context.flags.isOn('fresh') || isAnyChosen(choices))
     return state;
-  const saved = await readSession(context, (kept) => isAbout(kept, choices));
+  const saved = await readSession(context, (session) => canResume(session, choices));
   if (!saved) return state;
   const { files, problems: unread } = await readFiles(context, saved.files);
   const problems = [...unread];
   const pipeline = await readSavedPipeline(context, saved, problems);
   if (problems.length > 0) return state;
-  const kept: Choices = { ...saved, intent: 'install', context: choices.context };
+  const resumedChoices: Choices = { ...saved, intent: 'install', context: choices.context };
   const resumed = {
     ...state,
-    choices: kept,
+    choices: resumedChoices,
     files,
     pipeline,
     isResumed: true,
-    isCustom: isCustom(kept),
+    isCustom: isCustom(resumedChoices),
   };
   const chosen = currentValues(resumed);
   const server = serverOf(chosen.values.dispatch.backend);
@@ -90,7 +90,7 @@ export async function offerSession(state: WizardState): Promise<WizardState | un
     backLabel: 'quit',
     lines: [
       ...summarise(chosen).map(({ label, answer }) => ({ label, text: answer })),
-      ...(kept.pipeline ? [{ label: 'Pipeline', text: kept.pipeline }] : []),
+      ...(saved.pipeline ? [{ label: 'Pipeline', text: saved.pipeline }] : []),
       ...(server && lacksAddress(server, chosen)
         ? [{ text: '' }, { text: 'Passwords were not saved.' }]
         : []),
@@ -107,12 +107,12 @@ export async function offerSession(state: WizardState): Promise<WizardState | un
 const isCustom = ({ presets, files, answers }: Choices): boolean =>
   presets.length === 0 && files.length === 0 && Object.keys(answers).length > 0;
 
-function isAbout(kept: Choices, { context, namespace, release }: Choices): boolean {
+function canResume(saved: Choices, { context, namespace, release }: Choices): boolean {
   const isSame =
-    kept.namespace === namespace &&
-    kept.release === release &&
-    (kept.context === undefined || kept.context === context);
-  return isSame && kept.intent !== 'uninstall' && isAnyChosen(kept);
+    saved.namespace === namespace &&
+    saved.release === release &&
+    (saved.context === undefined || saved.context === context);
+  return isSame && saved.intent !== 'uninstall' && isAnyChosen(saved);
 }
 
 export function isAnyChosen(choices: Choices): boolean {

@@ -11,13 +11,13 @@ import { parsePath } from '../../values/path.ts';
 import { setNode, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
 
-/** One file for all wizards: the last one wins. */
+/** All wizards share one file, so the wizard that saves last wins. */
 const fileName = 'session.json';
 /** Releases 0.1.0 and 0.2.0 wrote a file for each process, such as session-4711-mxskjr0k.json. */
 const anyFileName = /^session(-[\w-]+)?\.json$/;
 
 /** After a month the cluster has changed too much to continue. */
-const lifetime = 30 * 24 * 60 * 60 * 1000;
+const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
 
 const texts = z.record(z.string(), z.string());
 
@@ -25,9 +25,12 @@ const fileSchema = z.object({
   /** Milliseconds since the epoch. */
   savedAt: z.number(),
   session: z.object({
-    /** Changes when this program can no longer read older sessions. */
+    /** The version changes when this program can no longer read older sessions. */
     version: z.literal(1),
-    /** The user's choices. Saved sessions of release 0.1.0 have this key. */
+    /**
+     * The user's choices. The key is named `draft` because release 0.1.0 saved them under that
+     * name.
+     */
     draft: z.object({
       intent: z._default(z.enum(['install', 'change', 'uninstall']), 'install'),
       context: z.optional(z.string()),
@@ -44,20 +47,20 @@ const fileSchema = z.object({
   }),
 });
 
-/** The newest saved session that fits; unreadable ones are ignored. */
+/** Returns the newest saved session that fits, and ignores expired and unreadable sessions. */
 export async function readSession(
   context: CommandContext,
   fits: (choices: Choices) => boolean,
 ): Promise<Choices | undefined> {
   const files = await Promise.all((await listFiles(context)).map(readFileIfValid));
   return files
-    .flatMap((file) => (file && file.savedAt > Date.now() - lifetime ? file : []))
-    .sort((one, other) => other.savedAt - one.savedAt)
+    .flatMap((file) => (file && file.savedAt > Date.now() - lifetimeMilliseconds ? file : []))
+    .sort((a, b) => b.savedAt - a.savedAt)
     .map(({ session }) => ({ context: undefined, ...session.draft }))
     .find(fits);
 }
 
-/** Saves a session without its secrets. If that fails, the wizard continues without. */
+/** Saves a session without its secrets. If that fails, the wizard continues without a saved session. */
 export async function saveSession(context: CommandContext, choices: Choices): Promise<void> {
   const directory = directoryOf(context);
   const session = { version: 1, draft: withoutSecrets(choices) };
@@ -69,7 +72,7 @@ export async function saveSession(context: CommandContext, choices: Choices): Pr
   } catch {}
 }
 
-/** Deletes the saved session. If that fails, the next wizard offers it again: harmless. */
+/** Deletes the saved session. If that fails, the next wizard offers it again, which is harmless. */
 export async function forgetSession(context: CommandContext): Promise<void> {
   const paths = await listFiles(context);
   await Promise.all(paths.map((path) => rm(path, { force: true }).catch(() => {})));
@@ -96,7 +99,7 @@ async function readFileIfValid(path: string) {
 function withoutSecrets(choices: Choices): Choices {
   return {
     ...choices,
-    // Standard input can be read only once.
+    // A resumed session could not read standard input again.
     files: choices.files.filter((path) => path !== '-'),
     answers: Object.fromEntries(
       Object.entries(choices.answers).filter(([, answer]) => !hasPassword(answer)),
@@ -105,12 +108,17 @@ function withoutSecrets(choices: Choices): Choices {
   };
 }
 
-/** A list with a secret is left out as a whole: the rest of it would install an empty password. */
+/**
+ * Drops the edits that hold a secret. A list with a secret goes as a whole, because the rest of it
+ * would install an empty password.
+ */
 function harmlessEdits(edits: Choices['edits']): Choices['edits'] {
   const listOf = (name: string) => name.replace(/\[\d+\].*/, '');
   const entries = Object.entries(edits);
-  const secret = entries.filter((edit) => !isHarmless(edit, edits)).map(([name]) => listOf(name));
-  return Object.fromEntries(entries.filter(([name]) => !secret.includes(listOf(name))));
+  const secretLists = entries
+    .filter((edit) => !isHarmless(edit, edits))
+    .map(([name]) => listOf(name));
+  return Object.fromEntries(entries.filter(([name]) => !secretLists.includes(listOf(name))));
 }
 
 function isHarmless([name, json]: readonly [string, string], edits: Choices['edits']): boolean {
@@ -118,7 +126,8 @@ function isHarmless([name, json]: readonly [string, string], edits: Choices['edi
   if (!path || hasPassword(json)) return false;
   const node = JSON.parse(json) as TreeNode;
   if (typeof node === 'string' && node !== '' && isSecretName(String(path.at(-1)))) return false;
-  // A variable's name is another edit. If a file has it instead, it may be any name.
+  // The name of an environment variable is a separate edit. If that edit is missing, the name comes
+  // from a file and may be the name of a secret.
   if (/env\[\d+\]\.value$/i.test(name)) {
     const variable = edits[name.replace(/value$/, 'name')];
     return variable !== undefined && !isSecretName(String(JSON.parse(variable)));

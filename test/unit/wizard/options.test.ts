@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { optionsOf } from '../../../src/wizard/questions/ask-option.ts';
-import { decisionFor, find } from '../../../src/wizard/questions/path.ts';
+import { decisionFor, findQuestion } from '../../../src/wizard/questions/path.ts';
 import { type WizardState, withAnswers, withChoices } from '../../../src/wizard/state.ts';
 import { richCluster } from '../../support/questions.ts';
 import { followScript } from '../../support/scripted-ui.ts';
@@ -9,7 +9,7 @@ import { stateWith } from '../../support/wizard-state.ts';
 const { ui } = followScript([]);
 
 async function reasons(state: WizardState, id: string) {
-  const options = await optionsOf(state, decisionFor(find(id)));
+  const options = await optionsOf(state, decisionFor(findQuestion(id)));
   return options.map(({ label, blocked }) => [label, blocked].filter(Boolean).join(': '));
 }
 

@@ -5,7 +5,7 @@ import { reinstallStops } from '../../../src/wizard/first-install/reinstall.ts';
 import { askStart } from '../../../src/wizard/first-install/start.ts';
 import { describeOtherData } from '../../../src/wizard/kept-data.ts';
 import { walk } from '../../../src/wizard/questions/walk.ts';
-import { currentValues, type WizardState, withChoices } from '../../../src/wizard/state.ts';
+import { currentValues, withChoices } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 import { stateWith } from '../../support/wizard-state.ts';

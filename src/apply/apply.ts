@@ -1,34 +1,31 @@
 import type { ReleaseEvent } from '../release/events.ts';
-import { type HeldOutcome, holdOutcome, type Outcome, step } from '../release/outcome.ts';
+import {
+  type HeldOutcome,
+  holdOutcome,
+  type Outcome,
+  step as stepEvent,
+} from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import { concludeRollout } from './conclude-rollout.ts';
-import {
-  cancelBeforeHelm,
-  cancelHalfway,
-  failAfterHelm,
-  failAfterTrial,
-  failBeforeHelm,
-  failInHelm,
-  failInTrial,
-} from './end-early.ts';
+import { type EarlyEnd, endEarly } from './end-early.ts';
 import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
 import { markUntouched, reachesPods } from './mark-untouched.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
 import { runHelm } from './steps/run-helm.ts';
-import type { StepContext, SteppedPlan } from './steps/step.ts';
+import { newProgress, type Step, type StepContext, type SteppedPlan } from './steps/step.ts';
 
-/** What happens between the last step that ran and the outcome. It may replace the outcome. */
+/** Runs after the steps and before the outcome is reported. Returns that outcome, or a new one. */
 export type AfterSteps = (
   change: StepContext,
   ended: HeldOutcome,
 ) => AsyncGenerator<ReleaseEvent, HeldOutcome>;
 
 /**
- * Runs the steps of a confirmed install, upgrade or rollback. An abort sends helm SIGTERM while it
- * runs; later it only stops the watching.
- * @returns how it ended, after the outcome event; it throws only for bugs
+ * Runs the steps of a confirmed install, upgrade or rollback. While helm runs, an abort sends it
+ * SIGTERM. After that, an abort only stops the watch. This function throws only for bugs.
+ * @returns how the change ended, after it has yielded the outcome event
  */
 export async function* applyRelease(
   deps: ReleaseWriter,
@@ -49,16 +46,10 @@ export async function* applyRelease(
     plan,
     signal,
     reservation: newReservation(),
-    progress: {
-      wroteValuesFile: false,
-      createdNamespace: false,
-      createdSecrets: [],
-      reservedSecrets: new Set(),
-      removedStatefulSets: [],
-      startedHelm: false,
-    },
+    progress: newProgress(),
   };
-  const ended = await markUntouched(change, yield* holdOutcome(runSteps(change, plan.steps)));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps));
+  const ended = await markUntouched(change, outcomeOfSteps);
   await endReservations(change);
   const { event, exitCode } = afterSteps ? yield* afterSteps(change, ended) : ended;
   yield await withSavedPipelines(withNewApiKey(event, change), change);
@@ -67,33 +58,47 @@ export async function* applyRelease(
 
 async function* runSteps(
   change: StepContext,
-  steps: SteppedPlan['steps'],
+  steps: readonly Step[],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, signal } = change;
-  for (const [index, current] of steps.entries()) {
-    const { step: name, result, reserves = [], isTrial, run } = current;
-    // Check for an abort only between steps, so that every write gets its answer.
-    if (signal.aborted && !change.progress.startedHelm) return yield* cancelBeforeHelm(change);
-    if (signal.aborted && steps.slice(index).some((one) => one.run === runHelm))
-      return yield* cancelHalfway(change);
-    const missing = await reserveSecrets(change, reserves);
-    if (missing) return yield* failBeforeHelm(change, missing);
-    yield step(name, 'started');
-    if (reachesPods(current)) change.progress.reachedPods = true;
-    const running = run(change);
-    const end = running instanceof Promise ? await running : yield* running;
-    if (!end) {
-      yield step(name, 'done', result);
-      const conflict = isTrial && (await findConflictWithSteps(deps, plan, steps));
-      if (conflict) return yield* failAfterTrial(change, conflict);
-      continue;
-    }
-    if ('diagnoses' in end) return yield* failInTrial(change, end.diagnoses);
-    if ('helm' in end) return yield* failInHelm(change, end.helm);
-    if (!('problem' in end)) return end;
-    const fail =
-      change.progress.startedHelm || change.progress.rollout ? failAfterHelm : failBeforeHelm;
-    return yield* fail(change, end.problem);
+  for (const [index, step] of steps.entries()) {
+    // An abort counts only between steps, so that every write gets its answer.
+    const cancellation = findCancellation(change, steps.slice(index));
+    if (cancellation) return yield* endEarly(change, cancellation);
+
+    const end = yield* runStep(change, step);
+    if (end) return yield* endEarly(change, end);
+
+    // A trial takes time, in which someone else may have changed the release.
+    const conflict = step.isTrial && (await findConflictWithSteps(change.deps, change.plan, steps));
+    if (conflict) return yield* endEarly(change, { kind: 'conflict-after-trial', conflict });
   }
   return yield* concludeRollout(change);
+}
+
+/** After helm's last run, an abort no longer ends the change here: the remaining steps handle it. */
+function findCancellation(
+  { signal, progress }: StepContext,
+  remainingSteps: readonly Step[],
+): EarlyEnd | undefined {
+  if (!signal.aborted) return undefined;
+  if (!progress.startedHelm) return { kind: 'cancelled-before-helm' };
+  if (remainingSteps.some(({ run }) => run === runHelm)) return { kind: 'cancelled-halfway' };
+  return undefined;
+}
+
+/** @returns undefined if the change continues with the next step */
+async function* runStep(
+  change: StepContext,
+  step: Step,
+): AsyncGenerator<ReleaseEvent, EarlyEnd | undefined> {
+  const problem = await reserveSecrets(change, step.reserves ?? []);
+  if (problem) return { kind: 'secret-missing', problem };
+
+  yield stepEvent(step.step, 'started');
+  if (reachesPods(step)) change.progress.reachedPods = true;
+  const running = step.run(change);
+  const end = running instanceof Promise ? await running : yield* running;
+  if (end) return end;
+  yield stepEvent(step.step, 'done', step.result);
+  return undefined;
 }

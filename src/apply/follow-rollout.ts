@@ -1,7 +1,7 @@
 import { ownCommand } from '../cli/own-command.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { concludeCancelled, concludeFailed, notice } from '../release/outcome.ts';
+import { concludeCancelled, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { askXerv } from '../release/pods/ask-xerv.ts';
 import { rollBackTo } from '../release/record/describe-state.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
@@ -16,7 +16,12 @@ import {
   ownRevision,
 } from './own-revision.ts';
 import { probeVolume } from './probe-volume.ts';
-import { helmMayHaveChangedRelease, type StepContext, type StepEnd } from './steps/step.ts';
+import {
+  concluded,
+  helmMayHaveChangedRelease,
+  type StepContext,
+  type StepEnd,
+} from './steps/step.ts';
 
 /**
  * Watches the rollout until all pods are ready. It never rolls back.
@@ -50,15 +55,28 @@ export async function* watchPods(
   const answers = isEnd ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
   const result = isEnd ? yield* tryReady(deps, target, watched, signal) : watched;
   if (result.kind !== 'unwatchable') replacement ??= await findReplacement(change);
-  if (replacement) return yield* concludeReplaced(change, replacement);
+  if (replacement) return concluded(yield* concludeReplaced(change, replacement));
+  if (result.kind !== 'ready') {
+    const mark = watched.kind === 'ready' ? 'unwritable' : 'failed';
+    return concluded(yield* concludeUnready(change, result, mark));
+  }
+  if (isLast) await markRevision(change, 'ran');
+  progress.rollout = result.state;
+  progress.pods = result.pods;
+  if (answers) progress.xervAnswers = await answers;
+  return undefined;
+}
+
+/** @param failureMark the mark that the revision gets if its rollout has failed or timed out */
+async function* concludeUnready(
+  change: StepContext,
+  result: Exclude<WatchResult, { kind: 'ready' }>,
+  failureMark: RevisionMark,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { deps, plan } = change;
+  const { target } = plan;
   const status = `See the state: ${ownCommand(target, 'status')}`;
   switch (result.kind) {
-    case 'ready':
-      if (isLast) await markRevision(change, 'ran');
-      progress.rollout = result.state;
-      progress.pods = result.pods;
-      if (answers) progress.xervAnswers = await answers;
-      return undefined;
     case 'stopped':
       return yield* concludeCancelled({
         message: 'Stopped watching; the rollout continues in the cluster.',
@@ -73,7 +91,7 @@ export async function* watchPods(
       });
     case 'failing':
     case 'timeout':
-      await markRevision(change, watched.kind === 'ready' ? 'unwritable' : 'failed');
+      await markRevision(change, failureMark);
       return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, plan),
         state: `${describeServing(result.state)}${noRollback(plan)}`,

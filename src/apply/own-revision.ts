@@ -5,10 +5,10 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
-import { helmMayHaveChangedRelease, type Progress, type StepContext } from './steps/step.ts';
+import { type CreatedRevision, helmMayHaveChangedRelease, type StepContext } from './steps/step.ts';
 
 /** The revision that a change is judged by: the one that it created, or else the existing one. */
-export function ownRevision({ plan, progress }: StepContext): Progress['createdRevision'] {
+export function ownRevision({ plan, progress }: StepContext): CreatedRevision | undefined {
   return progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : plan.live);
 }
 
@@ -24,7 +24,7 @@ export async function findReplacement(change: StepContext): Promise<string | und
 
 function describeReplacement(
   name: string,
-  own: NonNullable<Progress['createdRevision']>,
+  own: CreatedRevision,
   history: ReleaseHistory | undefined,
 ): string | undefined {
   const newest = history?.newest;

@@ -20,7 +20,7 @@ export function restartStep(
     precondition,
     run: (change) => {
       // New pods need the new Secrets, so a later failure must not delete them.
-      change.progress.createdSecrets = [];
+      change.progress.podsNeedCreatedSecrets = true;
       return restartWorkload(change, workload);
     },
   };

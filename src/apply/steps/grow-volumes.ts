@@ -17,120 +17,169 @@ import { ownFields } from '../field-manager.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import { restartPod } from './restart-pods.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import { concluded, type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 /** A StatefulSet's PVC that is smaller than in the manifest. */
 interface SmallClaim {
   readonly claim: PersistentVolumeClaim;
-  readonly wanted: string;
+  readonly requestedSize: string;
 }
 
 /** Requests larger volumes for PVCs that have not requested them yet. */
 export async function growVolumes(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
-  const small = await findSmall(change, ({ spec }) => spec.resources.requests.storage);
+  const small = await findSmallClaims(change, ({ spec }) => spec.resources.requests.storage);
   if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
-  const [first] = small.value;
-  if (first) await noteChange(change, { size: first.wanted });
-  for (const { claim, wanted } of small.value) {
+  const [firstClaim] = small.value;
+  if (firstClaim) await noteChange(change, { size: firstClaim.requestedSize });
+  for (const { claim, requestedSize } of small.value) {
     const { name } = claim.metadata;
     const path = ownFields(`${paths.claims(plan.target.namespace)}/${name}`);
-    const body = { spec: { resources: { requests: { storage: wanted } } } };
+    const body = { spec: { resources: { requests: { storage: requestedSize } } } };
     const grown = await deps.api.patch(path, body, anyObject);
-    if (!grown.ok) return stepFailure(change, grown.failure, `grow PVC ${name} to ${wanted}`);
+    if (!grown.ok)
+      return stepFailure(change, grown.failure, `grow PVC ${name} to ${requestedSize}`);
   }
   return undefined;
 }
 
 /**
- * How long a file system gets to grow while its pod runs, in milliseconds. The kubelet looks at the
- * size of a PVC only every 60 to 90 s (`workerResyncIntervalJitterFactor` in pkg/kubelet).
+ * How long a file system gets to grow while its pod runs. The kubelet looks at the size of a PVC
+ * only every 60 to 90 s (`workerResyncIntervalJitterFactor` in pkg/kubelet).
  */
 const pendingMilliseconds = 120_000;
-/** After this time without progress, a PVC counts as stuck, in milliseconds. */
+/** A PVC counts as stuck if its status has not changed for this long. */
 const stuckMilliseconds = 180_000;
 const pauseMilliseconds = 1000;
 
+/** The facts about each PVC, by name, that the wait remembers from one read to the next. */
+interface ClaimHistory {
+  /** The last status of a PVC, and the time when it first had that status. */
+  readonly statuses: Map<string, { readonly status: string; readonly since: number }>;
+  /** The PVCs for which a restart was tried. A second restart would not help. */
+  readonly restarted: Set<string>;
+}
+
 /**
  * Waits until the volumes have grown. Some drivers grow the file system only when a pod starts: the
- * PVC then stays at FileSystemResizePending, and we restart the pods one at a time.
+ * PVC then stays at FileSystemResizePending, and this step restarts the pods one at a time.
  */
 export async function* awaitVolumes(
   change: StepContext,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal } = change;
-  const { namespace, release } = plan.target;
-  const restarted = new Set<string>();
-  const since = new Map<string, { readonly seen: string; readonly at: number }>();
-  for (;;) {
-    if (signal.aborted)
-      return yield* concludeCancelled({
-        message: 'Stopped waiting; the volumes continue to grow in the cluster.',
-        state: `Release ${release} is deployed.`,
-        next: [
-          `See the state: ${ownCommand(plan.target, 'status')}`,
-          `Finish it: ${ownCommand(plan.target, 'upgrade')}`,
-        ],
-      });
-    const small = await findSmall(change, ({ status }) => status.capacity.storage);
+  const history: ClaimHistory = { statuses: new Map(), restarted: new Set() };
+  while (!signal.aborted) {
+    const small = await findSmallClaims(change, ({ status }) => status.capacity.storage);
     if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
     if (small.value.length === 0) return undefined;
-    for (const { claim, wanted } of small.value) {
-      const { name } = claim.metadata;
-      const seen = JSON.stringify([claim.status.capacity, conditionsOf(claim)]);
-      if (since.get(name)?.seen !== seen) since.set(name, { seen, at: deps.now() });
-      const waited = deps.now() - (since.get(name)?.at ?? 0);
-      const isPending = claim.status.conditions.some(
-        ({ type, status }) => type === 'FileSystemResizePending' && status === 'True',
-      );
-      if (isPending && waited >= pendingMilliseconds && !restarted.has(name)) {
-        restarted.add(name);
-        const pods = await deps.api.list(paths.pods(namespace), podSchema);
-        if (!pods.ok) return stepFailure(change, pods.failure, 'find the pod of a PVC');
-        const pod = pods.value.find((one) => claimsOfPod(one).includes(name));
-        if (pod) {
-          yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${name} grows.`);
-          const stuck = await restartPod(change, pod);
-          if (stuck) return stuck;
-          since.delete(name);
-          break;
-        }
-      }
-      if (waited >= stuckMilliseconds) return { problem: stuckProblem(claim, wanted) };
-    }
+    const end = yield* handleStalledClaims(change, small.value, history);
+    if (end) return end;
     await deps.sleep(pauseMilliseconds, signal);
   }
+  return concluded(
+    yield* concludeCancelled({
+      message: 'Stopped waiting; the volumes continue to grow in the cluster.',
+      state: `Release ${plan.target.release} is deployed.`,
+      next: [
+        `See the state: ${ownCommand(plan.target, 'status')}`,
+        `Finish it: ${ownCommand(plan.target, 'upgrade')}`,
+      ],
+    }),
+  );
+}
+
+/**
+ * Restarts the pod of a PVC that waits for a restart, and ends the change if a PVC is stuck.
+ * It restarts at most one pod, because the other PVCs may have changed by the time that pod is back.
+ */
+async function* handleStalledClaims(
+  change: StepContext,
+  claims: readonly SmallClaim[],
+  history: ClaimHistory,
+): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  for (const { claim, requestedSize } of claims) {
+    const { name } = claim.metadata;
+    const stalledFor = trackStall(history, claim, change.deps.now());
+    const needsRestart = isResizePending(claim) && stalledFor >= pendingMilliseconds;
+    if (needsRestart && !history.restarted.has(name)) {
+      history.restarted.add(name);
+      const restart = yield* restartPodOfClaim(change, name);
+      if (restart.kind === 'failed') return restart.end;
+      if (restart.kind === 'restarted') {
+        // The volume gets the full time again to grow under the new pod.
+        history.statuses.delete(name);
+        return undefined;
+      }
+    }
+    if (stalledFor >= stuckMilliseconds) return stepFailed(stuckProblem(claim, requestedSize));
+  }
+  return undefined;
+}
+
+/** Remembers the PVC's status, and returns for how many milliseconds it has not changed. */
+function trackStall({ statuses }: ClaimHistory, claim: PersistentVolumeClaim, now: number): number {
+  const { name } = claim.metadata;
+  const status = JSON.stringify([claim.status.capacity, conditionsOf(claim)]);
+  const previous = statuses.get(name);
+  if (previous?.status === status) return now - previous.since;
+  statuses.set(name, { status, since: now });
+  return 0;
+}
+
+const isResizePending = (claim: PersistentVolumeClaim): boolean =>
+  claim.status.conditions.some(
+    ({ type, status }) => type === 'FileSystemResizePending' && status === 'True',
+  );
+
+type Restart =
+  | { readonly kind: 'restarted' }
+  | { readonly kind: 'no-pod' }
+  | { readonly kind: 'failed'; readonly end: StepEnd };
+
+async function* restartPodOfClaim(
+  change: StepContext,
+  claimName: string,
+): AsyncGenerator<ReleaseEvent, Restart> {
+  const pods = await change.deps.api.list(paths.pods(change.plan.target.namespace), podSchema);
+  if (!pods.ok)
+    return { kind: 'failed', end: stepFailure(change, pods.failure, 'find the pod of a PVC') };
+  const pod = pods.value.find((candidate) => claimsOfPod(candidate).includes(claimName));
+  if (!pod) return { kind: 'no-pod' };
+  yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);
+  const end = await restartPod(change, pod);
+  return end ? { kind: 'failed', end } : { kind: 'restarted' };
 }
 
 /** @param sizeOf reads the requested or the actual size of a PVC */
-async function findSmall(
+async function findSmallClaims(
   { deps: { api }, plan }: StepContext,
   sizeOf: (claim: PersistentVolumeClaim) => string | number | undefined,
 ): Promise<ApiResult<SmallClaim[]>> {
   const small: SmallClaim[] = [];
-  for (const [name, wanted] of templateClaims(plan.manifest.objects)) {
+  for (const [name, requestedSize] of templateClaims(plan.manifest.objects)) {
     const path = `${paths.claims(plan.target.namespace)}/${name}`;
     const found = await optional(api.get(path, persistentVolumeClaim));
     if (!found.ok) return found;
     const size = found.value && sizeOf(found.value);
     // Without a size there is no volume yet. It will be created with the requested size.
-    if (found.value && size !== undefined && isSmaller(String(size), wanted))
-      small.push({ claim: found.value, wanted });
+    if (found.value && size !== undefined && isSmaller(String(size), requestedSize))
+      small.push({ claim: found.value, requestedSize });
   }
   return { ok: true, value: small };
 }
 
 function conditionsOf({ status }: PersistentVolumeClaim): string[] {
   return status.conditions
-    .filter((one) => one.status === 'True')
+    .filter((condition) => condition.status === 'True')
     .map(({ type, message }) => (message ? `${type}: ${message}` : type));
 }
 
-function stuckProblem(claim: PersistentVolumeClaim, wanted: string) {
+function stuckProblem(claim: PersistentVolumeClaim, requestedSize: string) {
   const { name } = claim.metadata;
   const conditions = conditionsOf(claim);
   return {
-    message: `The volume of PVC ${name} has not grown from ${claim.status.capacity.storage} to ${wanted}.`,
+    message: `The volume of PVC ${name} has not grown from ${claim.status.capacity.storage} to ${requestedSize}.`,
     why:
       conditions.length > 0
         ? `The PVC says: ${conditions.join('; ')}.`

@@ -16,7 +16,7 @@ import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { redeploy } from '../pipelines/redeploy.ts';
 import { fetchPipelines, replaceInStash, writeFiles, writeStash } from '../pipelines/save.ts';
-import type { Step, StepContext, StepEnd } from './step.ts';
+import { type Step, type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 export interface PipelineInput {
   /** The pipelines for which a pod will be free, also those that an unfinished change has saved. */
@@ -64,14 +64,14 @@ async function* saveAll(
     fetchPipelines(deps, target.namespace, atRisk?.pipelines ?? []),
     readStash(deps.api, target),
   ]);
-  if (problem) return { problem };
+  if (problem) return stepFailed(problem);
   const saved = [
     ...stash.pipelines.filter(({ process }) => !answered.includes(process)),
     ...fetched,
   ];
   const isStashed = !stash.unreadable && (await writeStash(deps.api, target, saved));
   const written = await writeFiles(deps.cleanup, isStashed ? [] : saved);
-  if (written.problem) return { problem: written.problem };
+  if (written.problem) return stepFailed(written.problem);
   progress.savedPipelines = { saved, isStashed };
   if (isStashed) return undefined;
   const files = [...written.files.values()].join(', ');
@@ -94,7 +94,7 @@ async function deployAgain(
     workloadsOf(plan.manifest.objects).map((one) => readRunningPods(deps.api, namespace, one)),
   );
   if (!running.every((one) => one !== undefined))
-    return { problem: { message: 'The pods could not be read to deploy the pipelines again.' } };
+    return stepFailed({ message: 'The pods could not be read to deploy the pipelines again.' });
   const pods = running.flat().filter(isPodReady);
   const lost = await findLost(deps.api, namespace, saved);
   const undeployed = await redeploy(deps, namespace, lost, pods);
@@ -110,13 +110,11 @@ async function deployAgain(
   progress.savedPipelines = { saved: left, isStashed: isStashed && waiting.length > 0 };
   progress.xervAnswers = await askXerv(deps, namespace, pods);
   if (failures.length === 0) return undefined;
-  return {
-    problem: {
-      message: `${listIds(left)} could not be deployed again.`,
-      why: failures.join('\n'),
-      next: `To stop later changes from trying: ${kubectlCommand(target, 'delete', 'secret', stashName(target))}`,
-    },
-  };
+  return stepFailed({
+    message: `${listIds(left)} could not be deployed again.`,
+    why: failures.join('\n'),
+    next: `To stop later changes from trying: ${kubectlCommand(target, 'delete', 'secret', stashName(target))}`,
+  });
 }
 
 /** However a change ends, the pipelines that XERV no longer has go to files, and the outcome names them. */

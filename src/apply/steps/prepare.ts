@@ -11,7 +11,7 @@ import { disownFields, ownFields } from '../field-manager.ts';
 import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecret } from '../secrets.ts';
 import { takeOver } from '../take-over.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 type Ended = Promise<StepEnd | undefined>;
 
@@ -21,7 +21,7 @@ export function stepFailure(
   failure: ApiFailure,
   doing: string,
 ): StepEnd {
-  return { problem: describeApiFailure(failure, { doing, access }) };
+  return stepFailed(describeApiFailure(failure, { doing, access }));
 }
 
 /**
@@ -106,12 +106,10 @@ export async function createSecrets(change: StepContext, secrets: readonly Plann
     if (made.ok) continue;
     if (made.failure.reason !== 'AlreadyExists')
       return stepFailure(change, made.failure, 'create the Secret that the pods need');
-    return {
-      problem: {
-        message: `Another command created Secret ${secret.name} after you reviewed this.`,
-        next: 'Wait until that command has ended, then run this one again.',
-      },
-    };
+    return stepFailed({
+      message: `Another command created Secret ${secret.name} after you reviewed this.`,
+      next: 'Wait until that command has ended, then run this one again.',
+    });
   }
   return undefined;
 }

@@ -17,7 +17,7 @@ import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import { ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 const pauseMilliseconds = 1000;
 
@@ -107,7 +107,7 @@ export async function restartPod(
       deps.gracePeriods ?? defaultGracePeriods,
     );
     const [diagnosis] = toDiagnoses(final);
-    if (diagnosis) return failure(`Pod ${name} did not come back`, diagnosis);
+    if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     await deps.sleep(pauseMilliseconds, signal);
   }
   if (signal.aborted) return undefined;
@@ -115,15 +115,15 @@ export async function restartPod(
     ? `Pod ${name} restarted, but is not ready after ${plan.timeoutSeconds} s`
     : `A disruption budget kept pod ${name} from restarting for ${plan.timeoutSeconds} s`;
   const [diagnosis] = toDiagnoses(causes);
-  if (diagnosis) return failure(message, diagnosis);
-  return {
-    problem: { message: `${message}.`, next: advise('See why', ownCommand(plan.target, 'status')) },
-  };
+  if (diagnosis) return diagnosedFailure(message, diagnosis);
+  return stepFailed({
+    message: `${message}.`,
+    next: advise('See why', ownCommand(plan.target, 'status')),
+  });
 }
 
-const failure = (what: string, { message, evidence, next }: Diagnosis): StepEnd => ({
-  problem: { message: `${what}: ${message}`, why: evidence.join('\n'), next },
-});
+const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosis): StepEnd =>
+  stepFailed({ message: `${summary}: ${message}`, why: evidence.join('\n'), next });
 
 /** What may keep this pod from running. Other pods may be broken until their turn comes. */
 async function findCauses({ deps, plan, signal }: StepContext, name: string) {

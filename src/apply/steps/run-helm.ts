@@ -1,12 +1,14 @@
 import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
+import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
-import type { InstallPlan } from '../../release/types.ts';
+import type { InstallPlan, RollbackPlan } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { dropStaleNote } from './note-change.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import type { CreatedRevision, StepContext, StepEnd } from './step.ts';
 import { markValuesAsRunning } from './write-values.ts';
 
+type HelmPlan = InstallPlan | RollbackPlan;
 type HelmInput = Pick<InstallPlan, 'chart' | 'values' | 'description'>;
 
 /** Runs helm, which applies the objects but does not wait for pods. */
@@ -18,30 +20,47 @@ export async function runHelm(change: StepContext): Promise<StepEnd | undefined>
   return end;
 }
 
-/** Runs helm for a step before {@link runHelm}. */
-export async function applyWithHelm({
-  deps: { helm, releases },
-  plan,
-  signal,
-  progress,
-}: StepContext): Promise<StepEnd | undefined> {
+/** Runs helm and records the revision that it creates. A step before {@link runHelm} may call it, too. */
+export async function applyWithHelm(change: StepContext): Promise<StepEnd | undefined> {
+  const { deps, plan, progress } = change;
   if (plan.action === 'restart') return undefined;
-  const { release, namespace } = plan.target;
-  const name = { namespace, name: release };
+  const { releases } = deps;
+  const release = { namespace: plan.target.namespace, name: plan.target.release };
   const readHistory = (expected: number | undefined) =>
-    releases.history({ ...name, expected }).then((read) => (read.ok ? read.value : undefined));
-  let [before, markAgain] = await Promise.all([
+    releases.history({ ...release, expected }).then((read) => (read.ok ? read.value : undefined));
+  let [historyBefore, restoreMarks] = await Promise.all([
     readHistory(plan.live?.revision),
-    releases.rememberMarks(name),
+    releases.rememberMarks(release),
   ]);
   // Mark the revision now: only its pods may prove that it ran, and helm is about to replace them.
-  if (plan.ranBefore !== undefined && !before?.ranRevisions.includes(plan.ranBefore)) {
-    await releases.mark({ ...name, revision: plan.ranBefore }, 'ran');
-    markAgain = await releases.rememberMarks(name);
+  if (plan.ranBefore !== undefined && !historyBefore?.ranRevisions.includes(plan.ranBefore)) {
+    await releases.mark({ ...release, revision: plan.ranBefore }, 'ran');
+    restoreMarks = await releases.rememberMarks(release);
   }
+
+  const result = await callHelm(change, plan, historyBefore);
+
+  const newestBefore = (historyBefore?.newest ?? plan.live)?.revision ?? 0;
+  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks()]);
+  const baseRevision = (progress.createdRevision ?? plan.live)?.revision ?? newestBefore;
+  const run = { plan, history, newestBefore, baseRevision };
+  if (!result.ok) {
+    await recordFailure(change, run, result.failure);
+    return { kind: 'helm-failed', failure: result.failure };
+  }
+  await recordSuccess(change, run, result.value);
+  return undefined;
+}
+
+function callHelm(
+  { deps: { helm }, signal }: StepContext,
+  plan: HelmPlan,
+  history: ReleaseHistory | undefined,
+) {
+  const { release, namespace } = plan.target;
   // Even if nobody saw the current revision run, `--rollback-on-failure` may return to it.
-  const wayBack = plan.ranBefore ?? plan.live?.revision;
-  const keptRevisions = wayBack === undefined ? 0 : revisionsToKeep(before, wayBack);
+  const rollbackGoal = plan.ranBefore ?? plan.live?.revision;
+  const keptRevisions = rollbackGoal === undefined ? 0 : revisionsToKeep(history, rollbackGoal);
   const common = { release, namespace, forceConflicts: plan.forceConflicts, keptRevisions, signal };
   const upgrade = ({ chart, values, description }: HelmInput) =>
     helm.upgradeInstall({
@@ -53,44 +72,68 @@ export async function applyWithHelm({
       values: helmJson(values),
       ...(description === undefined ? {} : { description }),
     });
-  const result = await (plan.action !== 'rollback'
-    ? upgrade(plan)
-    : plan.changed
-      ? upgrade(plan.changed)
-      : helm.rollback({ ...common, revision: plan.revision }));
-  const last = (before?.newest ?? plan.live)?.revision ?? 0;
-  const [after] = await Promise.all([readHistory(last + 1), markAgain()]);
-  const own = (progress.createdRevision ?? plan.live)?.revision ?? last;
-  const hasOthersBelow = (revision: number) =>
-    after?.revisions.some(
-      (one) => one.revision > own && one.revision < revision && one.status !== 'failed',
-    ) ?? false;
-  // The next change starts from this revision even if it fails, and helm has dropped the old note.
-  const noteFiles = async (revision: number) =>
-    plan.filesNote && releases.noteFiles({ ...name, revision }, plan.filesNote);
-  if (!result.ok) {
-    // helm prints no number for a failed revision.
-    const failed = after?.newest;
-    const isNew = failed !== undefined && failed.revision > last && !isLostRace(result.failure);
-    const isOurs =
-      isNew &&
-      failed.status === 'failed' &&
-      plan.action !== 'rollback' &&
-      areEqual(failed.values as Tree, plan.values);
-    if (isOurs) progress.createdRevision = failed;
-    if (isOurs || (isNew && plan.action === 'rollback')) await noteFiles(failed.revision);
-    progress.foundConflict ||= isOurs && hasOthersBelow(failed.revision);
-    return { helm: result.failure };
-  }
-  // `helm rollback` prints no number. Failed revisions on the way are our own attempts.
-  const next = after?.revisions.findLast(
-    ({ revision, status }) => revision > last && status !== 'failed',
+  if (plan.action !== 'rollback') return upgrade(plan);
+  if (plan.changed) return upgrade(plan.changed);
+  return helm.rollback({ ...common, revision: plan.revision });
+}
+
+/** A run of helm that has ended. */
+interface HelmRun {
+  readonly plan: HelmPlan;
+  /** helm's records after the run. */
+  readonly history: ReleaseHistory | undefined;
+  /** The number of the newest revision just before the run. */
+  readonly newestBefore: number;
+  /** The revision that this change builds on: the reviewed one, or the one of its earlier run. */
+  readonly baseRevision: number;
+}
+
+/** helm prints no number for a failed revision, so its records must show whether this run made it. */
+async function recordFailure(
+  change: StepContext,
+  run: HelmRun,
+  failure: HelmFailure,
+): Promise<void> {
+  const { plan, history, newestBefore } = run;
+  const newest = history?.newest;
+  if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
+  if (plan.action === 'rollback') return noteFiles(change, plan, newest.revision);
+  const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, plan.values);
+  if (isOurs) await recordRevision(change, run, newest);
+}
+
+async function recordSuccess(change: StepContext, run: HelmRun, output: string): Promise<void> {
+  const { history, newestBefore } = run;
+  const printed = /^REVISION: (\d+)$/m.exec(output)?.[1];
+  // `helm rollback` prints no number. Any failed revisions in between are this run's own attempts.
+  const stored = history?.revisions.findLast(
+    ({ revision, status }) => revision > newestBefore && status !== 'failed',
   );
-  const revision = Number(
-    /^REVISION: (\d+)$/m.exec(result.value)?.[1] ?? next?.revision ?? last + 1,
+  const revision = Number(printed ?? stored?.revision ?? newestBefore + 1);
+  const created = history?.newest.revision === revision ? history.newest : { revision };
+  await recordRevision(change, run, created);
+}
+
+async function recordRevision(
+  change: StepContext,
+  { plan, history, baseRevision }: HelmRun,
+  created: CreatedRevision,
+): Promise<void> {
+  change.progress.createdRevision = created;
+  const hasForeignRevision = history?.revisions.some(
+    ({ revision, status }) =>
+      revision > baseRevision && revision < created.revision && status !== 'failed',
   );
-  progress.createdRevision = after?.newest.revision === revision ? after.newest : { revision };
-  progress.foundConflict ||= hasOthersBelow(revision);
-  await noteFiles(revision);
-  return undefined;
+  if (hasForeignRevision) change.progress.foundConflict = true;
+  await noteFiles(change, plan, created.revision);
+}
+
+/**
+ * Notes the user's files on a new revision, because helm does not copy the old note. A failed
+ * revision needs the note, too: the next change starts from it.
+ */
+async function noteFiles({ deps }: StepContext, plan: HelmPlan, revision: number): Promise<void> {
+  if (!plan.filesNote) return;
+  const { namespace, release: name } = plan.target;
+  await deps.releases.noteFiles({ namespace, name, revision }, plan.filesNote);
 }

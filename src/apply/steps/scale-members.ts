@@ -10,7 +10,7 @@ import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 /** A cluster of two members cannot lose any, so no step stops at two. */
 const minMembers = 3;
@@ -121,13 +121,11 @@ async function* awaitMembers(
     'Then run the same command again: it continues with the existing members. See the state',
     ownCommand(target, 'status'),
   );
-  return {
-    problem: {
-      message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (first?.message ?? result.state.waitingFor.join('; '))}`,
-      ...(first ? { why: first.evidence.join('\n') } : {}),
-      next: [first?.next, again].filter(Boolean).join('\n'),
-    },
-  };
+  return stepFailed({
+    message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (first?.message ?? result.state.waitingFor.join('; '))}`,
+    ...(first ? { why: first.evidence.join('\n') } : {}),
+    next: [first?.next, again].filter(Boolean).join('\n'),
+  });
 }
 
 /**

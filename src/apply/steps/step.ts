@@ -9,6 +9,12 @@ import type { PlanStep } from '../../release/preview.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import type { InstallPlan, ReleaseWriter, RestartPlan, RollbackPlan } from '../../release/types.ts';
 
+export interface CreatedRevision {
+  readonly revision: number;
+  /** The time tells two revisions of the same number apart, because a reinstall starts at 1 again. */
+  readonly updated?: string;
+}
+
 /**
  * The record of what a change has done so far. Steps write each fact here as it happens, so that
  * the change can report or undo it even if the step then fails or throws.
@@ -18,6 +24,8 @@ export interface Progress {
   createdNamespace: boolean;
   /** The names of the Secrets that this change has created. */
   createdSecrets: readonly string[];
+  /** Set once a restart has begun. Its pods need the created Secrets, so a failure keeps them. */
+  podsNeedCreatedSecrets?: true;
   /** The names of the Secrets that this change has reserved. */
   readonly reservedSecrets: Set<string>;
   /** Set once the Secret has a new API key. No rollback brings the old key back. */
@@ -32,11 +40,8 @@ export interface Progress {
   helmChangedNothing?: true;
   /** The revision that changed the running pods before more pods join: see `podsToChangeFirst`. */
   halfwayRevision?: number;
-  /**
-   * The last revision that helm created for this change, even if it failed. Its time tells it from
-   * a revision with the same number after a reinstall.
-   */
-  createdRevision?: { readonly revision: number; readonly updated?: string };
+  /** The last revision that helm created for this change, even if that revision failed. */
+  createdRevision?: CreatedRevision;
   /** Set once it is known that someone else changed the release during this change. */
   foundConflict?: boolean;
   /** The saved pipelines that are not deployed again yet, and whether a Secret holds them. */
@@ -48,6 +53,15 @@ export interface Progress {
   /** The answer of XERV in each ready pod. */
   xervAnswers?: readonly XervAnswer[];
 }
+
+export const newProgress = (): Progress => ({
+  wroteValuesFile: false,
+  createdNamespace: false,
+  createdSecrets: [],
+  reservedSecrets: new Set(),
+  removedStatefulSets: [],
+  startedHelm: false,
+});
 
 export const helmMayHaveChangedRelease = ({ startedHelm, helmChangedNothing }: Progress): boolean =>
   startedHelm && !helmChangedNothing;
@@ -67,13 +81,16 @@ export interface StepContext {
   readonly progress: Progress;
 }
 
-/** Why a change ends before its last step. */
+/** The reason why a step ends the change. */
 export type StepEnd =
-  | Outcome
-  | { readonly problem: Problem }
-  | { readonly helm: HelmFailure }
-  /** The trial has failed. */
-  | { readonly diagnoses: readonly Diagnosis[] };
+  /** The step has reported the outcome itself. */
+  | { readonly kind: 'concluded'; readonly outcome: Outcome }
+  | { readonly kind: 'step-failed'; readonly problem: Problem }
+  | { readonly kind: 'helm-failed'; readonly failure: HelmFailure }
+  | { readonly kind: 'trial-failed'; readonly diagnoses: readonly Diagnosis[] };
+
+export const concluded = (outcome: Outcome): StepEnd => ({ kind: 'concluded', outcome });
+export const stepFailed = (problem: Problem): StepEnd => ({ kind: 'step-failed', problem });
 
 /** What a step does to Raft's members. `plan/majority.ts` simulates these. */
 export type MemberEffect =

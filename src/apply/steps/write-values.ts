@@ -9,7 +9,7 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { conclude, notice } from '../../release/outcome.ts';
 import type { Target } from '../../release/target.ts';
 import type { HelmFields, PlannedFile, ReleaseWriter } from '../../release/types.ts';
-import type { Progress, StepContext, StepEnd } from './step.ts';
+import { concluded, type Progress, type StepContext, type StepEnd } from './step.ts';
 
 const howToWrite = { mode: 0o600, keepsEncoding: true };
 
@@ -21,14 +21,16 @@ export async function* writeValues({
 }: StepContext): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const problems = yield* writeValuesFile(deps, plan);
   if (problems)
-    return yield* conclude('failed', exitCodes.failure, {
-      message: 'The values file could not be written.',
-      state: deps.writes.describe('Nothing was changed in the cluster.'),
-      problems: problems.map((problem) => ({
-        ...problem,
-        next: `Choose another path with --values-out, or run it without the file, as in CI:\n${withoutFile(plan.target)}`,
-      })),
-    });
+    return concluded(
+      yield* conclude('failed', exitCodes.failure, {
+        message: 'The values file could not be written.',
+        state: deps.writes.describe('Nothing was changed in the cluster.'),
+        problems: problems.map((problem) => ({
+          ...problem,
+          next: `Choose another path with --values-out, or run it without the file, as in CI:\n${withoutFile(plan.target)}`,
+        })),
+      }),
+    );
   progress.wroteValuesFile = true;
   return undefined;
 }

@@ -50,7 +50,7 @@ async function* runTrial(
   if (created.ok || created.failure.status === undefined)
     yield* deleteTrialPods(deps, namespace, [name]);
 
-  if (result.kind === 'failed') return { diagnoses: result.diagnoses };
+  if (result.kind === 'failed') return { kind: 'trial-failed', diagnoses: result.diagnoses };
   if (result.kind === 'unknown')
     yield notice(`The upgrade continues without the trial's answer: ${result.why}`, 'warning');
   return undefined;

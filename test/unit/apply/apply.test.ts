@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { applyRelease } from '../../../src/apply/apply.ts';
-import type { Step, SteppedPlan } from '../../../src/apply/steps/step.ts';
+import { type Step, type SteppedPlan, stepFailed } from '../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import { createWrites } from '../../../src/cluster/writes.ts';
 import type { ReleaseEvent } from '../../../src/release/events.ts';
@@ -12,8 +12,9 @@ const deps = {
 } as unknown as ReleaseWriter;
 
 const problem = { message: 'The disk is on fire.' };
-const done = async () => undefined;
-const step = (name: string, run: Step['run'] = done): Step => ({
+const succeed = async () => undefined;
+const fail = async () => stepFailed(problem);
+const step = (name: string, run: Step['run'] = succeed): Step => ({
   step: name,
   why: '',
   writes: true,
@@ -56,7 +57,7 @@ describe('the steps of a plan', () => {
   });
 
   test('stop at the first failure, and nothing is changed before helm', async () => {
-    const { reported, last, result } = await apply([step('one', async () => ({ problem })), helm]);
+    const { reported, last, result } = await apply([step('one', fail), helm]);
     expect(reported).toEqual(['one started']);
     expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
     expect(last).toMatchObject({
@@ -67,7 +68,7 @@ describe('the steps of a plan', () => {
   });
 
   test('report the release as deployed if a step after helm fails', async () => {
-    const { last, result } = await apply([helm, step('two', async () => ({ problem }))]);
+    const { last, result } = await apply([helm, step('two', fail)]);
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(last).toMatchObject({ state: 'Release xerv is deployed.', problems: [problem] });
   });

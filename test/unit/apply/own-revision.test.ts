@@ -14,7 +14,7 @@ test.each([
   ['a reinstall', history({ updated: 'night' }), {}, false],
   ['a rollout that has succeeded since the review', history({}, [2, 1]), {}, false],
   ['a change that it met on its way', history({}), { foundConflict: true }, false],
-  ['a revision that helm may not have made', history({}), { made: undefined }, false],
+  ['a revision that helm may not have made', history({}), { createdRevision: undefined }, false],
   ['records that cannot be read', { ok: false }, {}, false],
 ])('an automatic rollback over %s', async (_, read, progress, isAllowed) => {
   const change = {

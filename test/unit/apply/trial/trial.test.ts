@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import * as z from 'zod/mini';
 import { applyRelease } from '../../../../src/apply/apply.ts';
-import type { SteppedPlan } from '../../../../src/apply/steps/step.ts';
+import { concluded, type SteppedPlan } from '../../../../src/apply/steps/step.ts';
 import { trialStep } from '../../../../src/apply/trial/trial.ts';
 import { makeTrialPod, type Trial } from '../../../../src/apply/trial/trial-pod.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
@@ -43,6 +43,10 @@ function statusOf(phase: string, states: Readonly<Record<string, object>> = {}) 
   };
 }
 
+async function* concludeUpgrade() {
+  return concluded(yield* concludeDone({ message: 'It went on.', state: '' }));
+}
+
 /**
  * Runs an upgrade whose trial pod has this status. The step after the trial ends the upgrade.
  * @param meanwhile what happens while the trial runs
@@ -79,10 +83,7 @@ async function upgrade(status: object, meanwhile?: 'another revision' | 'Ctrl+C'
     live,
     secrets: [],
     manifest: new Manifest(''),
-    steps: [
-      trialStep(trial),
-      { step: 'next', run: () => concludeDone({ message: 'It went on.', state: '' }) },
-    ],
+    steps: [trialStep(trial), { step: 'next', run: concludeUpgrade }],
   } as unknown as SteppedPlan;
   const { events, result } = await run(applyRelease(deps, plan, cancel.signal));
   expect(transport.requests.filter(({ method }) => method === 'DELETE')).toHaveLength(1);

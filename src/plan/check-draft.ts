@@ -25,11 +25,11 @@ import { recordProblems } from './record-problems.ts';
 import { renderValues } from './render.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
 
-/** The findings for a draft, and the cluster behind them. */
+/** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
   readonly findings: readonly Finding[];
   readonly cluster: Cluster;
-  /** Undefined if the chart refuses the values; `problems` say why. */
+  /** The rendered draft. If the chart refuses the values, it is undefined and `problems` say why. */
   readonly manifest: Manifest | undefined;
   readonly problems: readonly Problem[];
   /** The API server's answer to the dry run of each object. */
@@ -39,9 +39,9 @@ export interface CheckReport {
 }
 
 export interface CheckDraftOptions {
-  /** Whether the API server tries the objects in a dry run; without it, checks that need its answer are unknown. */
+  /** Whether to send the objects as a dry run. Without it, the checks that need its answer are unknown. */
   readonly dryRun?: boolean;
-  /** Runs these instead of all. */
+  /** The checks to run. By default, every check for the chart runs. */
   readonly checks?: readonly Check[];
   /** The stored revision that a rollback restores. Without it, the draft is rendered. */
   readonly revision?: StoredRelease;
@@ -59,7 +59,7 @@ export async function checkDraft(
 ): Promise<CheckReport> {
   const { signal } = context;
   const problems: Problem[] = [];
-  // The checks ask for the nodes, then for their pods: the first answer comes while helm renders.
+  // The checks read the nodes and then their pods. Prefetching the nodes while helm renders saves time.
   if (!chosen) void readNodePage(endingWith(signal, draft.api), node);
   const manifest =
     revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
@@ -92,7 +92,7 @@ export async function checkDraft(
 }
 
 /**
- * The manifest of a draft, for this cluster.
+ * Renders the manifest of a draft for this cluster.
  * @throws DeployError (2) with helm's message if the chart refuses the values
  */
 export async function renderDraft(
@@ -117,15 +117,15 @@ function releaseOf({ problems, history }: Draft['state']) {
   return releaseFact(history);
 }
 
-type Supplied = Readonly<Record<string, () => Promise<unknown>>>;
+type FactReaders = Readonly<Record<string, () => Promise<unknown>>>;
 
-/** What helm's record says. */
+/** Returns the readers of the facts that come from helm's record. */
 function releaseReaders(
   { session, api, state, chartName }: Draft,
   action: ChangePlan['action'],
   objects: readonly ManifestObject[],
   signal: AbortSignal,
-): Supplied {
+): FactReaders {
   const { target } = session;
   return {
     release: async () => releaseOf(state),
@@ -134,19 +134,19 @@ function releaseReaders(
   };
 }
 
-type DryRun = () => Promise<readonly ObjectDryRun[]>;
+type GetDryRuns = () => Promise<readonly ObjectDryRun[]>;
 
-/** Asks the API server when the first check needs its answer. */
+/** Returns a function that sends the dry run on its first call, and then reuses the answers. */
 function dryRunOnce(
   { session, api, state, live }: Draft,
   objects: readonly ManifestObject[],
   serverSide: boolean,
   signal: AbortSignal,
-): DryRun {
+): GetDryRuns {
   const { namespace, release } = session.target;
   const former = live?.manifest.objects ?? [];
   const input = { namespace, release, objects, state: state.namespace, serverSide, former };
-  let answers: ReturnType<DryRun> | undefined;
+  let answers: ReturnType<GetDryRuns> | undefined;
   return () => {
     answers ??= dryRunObjects(api, input, signal);
     return answers;
@@ -155,16 +155,16 @@ function dryRunOnce(
 
 interface DryRunOptions {
   readonly objects: readonly ManifestObject[];
-  readonly getDryRuns: DryRun;
+  readonly getDryRuns: GetDryRuns;
   readonly serverSide: boolean;
   readonly signal: AbortSignal;
 }
 
-/** What comes from a dry run of the objects. */
+/** Returns the readers of the facts that come from a dry run of the objects. */
 function dryRunReaders(
   draft: Draft,
   { objects, getDryRuns, serverSide, signal }: DryRunOptions,
-): Supplied {
+): FactReaders {
   const { session, api, live } = draft;
   const { namespace } = session.target;
   const former = live?.manifest.objects ?? [];
@@ -192,7 +192,7 @@ function dryRunReaders(
 
 /**
  * helm 4 applies on the server, but keeps the method of an existing release (`--server-side=auto`).
- * @param release the live one or, for a rollback, the revision to restore; undefined for an install
+ * @param release the live release or, for a rollback, the revision to restore; undefined for an install
  */
 export function usesServerSideApply(
   { major }: HelmVersion,

@@ -44,11 +44,11 @@ export interface Draft {
   readonly chart: Chart;
   readonly chartName: string;
   readonly chartVersion: string;
-  /** XERV's version where the values name none. */
+  /** XERV's version if the values name none. */
   readonly appVersion: string;
   readonly state: TargetState;
   readonly served: Capabilities;
-  /** The release as it is now; undefined where there is none. */
+  /** The current release; undefined if nothing is installed. */
   readonly live: StoredRelease | undefined;
   /** A record copied from another namespace, which the user agreed to replace: see `TargetState`. */
   readonly copy?: StoredRelease | undefined;
@@ -68,21 +68,21 @@ export interface Draft {
 export interface DraftInput {
   readonly chart: Chart;
   readonly input: Pick<ValuesInput, 'layers'>;
-  /** What happens to manual changes that this would overwrite; undefined refuses it. */
+  /** The user's choice for manual changes that this would overwrite. Without it, the change is refused. */
   readonly manualChanges?: ManualChoice | undefined;
   /** Values that keep manual changes. Flags of this invocation are stronger. */
   readonly kept?: Tree;
-  /** Layers stronger than --set: the wizard's answers, fixes. Passwords in them are taken out. */
+  /** Layers stronger than --set, such as the wizard's answers and fixes. Their passwords move to Secrets. */
   readonly above?: readonly Layer[];
-  /** Secrets that the values name already and that are still to be created: those of a saved plan. */
+  /** The Secrets of a saved plan, which the values already name but which do not exist yet. */
   readonly secrets?: readonly PlannedSecret[];
   /** Whether to replace the generated API key. */
   readonly newApiKey?: boolean;
   /** Whether the given values go on top of the live ones. */
   readonly startsFromLive: boolean;
-  /** Whether to continue without helm's record if it is unreadable; for checks only. */
+  /** Whether to continue without helm's record if it is unreadable. Only checks may do that. */
   readonly withoutRecord?: boolean;
-  /** For drafts that share what they read. By default, each draft reads the cluster again. */
+  /** A state that several drafts share. By default, each draft reads the cluster again. */
   readonly liveState?: LiveState;
 }
 
@@ -98,7 +98,7 @@ export async function makeDraft(
 ): Promise<Draft> {
   const { chart, input, kept, above = [], secrets: pending = [], startsFromLive } = given;
   const { signal } = context;
-  const [{ state: read, served, api: all }, described] = await Promise.all([
+  const [{ state: read, served, api: liveApi }, described] = await Promise.all([
     given.liveState ?? readLiveState(session, signal),
     describeChart(session.helm, chart, signal),
   ]);
@@ -111,7 +111,8 @@ export async function makeDraft(
   if (!given.withoutRecord) refuseProblems(exitCodes.unfit, state.problems);
   const live = liveRelease(state.history?.newest);
   const base = live ?? copy;
-  const api = state.namespace === 'absent' ? withoutNamespace(all, session.target.namespace) : all;
+  const api =
+    state.namespace === 'absent' ? withoutNamespace(liveApi, session.target.namespace) : liveApi;
 
   const problems: Problem[] = [];
   const liveLayer: Layer[] =
@@ -119,14 +120,14 @@ export async function makeDraft(
       ? [{ origin: { kind: 'live', revision: base.revision }, values: base.values as Tree }]
       : [];
   const below = withKept([...liveLayer, ...input.layers], kept, live);
-  const set = await readSets(context, below, problems, base?.values as Tree | undefined);
-  const stacked = [...set, ...above];
+  const withSets = await readSets(context, below, problems, base?.values as Tree | undefined);
+  const stacked = [...withSets, ...above];
   const wanted = chart.bundled ? removeUnknownNulls(stacked).layers : stacked;
   problems.push(...findMaskedValues(wanted));
   const chartDefaults = described.defaults;
   problems.push(...findUnusedPipeline(wanted, chartDefaults));
-  const now = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
-  const overrides = await readLiveValueOverrides(api, live, now, signal);
+  const request = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
+  const overrides = await readLiveValueOverrides(api, live, request, signal);
   const layers = withOverrides(wanted, overrides.values, chart, live);
   const { taken, secrets: moved } = await moveSecrets(api, session, layers, live, signal);
   const drafted = { layers: taken.layers, secrets: moved };
@@ -167,7 +168,7 @@ export async function makeDraft(
   };
 }
 
-/** Values of a newer chart are not the user's mistake. */
+/** Blames this program's age, because the values of a newer chart are not the user's mistake. */
 function tooOldFor(live: Release, version: string, invalid: readonly Problem[]): Problem {
   const paths = invalid.flatMap(({ where }) => where ?? []);
   return {
@@ -184,7 +185,7 @@ function liveRelease<R extends Release>(newest: R | undefined): R | undefined {
   return newest?.status === 'uninstalled' ? undefined : newest;
 }
 
-/** Below the flags of this invocation, and above everything else. */
+/** Inserts the kept values as a layer just below the flags of this invocation. */
 function withKept(layers: Layers, values: Tree | undefined, live: Release | undefined): Layers {
   if (!values || !live) return layers;
   const firstFlag = layers.findIndex(({ origin }) => origin.kind === 'flag');
@@ -211,9 +212,9 @@ async function moveSecrets(
   live: Release | undefined,
   signal: AbortSignal,
 ) {
-  const first = extractSecrets(layers, (backend) => backend);
+  const unnamed = extractSecrets(layers, (backend) => backend);
   const liveValues = live?.values as Tree | undefined;
-  const secrets = await planSecrets(api, target, first.pending, liveValues, signal);
+  const secrets = await planSecrets(api, target, unnamed.pending, liveValues, signal);
   const taken = extractSecrets(
     layers,
     (backend) => secrets.find(({ pending }) => pending.backend === backend)?.name ?? backend,
@@ -222,15 +223,15 @@ async function moveSecrets(
 }
 
 /**
- * Name, versions and defaults of a chart.
- * @throws DeployError (2) where helm cannot read it
+ * Reads the name, versions and defaults of a chart.
+ * @throws DeployError (2) if helm cannot read it
  */
 export async function describeChart(
   helm: HelmReader,
   chart: Chart,
   signal: AbortSignal,
 ): Promise<ChartMetadata & { readonly defaults: Tree }> {
-  // The program knows its own chart: no need to ask helm.
+  // The program knows its own chart, so it does not need to ask helm.
   if (chart.bundled)
     return {
       name: 'xerv',

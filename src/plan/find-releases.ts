@@ -11,12 +11,12 @@ const parallelNamespaces = 4;
 export interface FoundReleases {
   readonly releases: readonly ListedRelease[];
   readonly keptData: readonly KeptData[];
-  /** What the lists may lack, and why. */
+  /** Notices that say what the lists may lack, and why. */
   readonly notices: readonly string[];
 }
 
 /**
- * The releases and the kept data that the user may see, in one namespace or in all.
+ * Lists the releases and the kept data that the user may see, in one namespace or in all.
  * @throws DeployError if the releases cannot be listed
  */
 export async function findReleases(
@@ -32,7 +32,7 @@ export async function findReleases(
   const unread = kept.flatMap((read) => (read.ok ? [] : [read.failure]));
   return {
     releases: listings
-      .flatMap((one) => one.releases)
+      .flatMap((listing) => listing.releases)
       .sort((a, b) => a.namespace.localeCompare(b.namespace) || a.name.localeCompare(b.name)),
     keptData: kept.flatMap((read) => (read.ok ? read.value : [])),
     notices: [
@@ -46,7 +46,7 @@ export async function findReleases(
   };
 }
 
-/** Without rights in the whole cluster, it tries each namespace that it knows of. */
+/** Lists the releases. Without cluster-wide permission, it asks in each known namespace. */
 async function readListings(
   { env, signal }: CommandContext,
   session: Session,
@@ -62,10 +62,10 @@ async function readListings(
   const doing = `list the releases in ${namespace ? `namespace ${namespace}` : 'all namespaces'}`;
   if (namespace || whole.failure.kind !== 'forbidden')
     throw readError(session, doing, whole.failure);
-  const all = await session.api.listMetadata('/api/v1/namespaces', signal);
-  const names = all.ok
-    ? all.value.map(({ name }) => name)
-    : [session.target, session.contextNamespace].flatMap((one) => one?.namespace ?? []);
+  const namespaces = await session.api.listMetadata('/api/v1/namespaces', signal);
+  const names = namespaces.ok
+    ? namespaces.value.map(({ name }) => name)
+    : [session.target, session.contextNamespace].flatMap((known) => known?.namespace ?? []);
   const reads = await inParallel(names, parallelNamespaces, (name) => listReleases(reader, name));
   for (const read of reads)
     if (!read.ok && read.failure.kind !== 'forbidden')
@@ -79,7 +79,7 @@ async function readListings(
     listings: reads.flatMap((read) => (read.ok ? [read.value] : [])),
     scopes: seen,
     unseen: [
-      `You have no permission to ${doing}. This list covers only ${seen.join(', ')}.${all.ok ? '' : ' Name another namespace with -n.'}`,
+      `You have no permission to ${doing}. This list covers only ${seen.join(', ')}.${namespaces.ok ? '' : ' Name another namespace with -n.'}`,
     ],
   };
 }

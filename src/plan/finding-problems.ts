@@ -3,7 +3,7 @@ import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding } from '../checks/types.ts';
 
 /**
- * Failed checks as problems that stop a change.
+ * Turns failed checks into problems that stop a change.
  * @param takesValues whether the command has flags for the values that fix them
  */
 export function findingProblems(findings: readonly Finding[], takesValues = true): Problem[] {
@@ -19,7 +19,7 @@ export function findingProblems(findings: readonly Finding[], takesValues = true
         where: check,
         ...(evidence.length > 0 ? { why: evidence.join('\n') } : {}),
         ...(usable.length > 0
-          ? { next: usable.flatMap((one) => describeRemedy(one)).join('\n') }
+          ? { next: usable.flatMap((remedy) => describeRemedy(remedy)).join('\n') }
           : {}),
       };
     });
@@ -33,7 +33,7 @@ export function withSkipHint(problems: readonly Problem[]): readonly Problem[] {
   return [...problems.slice(0, -1), { ...last, next: last.next ? `${last.next}\n${hint}` : hint }];
 }
 
-/** Warnings, unknown results and skipped checks, which the user should know before agreeing. */
+/** Describes the warnings, unknown results and skipped checks, which the user should know before agreeing. */
 export function describeFindings(findings: readonly Finding[]): string[] {
   return findings.flatMap(({ status, check, message, skippedBecause }) => {
     if (skippedBecause !== undefined) return [`${check} skipped (${skippedBecause}): ${message}`];
@@ -41,7 +41,7 @@ export function describeFindings(findings: readonly Finding[]): string[] {
   });
 }
 
-/** A description of the skipped checks for helm's record; undefined without any. */
+/** Describes the skipped checks for helm's record. Returns undefined if there are none. */
 export function recordSkips(findings: readonly Finding[]): string | undefined {
   const skipped = findings.flatMap(({ check, skippedBecause }) =>
     skippedBecause === undefined ? [] : [`${check} (${skippedBecause})`],

@@ -11,12 +11,12 @@ import { explainBadName } from '../values/target-names.ts';
 type Reader = Pick<ReleaseStorage, 'history'>;
 
 /**
- * Which of two namespaces have the release: the default one of the target, and that of HELM_NAMESPACE.
- * A release that the user may not read is not the one meant. After any other failure, it may be there.
+ * Looks for the release in the target's default namespace and in HELM_NAMESPACE. The user cannot mean
+ * a release that they may not read, so it counts as absent. After any other failure, it counts as present.
  */
 export async function findInHelmNamespace(
   releases: Reader,
-  { namespace: usual, release: name }: CommandTarget,
+  { namespace: defaultNamespace, release: name }: CommandTarget,
   helmNamespace: string,
   signal: AbortSignal,
 ): Promise<'only-there' | 'both' | 'not-there'> {
@@ -25,15 +25,15 @@ export async function findInHelmNamespace(
     const read = await releases.history({ namespace, name }, signal);
     return read.ok ? isInstalled(read.value) : read.failure.kind !== 'forbidden';
   };
-  const [isHere, isThere] = await Promise.all([mayHave(usual), mayHave(helmNamespace)]);
+  const [isHere, isThere] = await Promise.all([mayHave(defaultNamespace), mayHave(helmNamespace)]);
   if (!isThere) return 'not-there';
   return isHere ? 'both' : 'only-there';
 }
 
 /**
  * Decides whether a command that names no namespace follows HELM_NAMESPACE. Existing scripts rely on
- * the default, so it stays, with a warning, unless only the other namespace has the release.
- * @throws DeployError (2) for an uninstall, if both have it
+ * the default namespace, so it wins, with a warning, unless only HELM_NAMESPACE has the release.
+ * @throws DeployError (2) for an uninstall, if both namespaces have the release
  */
 export async function chooseNamespace(
   { invocation, flags, signal, showOnStderr }: CommandContext,
@@ -43,10 +43,10 @@ export async function chooseNamespace(
   const { helmNamespace } = invocation;
   // The wizard and a saved plan name their namespace later than the arguments.
   if (!helmNamespace || flags.text('namespace') !== undefined) return target.namespace;
-  const place = await findInHelmNamespace(releases, target, helmNamespace, signal);
+  const location = await findInHelmNamespace(releases, target, helmNamespace, signal);
   signal.throwIfAborted();
-  if (place === 'only-there') return helmNamespace;
-  if (place === 'both' && invocation.command === 'uninstall')
+  if (location === 'only-there') return helmNamespace;
+  if (location === 'both' && invocation.command === 'uninstall')
     throw new DeployError(exitCodes.usage, {
       message: `Which release ${target.release} do you mean: the one in namespace ${helmNamespace}, or the one in ${target.namespace}?`,
       why: `HELM_NAMESPACE names ${helmNamespace}, but the default of this program is ${target.namespace}.`,

@@ -12,7 +12,7 @@ import { maxUnavailable } from './compare/disruption.ts';
 export interface Members {
   /** Name of the StatefulSet. */
   readonly name: string;
-  /** Undefined if the StatefulSet is gone, and has left its pods. */
+  /** The wanted number of members; undefined if the StatefulSet is gone and has left its pods. */
   readonly replicas: number | undefined;
   readonly pods: readonly Pod[];
 }
@@ -32,12 +32,16 @@ export function findLostMajority(
 ): LostMajority | undefined {
   const ready = pods.filter(isPodReady).map(({ metadata }) => metadata.name);
   const size = replicas ?? Math.max(0, ...pods.map((pod) => ordinalOfPod(pod) + 1));
-  const members: Readiness = new Map(namesOf(name, size).map((one) => [one, ready.includes(one)]));
+  const members: Readiness = new Map(
+    namesOf(name, size).map((member) => [member, ready.includes(member)]),
+  );
   for (const { members: effect, stops = [] } of steps)
-    for (const stopping of effect ? play(effect, name, members, stops) : []) {
-      const unready = [...members.keys()].filter((one) => !members.get(one));
-      const left = [...members].filter(([one, isReady]) => isReady && !stopping.includes(one));
-      // With all members ready, only one or two have no majority to spare. XV-205 says that.
+    for (const stopping of effect ? simulate(effect, name, members, stops) : []) {
+      const unready = [...members.keys()].filter((member) => !members.get(member));
+      const left = [...members].filter(
+        ([member, isReady]) => isReady && !stopping.includes(member),
+      );
+      // If all members are ready, only a cluster of one or two loses its majority. XV-205 warns of that.
       if (unready.length > 0 && !isMajority(left.length, members.size))
         return describeLoss(target, {
           unready,
@@ -49,8 +53,8 @@ export function findLostMajority(
   return undefined;
 }
 
-/** Changes the members as a step would. Yields the ready ones that stop together, just before they do. */
-function* play(
+/** Changes the members as a step would. Yields each group of ready members just before it stops. */
+function* simulate(
   effect: MemberEffect,
   name: string,
   members: Readiness,
@@ -64,11 +68,11 @@ function* play(
     case 'scale':
       for (const size of memberCounts(members.size, effect.replicas)) {
         const staying = namesOf(name, size);
-        const ready = staying.filter((one) => members.get(one));
+        const ready = staying.filter((member) => members.get(member));
         const leavingMembers = [...members].filter(
-          ([one, isReady]) => isReady && !staying.includes(one),
+          ([member, isReady]) => isReady && !staying.includes(member),
         );
-        // The conditions of `scaleMembers`.
+        // `scaleMembers` waits for all members under the same conditions.
         if (size > members.size || (leavingMembers.length > 0 && !isMajority(ready.length, size)))
           awaitAll(members);
         resize(members, staying);
@@ -79,7 +83,7 @@ function* play(
   }
 }
 
-/** What the StatefulSet's controller does (pkg/controller/statefulset/stateful_set_control.go). */
+/** Simulates the StatefulSet's controller (pkg/controller/statefulset/stateful_set_control.go). */
 function* rollOut(
   members: Readiness,
   wanted: readonly string[],
@@ -90,13 +94,16 @@ function* rollOut(
   const leavingMembers = resize(members, wanted);
   if (leavingMembers.length > 0) yield leavingMembers;
   const order = wanted.toReversed();
-  // The API server keeps this field only where the controller counts the unready pods against it.
+  // The API server keeps maxUnavailable only if the controller supports it. The controller then
+  // counts unready pods against it.
   if (spec.updateStrategy?.rollingUpdate?.maxUnavailable === undefined)
     return yield* replace(members, order, outdated);
   const room = maxUnavailable(spec, 'updateStrategy', wanted.length, 1);
-  const spare = Math.max(0, room - wanted.filter((one) => !members.get(one)).length);
-  const first = order.filter((one) => outdated.includes(one) && members.get(one)).slice(0, spare);
-  if (first.length > 0) yield first;
+  const spare = Math.max(0, room - wanted.filter((member) => !members.get(member)).length);
+  const firstBatch = order
+    .filter((member) => outdated.includes(member) && members.get(member))
+    .slice(0, spare);
+  if (firstBatch.length > 0) yield firstBatch;
 }
 
 /** Takes the members in turn: replaces each if it is outdated, and waits until it is ready. */
@@ -105,22 +112,25 @@ function* replace(
   order: readonly string[],
   outdated: readonly string[],
 ): Iterable<string[]> {
-  for (const member of order.filter((one) => members.has(one))) {
+  for (const member of order.filter((member) => members.has(member))) {
     if (members.get(member) && outdated.includes(member)) yield [member];
     members.set(member, true);
   }
 }
 
-/** New members count as ready, because a rollout waits for them first. @returns the ready ones that leave */
+/**
+ * Adds and removes members. New members count as ready, because a rollout waits for them first.
+ * @returns the ready members that leave
+ */
 function resize(members: Readiness, wanted: readonly string[]): string[] {
-  const leaving = [...members].filter(([one]) => !wanted.includes(one));
-  for (const [one] of leaving) members.delete(one);
-  for (const one of wanted) members.set(one, members.get(one) ?? true);
-  return leaving.filter(([, isReady]) => isReady).map(([one]) => one);
+  const leaving = [...members].filter(([member]) => !wanted.includes(member));
+  for (const [member] of leaving) members.delete(member);
+  for (const member of wanted) members.set(member, members.get(member) ?? true);
+  return leaving.filter(([, isReady]) => isReady).map(([member]) => member);
 }
 
 function awaitAll(members: Readiness): void {
-  for (const one of members.keys()) members.set(one, true);
+  for (const member of members.keys()) members.set(member, true);
 }
 
 const namesOf = (set: string, size: number): string[] =>

@@ -20,7 +20,7 @@ import { getNode, type Tree } from '../values/tree.ts';
 export interface Unapplied {
   readonly target: CommandTarget;
   readonly values: Tree;
-  /** Empty if nothing was rendered. */
+  /** The rendered objects; empty if nothing was rendered. */
   readonly objects: readonly ManifestObject[];
   /** The Secrets whose content this command has taken out of the values. */
   readonly pending: readonly PendingSecret[];
@@ -28,7 +28,7 @@ export interface Unapplied {
   readonly pipelines?: readonly Pipeline[];
 }
 
-/** The Secrets that the objects use but do not hold. */
+/** Finds the Secrets that the objects use but do not hold. */
 export function findMissingSecrets(release: Unapplied): UsedSecret[] {
   return usedSecrets(release.objects, release.target.namespace).filter(
     (secret) => !isInRelease(release, { ...secret, kind: 'Secret' }),
@@ -82,7 +82,7 @@ function describeKnown(release: Unapplied, { name, keys }: UsedSecret): string |
     return `with the pipeline.${how} Restart the pods when it changes.\n  ${createFrom(source, target, { name, key })}`;
   }
   const server = serverNames.find(
-    (one) => name === getNode(values, connectionPaths(one).existingSecret),
+    (serverName) => name === getNode(values, connectionPaths(serverName).existingSecret),
   );
   if (server) {
     const { text, how } = secretCommand(target, { name, key });
@@ -101,13 +101,13 @@ function describeKnown(release: Unapplied, { name, keys }: UsedSecret): string |
   return `with a random password for ${servers[bundled].product}.${generate}`;
 }
 
-/** The given file, or the only one whose pipeline has the name that is in the Secret's name. */
+/** Returns the file that the user gave, or else the only file whose pipeline matches the Secret's name. */
 function findPipelineFile(
   { target, pending, pipelines = [] }: Unapplied,
   secret: string,
 ): string | undefined {
-  const given = pending.find((one) => one.backend === 'pipeline')?.pipeline;
+  const given = pending.find((candidate) => candidate.backend === 'pipeline')?.pipeline;
   if (given) return given.file === '-' ? undefined : given.file;
-  const named = pipelines.filter((one) => isSecretFor(secret, target.release, one));
+  const named = pipelines.filter((pipeline) => isSecretFor(secret, target.release, pipeline));
   return named.length === 1 ? named[0]?.file : undefined;
 }

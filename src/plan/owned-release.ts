@@ -5,8 +5,8 @@ import type { ReadApi, Release } from '../cluster/types.ts';
 import type { Target } from '../release/target.ts';
 
 /**
- * Forbids a change with steps besides helm if Flux, Argo CD or another tool manages the release: it
- * would revert the first step before the last one.
+ * Forbids a change with steps besides helm if Flux, Argo CD or another tool manages the release.
+ * That tool would revert the first step before the last step has run.
  */
 export async function ownedProblems(
   api: ReadApi,

@@ -20,16 +20,16 @@ import type { ChangePlan } from '../release/types.ts';
 
 export interface PipelinePlan extends PipelineInput {
   readonly atRisk: AtRiskPipelines | undefined;
-  /** What happens to the release's own pipeline. */
+  /** A sentence on what happens to the release's own pipeline. */
   readonly change: string | undefined;
-  /** Set if the file of that pipeline has an edit that this change does not deploy. */
+  /** A notice if the pipeline's file has an edit that this change does not deploy. */
   readonly edited: readonly string[];
   readonly notices: readonly string[];
   readonly precondition: NonNullable<Step['precondition']>;
 }
 
 interface Pods {
-  /** Those that may stop; undefined if they cannot be read. */
+  /** The pods that may stop; undefined if they cannot be read. */
   readonly stopping: readonly Pod[] | undefined;
   /** All pods of XERV that run now. */
   readonly running: readonly Pod[];
@@ -46,16 +46,16 @@ export async function planPipelines(
   const { target, live, secrets: planned } = plan;
   const wanted = plan.manifest.objects;
   const readingStash = readStash(api, target, signal);
-  const [before, own] = await Promise.all([
+  const [before, ownPipeline] = await Promise.all([
     readOwnPipeline(api, target.namespace, pipelineSourceOf(live?.manifest.objects ?? []), signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(wanted), signal, planned),
   ]);
-  const input = { target, wanted, pods: stopping, own };
+  const input = { target, wanted, pods: stopping, own: ownPipeline };
   const [posted, stash] = await Promise.all([readPosted(access, input, signal), readingStash]);
   const answered = (stopping ?? [])
     .filter(({ metadata }) => !posted.unreachable.some(({ pod }) => pod === metadata.name))
     .map(processOf);
-  const all = [
+  const saved = [
     ...stash.pipelines.filter(({ process }) => !answered.includes(process)),
     ...posted.held.flatMap(({ pod, pipeline, definition }) =>
       definition === undefined
@@ -64,50 +64,60 @@ export async function planPipelines(
     ),
   ];
   const staying = running.filter((pod) => !stopping?.includes(pod));
-  const { held } = await readHeld(access, target.namespace, all.length > 0 ? staying : [], signal);
+  const { held } = await readHeld(
+    access,
+    target.namespace,
+    saved.length > 0 ? staying : [],
+    signal,
+  );
   const kept = staying.map((pod) => ({
     name: pod.metadata.name,
-    holds: held.filter((one) => one.pod === pod),
+    holds: held.filter((entry) => entry.pod === pod),
   }));
-  const { left } = placePipelines(all, [...kept, ...newPods(wanted, kept, running.length, own)]);
+  const { left: leftOut } = placePipelines(saved, [
+    ...kept,
+    ...newPods(wanted, kept, running.length, ownPipeline),
+  ]);
   const atRisk = findAtRisk(posted, input);
-  const isLeft = (one: AtRiskPipelines['pipelines'][number]) =>
-    left.some(({ pod, pipeline }) => pod === one.pod && pipeline === one.pipeline);
+  const isLeft = (candidate: AtRiskPipelines['pipelines'][number]) =>
+    leftOut.some(({ pod, pipeline }) => pod === candidate.pod && pipeline === candidate.pipeline);
   const command = replacesValues(target) ? 'install' : 'upgrade';
-  const keep = typedCommand(target, { pipeline: ['FILE'], 'no-pipeline': [] }, command);
-  const edited = plan.action === 'rollback' ? [] : await describeEditedFile(target, own);
+  const keepCommand = typedCommand(target, { pipeline: ['FILE'], 'no-pipeline': [] }, command);
+  const edited = plan.action === 'rollback' ? [] : await describeEditedFile(target, ownPipeline);
   return {
     atRisk: atRisk && {
       ...atRisk,
-      pipelines: atRisk.pipelines.map((one) => (isLeft(one) ? { ...one, isLeftOut: true } : one)),
-      ...(atRisk.unsaved.length > 0 && { advice: `To keep it, name its file: ${keep}` }),
+      pipelines: atRisk.pipelines.map((pipeline) =>
+        isLeft(pipeline) ? { ...pipeline, isLeftOut: true } : pipeline,
+      ),
+      ...(atRisk.unsaved.length > 0 && { advice: `To keep it, name its file: ${keepCommand}` }),
     },
-    returning: all.filter((one) => !left.includes(one)),
-    leftOut: left,
+    returning: saved.filter((pipeline) => !leftOut.includes(pipeline)),
+    leftOut,
     hasStash: stash.exists,
     answered,
-    change: describePipelineChange(before, own, live !== undefined),
+    change: describePipelineChange(before, ownPipeline, live !== undefined),
     edited,
     notices: [...edited, ...describeUnreadable(target, stash)],
     precondition: (deps) => findNewPipeline(deps, input, atRisk),
   };
 }
 
-/** The pods that start beside those that stay. An autoscaler is taken to keep today's number. */
+/** Predicts the pods that start beside the remaining pods. It assumes that an autoscaler keeps the count. */
 function newPods(
   wanted: readonly ManifestObject[],
   staying: readonly CandidatePod[],
-  today: number,
-  own: OwnPipeline | undefined,
+  currentCount: number,
+  ownPipeline: OwnPipeline | undefined,
 ): CandidatePod[] {
   const workloads = workloadsOf(wanted);
   const total = workloads.reduce(
-    (sum, { object }) => sum + (object.spec.replicas ?? Math.max(today, 1)),
+    (sum, { object }) => sum + (object.spec.replicas ?? Math.max(currentCount, 1)),
     0,
   );
   // A Deployment's pods get other names, which no pipeline knows.
   return Array.from({ length: total }, (_, ordinal) => `${workloads[0]?.name}-${ordinal}`)
     .filter((name) => !staying.some((pod) => pod.name === name))
     .slice(0, Math.max(0, total - staying.length))
-    .map((name) => ({ name, holds: own ? [own] : [] }));
+    .map((name) => ({ name, holds: ownPipeline ? [ownPipeline] : [] }));
 }

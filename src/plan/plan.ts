@@ -61,22 +61,22 @@ import { comparedReleaseOf, describeUndone } from './values-file/edits.ts';
 import { compareUserFiles, type FilesInput } from './values-file/files-note.ts';
 import { planValuesFile } from './values-file/values-file.ts';
 
-/** The values to plan, and what else to find out. */
+/** The values to plan, and the options of the plan. */
 export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState'> {
   readonly input: ValuesInput;
   readonly saved?: FilesInput['saved'];
   readonly skips: Skips;
-  /** `upgrade` refuses if nothing is installed; undefined chooses by what is installed. */
+  /** `upgrade` fails if nothing is installed. Without an action, the live release decides. */
   readonly action: InstallPlan['action'] | undefined;
   /** Whether the change also writes a values file. */
   readonly writesValuesFile: boolean;
-  /** Whether to look for values that change no object: up to eight more renderings. */
+  /** Whether to look for values that change no object. This takes up to eight more renderings. */
   readonly findsNoEffect: boolean;
 }
 
 /**
- * An install, upgrade or rollback with all that is known before the consent. The user reviews exactly
- * this. A failed check forbids it: see `findingProblems`.
+ * A change with everything that is known before the consent. The user reviews exactly this plan.
+ * A failed check forbids the change: see `findingProblems`.
  */
 export type Plan = SteppedPlan & {
   readonly session: Session;
@@ -85,17 +85,17 @@ export type Plan = SteppedPlan & {
   readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
   /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for an install. */
   readonly summary?: readonly ChangedRow[];
-  /** What a rollback does not undo. Also among the notices. */
+  /** The effects that a rollback does not undo. `notices` has them, too. */
   readonly risks?: readonly string[];
   /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
   readonly otherValues?: readonly string[];
-  /** What all pods and volumes request, beside what is free; only for an install. */
+  /** The requests of all pods and volumes, and the free room on the nodes. Only an install has them. */
   readonly totals?: readonly string[];
-  /** What XERV cannot do yet; only before a first install. */
+  /** A note on what XERV cannot do yet. Only a first install has it. */
   readonly limits?: string;
-  /** What changed behind its name after the pods started. Also among the notices. */
+  /** Notes on inputs, such as Secrets, that changed after the pods started. `notices` has them, too. */
   readonly outdated?: readonly string[];
-  /** With skipped failures marked. */
+  /** The results of the checks. Failures that the user skipped are marked. */
   readonly findings: readonly Finding[];
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
@@ -103,7 +103,7 @@ export type Plan = SteppedPlan & {
   readonly changes?: readonly Difference[];
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
-  /** Only with `--rollback-on-failure`. */
+  /** The reaction to a failure. Only `--rollback-on-failure` sets it. */
   readonly onFailure?: OnFailure;
 };
 
@@ -115,7 +115,7 @@ export interface DraftPlan extends Extract<Plan, InstallPlan> {
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
   /** Changed values that affect no object; empty unless `findsNoEffect`. */
   readonly noEffect: readonly string[];
-  /** The newer changes that old values files revert. Also among the notices. */
+  /** The newer changes that old values files revert. `notices` has them, too. */
   readonly undone: readonly string[];
 }
 
@@ -300,8 +300,9 @@ function wayBackOf(
 }
 
 /**
- * An explicit namespace or release means that a second install is intended, so do not warn. helm's NAME
- * does not: every such line has one, and helm would look for it in the namespace of the context.
+ * An explicit namespace or release means that a second install is intended, so do not warn. The NAME
+ * of a helm-style command does not count: every such command has it, and helm would look for the
+ * release in the namespace of the context.
  */
 export function isTargetTyped({ invocation }: Pick<CommandContext, 'invocation'>): boolean {
   const { flags, fromEnvironment, chart } = invocation;
@@ -340,13 +341,13 @@ function toInstallPlan(
   };
 }
 
-/** The notes on what a newer chart or server changes for the live release. */
+/** Returns the notes on what a newer chart or server changes for the live release. */
 function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: Manifest) {
   if (!live || chartName !== live.chartName) return [];
   return notesBetween(versionOf(live), { chartVersion, values, objects });
 }
 
-/** For another chart a notice is enough, since the user chose it. For ours, XV-904 needs consent. */
+/** Warns of a downgrade to a chart that the user named. XV-904 covers the bundled chart. */
 function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
   if (chart.bundled || !live || !isNewer(live.chartVersion, chartVersion)) return [];
   return [
@@ -354,7 +355,7 @@ function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
   ];
 }
 
-/** Warns of a live revision that has not run: its values may be the reason. */
+/** Warns if the live revision failed or is unfinished, because its values may be the cause. */
 function describeBase(
   revisions: Revisions,
   target: Session['target'],
@@ -370,14 +371,14 @@ function describeBase(
     ];
   }
   if (!startsFromLive) return [describeFailure(revisions)];
-  const ran = ranBefore(revisions);
+  const workingRevision = ranBefore(revisions);
   const start = `Revision ${live.revision} failed. This starts from its values`;
-  if (ran === undefined) return [`${start}.`];
-  const back = ownCommand(target, 'rollback', String(ran));
+  if (workingRevision === undefined) return [`${start}.`];
+  const rollback = ownCommand(target, 'rollback', String(workingRevision));
   return [
     advise(
-      `${start}, not those of revision ${ran}, which ran before. To start from that one, roll back`,
-      back,
+      `${start}, not those of revision ${workingRevision}, which ran before. To start from that one, roll back`,
+      rollback,
     ),
   ];
 }

@@ -24,7 +24,7 @@ interface RecordInput {
   readonly objects: readonly ManifestObject[];
 }
 
-/** Why helm cannot change the release: problems in its record, or why that could not be read. */
+/** Finds why helm cannot change the release: its record has problems, or could not be read. */
 export async function recordProblems(
   deps: Pick<ReleaseReader, 'api' | 'releases' | 'now' | 'contextNamespace'>,
   { target, action, state, chartName, objects }: RecordInput,

@@ -37,7 +37,7 @@ const noCluster = {
 };
 
 /**
- * helm without a cluster, to render and to read charts.
+ * Opens helm without a cluster, to render and to read charts.
  * @throws DeployError (3) if helm is not installed
  */
 export function openOfflineHelm({ env, debug }: Pick<CommandContext, 'env' | 'debug'>): HelmReader {

@@ -31,10 +31,12 @@ export async function checkRestart(
     text: 'Or restart anyway:',
     command: typedCommand(target, { 'skip-check': [`${id}=REASON`] }, 'restart'),
   };
-  return [{ ...finding, remedies: [...remedies.map((one) => asCommands(one, target)), skip] }];
+  return [
+    { ...finding, remedies: [...remedies.map((remedy) => asCommands(remedy, target)), skip] },
+  ];
 }
 
-/** A restart takes no values: an upgrade sets them first. */
+/** Turns a fix into commands. A restart takes no values, so an upgrade must set them first. */
 function asCommands({ changes, ...remedy }: Remedy, target: CommandTarget): Remedy {
   if (!changes) return remedy;
   const upgrade = ownCommand(target, 'upgrade', ...changes.flatMap(setFlagsOf));

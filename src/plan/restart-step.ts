@@ -4,7 +4,7 @@ import type { Disruption } from '../release/preview.ts';
 import { type RunningWorkload, wantedReplicas } from '../release/rollout/snapshot.ts';
 import { describeRolling } from './compare/disruption.ts';
 
-/** The step that replaces the pods of a workload as they are. */
+/** Returns the step that replaces the pods of a workload as they are. */
 export function restartStep(
   workload: RunningWorkload,
   precondition: NonNullable<Step['precondition']>,
@@ -34,13 +34,13 @@ function effectOf(workload: RunningWorkload): MemberEffect | undefined {
     : { kind: 'evict' };
 }
 
-export function describeRestart(one: RunningWorkload): Disruption {
-  const workload = `${one.kind}/${one.name}`;
-  if (one.live && rollsByItself(one))
-    return describeRolling(workload, one.live, wantedReplicas(one.live), false);
+export function describeRestart(running: RunningWorkload): Disruption {
+  const workload = `${running.kind}/${running.name}`;
+  if (running.live && rollsByItself(running))
+    return describeRolling(workload, running.live, wantedReplicas(running.live), false);
   return {
     workload,
-    restarts: one.pods.length,
+    restarts: running.pods.length,
     atOnce: 1,
     message: 'all pods restart, one at a time',
   };

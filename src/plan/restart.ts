@@ -51,45 +51,55 @@ export async function makeRestartPlan(
   const outdated = await findOutdated(api, target, live, signal, workloads);
   const secrets = await planGeneratedSecrets(api, target, live.values as Tree, signal);
   // A bundled server loses its data, so it restarts only for a new password.
-  const chosen = workloads.filter(
-    (one) => one.replicas > 0 && (!one.server || outdated.affected.includes(one)),
+  const restarting = workloads.filter(
+    (workload) =>
+      workload.replicas > 0 && (!workload.server || outdated.affected.includes(workload)),
   );
   refuseProblems(exitCodes.unfit, [
-    ...(chosen.length === 0
+    ...(restarting.length === 0
       ? [{ message: 'XERV is scaled to zero: there is no pod to restart.' }]
       : []),
-    ...chosen.flatMap((one) => workloadProblems(one, target)),
+    ...restarting.flatMap((workload) => workloadProblems(workload, target)),
     ...[...outdated.missing]
-      .filter(([, name]) => !secrets.some((one) => one.name === name))
+      .filter(([, name]) => !secrets.some((secret) => secret.name === name))
       .map(([message]) => ({ message })),
   ]);
-  const pods = chosen.flatMap((one) => one.pods);
+  const pods = restarting.flatMap((workload) => workload.pods);
   const action = 'restart';
   const pipelines = await planPipelines(
     session,
     { action, target, manifest, live, secrets },
-    { stopping: pods, running: chosen.flatMap((one) => (one.server ? [] : one.pods)) },
+    {
+      stopping: pods,
+      running: restarting.flatMap((workload) => (workload.server ? [] : workload.pods)),
+    },
     signal,
   );
-  const findings = skipFindings(await checkRestart(session, chosen, signal), skips);
+  const findings = skipFindings(await checkRestart(session, restarting, signal), skips);
   signal.throwIfAborted();
   const { atRisk } = pipelines;
   const { before, after } = pipelineSteps(target, pipelines);
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
-  const restarts = chosen.toReversed().map((one) => restartStep(one, pipelines.precondition));
+  const restarts = restarting
+    .toReversed()
+    .map((workload) => restartStep(workload, pipelines.precondition));
   const steps = [
     ...before,
     ...deleteLeftovers(
-      chosen.flatMap(({ live, leftovers = [] }) => (isStalledByLeftovers(live) ? leftovers : [])),
+      restarting.flatMap(({ live, leftovers = [] }) =>
+        isStalledByLeftovers(live) ? leftovers : [],
+      ),
     ),
     ...deleteEndedTrials(await listEndedTrialPods(api, target, signal)),
     ...secretSteps(secrets),
     ...restarts,
-    ...replaceBrokenPods(brokenMembers(chosen.filter(rollsByItself).flatMap(({ pods }) => pods))),
+    ...replaceBrokenPods(
+      brokenMembers(restarting.filter(rollsByItself).flatMap(({ pods }) => pods)),
+    ),
     watchStep(timeoutSeconds),
     ...after,
   ];
-  const raft = chosen.find(({ kind }) => kind === 'StatefulSet');
+  const raft = restarting.find(({ kind }) => kind === 'StatefulSet');
   const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
     action,
@@ -105,7 +115,7 @@ export async function makeRestartPlan(
     choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
     notices: [
       ...secrets.map(describeRegenerated),
-      ...chosen.flatMap(describeUnfinished),
+      ...restarting.flatMap(describeUnfinished),
       ...pipelines.notices,
     ],
     editedPipeline: pipelines.edited,
@@ -116,7 +126,7 @@ export async function makeRestartPlan(
       data: [],
       ...(atRisk && { forgotten: atRisk }),
       ...(lostMajority && { lostMajority }),
-      disruption: chosen.map(describeRestart),
+      disruption: restarting.map(describeRestart),
       steps: shownSteps(steps),
     },
   };
@@ -165,9 +175,9 @@ function workloadProblems({ kind, name, live }: WorkloadSnapshot, target: Target
   ];
 }
 
-function describeUnfinished(one: WorkloadSnapshot): string[] {
-  if (one.pods.every((pod) => isCurrentPod(one, pod))) return [];
+function describeUnfinished(workload: WorkloadSnapshot): string[] {
+  if (workload.pods.every((pod) => isCurrentPod(workload, pod))) return [];
   return [
-    `The last rollout of ${one.name} is not finished. New pods get its settings, not those of the older pods.`,
+    `The last rollout of ${workload.name} is not finished. New pods get its settings, not those of the older pods.`,
   ];
 }

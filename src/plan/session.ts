@@ -28,7 +28,7 @@ import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { chooseNamespace } from './helm-namespace.ts';
 import { readTargetFlags } from './input/target-flags.ts';
 
-/** An open connection to one cluster, for one release. It only reads; changes need the user's consent. */
+/** An open connection to one cluster, for one release. It only reads until the user consents. */
 export interface Session extends ReleaseReader {
   readonly target: Target;
   readonly timeoutSeconds: number | undefined;
@@ -36,7 +36,7 @@ export interface Session extends ReleaseReader {
   /** How many revisions helm keeps. */
   readonly historyLimit: number;
   readonly withConsent: (consent: Consent) => ReleaseWriter;
-  /** For steps that write nothing, and so need no consent. A write through it throws. */
+  /** The access for steps that write nothing, and so need no consent. A write through it throws. */
   readonly withoutConsent: ReleaseWriter;
   readonly close: () => Promise<void>;
 }
@@ -58,9 +58,9 @@ export async function openSession(
   const exec = createExec(debug);
   const onStderrLine = (line: string) => showOnStderr(`${line}\n`);
   const api = openApi(access, { kubectl, exec, env, onStderrLine, debug });
-  const forget = cleanup.add(() => void api.close());
+  const removeCleanup = cleanup.add(() => void api.close());
   const close = async () => {
-    forget();
+    removeCleanup();
     await api.close();
   };
   try {
@@ -85,7 +85,7 @@ export async function openSession(
       server: access.server ?? 'unknown address',
       ...identity,
     };
-    const tracking = (writes: Writes): ReleaseWriter => {
+    const writerFor = (writes: Writes): ReleaseWriter => {
       const noted = noteApiWrites(api, writes);
       const releases = openReleaseStorage(noted, helmDependencies);
       return {
@@ -101,14 +101,14 @@ export async function openSession(
         sleep: pause,
       };
     };
-    const withoutConsent = tracking(forbiddenWrites);
+    const withoutConsent = writerFor(forbiddenWrites);
     return {
       ...withoutConsent,
       helmVersion: usableVersion(version),
       historyLimit: historyLimitOf(helmEnv),
       timeoutSeconds,
       target,
-      withConsent: () => tracking(context.writes),
+      withConsent: () => writerFor(context.writes),
       withoutConsent,
       close,
     };
@@ -152,7 +152,7 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
   return { targetFlags, helmPath: helm.path, kubectl: kubectl.path, resolved };
 }
 
-/** The namespace of the kubeconfig context, if the command works in another one. */
+/** Returns the namespace of the kubeconfig context, if the command works in another one. */
 function otherNamespace(
   { invocation }: CommandContext,
   target: Target,
@@ -180,7 +180,7 @@ function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {
   return result.value;
 }
 
-/** Ends early, without an error, when the signal aborts. */
+/** Sleeps, and ends early without an error when the signal aborts. */
 async function pause(milliseconds: number, signal?: AbortSignal): Promise<void> {
   await sleep(milliseconds, undefined, signal ? { signal } : {}).catch(() => {});
 }

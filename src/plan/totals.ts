@@ -11,7 +11,7 @@ import type { ScheduledWorkload } from '../facts/scheduling/workloads.ts';
 import { wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { parseQuantity } from '../values/quantity.ts';
 
-/** What the release requests in all, and what the nodes have free. The checks have read both. */
+/** Describes the release's total requests and the free room on the nodes, which the checks have read. */
 export async function describeTotals(
   objects: readonly ManifestObject[],
   cluster: Cluster,
@@ -30,13 +30,16 @@ export async function describeTotals(
 }
 
 function requests(workloads: readonly ScheduledWorkload[], count: 'replicas' | 'maxReplicas') {
-  const pods = sum(workloads.map((one) => one[count]));
+  const pods = sum(workloads.map((workload) => workload[count]));
   const total = (resource: string) =>
-    sum(workloads.map((one) => one[count] * requestOf(one, resource)));
+    sum(workloads.map((workload) => workload[count] * requestOf(workload, resource)));
   return `${counted(pods, 'pod')}, ${amounts(total)}`;
 }
 
-/** On a large cluster only some nodes were read. The release's own pods count as free: it replaces them. */
+/**
+ * On a large cluster, the checks read only some nodes, so the sum is a minimum. The room of the
+ * release's own pods counts as free, because the change replaces them.
+ */
 function describeFree(read: Nodes | undefined, { pod }: ScheduledWorkload): string[] {
   const usable = (read?.seen ?? []).filter(
     (node) => node.free && node.ready && !node.unschedulable && mayRunOn(node, pod),
@@ -59,4 +62,4 @@ function amounts(total: (resource: 'cpu' | 'memory') => number): string {
   return `${cpu < 1 ? amountText('cpu', cpu) : round(cpu)} CPU, ${memory} memory`;
 }
 
-const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
+const sum = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);

@@ -12,7 +12,7 @@ export interface TypedName {
   /** Why "y" is not enough, one sentence per reason. */
   readonly why: string;
   /**
-   * Whether `--yes` is enough. It is if the only reason is a cluster that looks like production,
+   * Whether `--yes` is enough. That is so if the only reason is a cluster that looks like production,
    * because the command already names that cluster. Otherwise `--confirm` must name the release.
    */
   readonly yesIsEnough: boolean;
@@ -26,12 +26,13 @@ export interface PlannedEffects {
   readonly opensApi?: Preview['opensApi'] | undefined;
 }
 
-/** An uninstall, as far as its consent depends on it. */
+/** Returns the effects of an uninstall that decide how the user confirms it. */
 export function uninstallEffects(
   { atRisk }: { readonly atRisk: Preview['forgotten'] | undefined },
   deletesData: boolean,
 ): PlannedEffects {
-  // Where XERV returns no definitions, every uninstall would need the name. Its warning is enough.
+  // If XERV withholds the definitions, every uninstall would need the typed name.
+  // So those pipelines only cause a warning.
   const unsaved = atRisk?.unsaved.filter(({ isWithheld }) => !isWithheld) ?? [];
   return {
     data: [{ fate: deletesData ? 'deleted' : 'kept' }],
@@ -41,7 +42,7 @@ export function uninstallEffects(
 }
 
 /**
- * The word that the user must type; undefined if "y" is enough. It is the context's name if the
+ * Returns the word to type, or undefined if "y" is enough. The word is the context's name if the
  * cluster looks like production, or else the release's name if data would be deleted, an exposed API
  * loses its key, or a check demands it (`needsTypedName`). Every command and the wizard use this rule.
  * @param preview undefined for a change that does not come from values

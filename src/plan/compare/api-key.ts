@@ -11,7 +11,7 @@ import type { WorkloadChange } from './stopping-pods.ts';
 export interface ApiKeyChange {
   /** Whether an API with an outside address stops asking for its key. */
   readonly opensApi: boolean;
-  /** What callers of the API will notice. */
+  /** Notices about the effects on callers of the API. */
   readonly notices: readonly string[];
 }
 

@@ -19,7 +19,7 @@ function merge(live: TreeNode | undefined, wanted: TreeNode): TreeNode | undefin
   }
   if (!isList(live) || !isList(wanted) || !wanted.every(nameOf)) return wanted;
   const find = (list: readonly TreeNode[], item: TreeNode) =>
-    list.find((one) => nameOf(one) === nameOf(item));
+    list.find((candidate) => nameOf(candidate) === nameOf(item));
   return [
     ...live.map((item) => merge(item, find(wanted, item) ?? item) ?? item),
     ...wanted.filter((item) => !find(live, item)),
@@ -32,18 +32,18 @@ const nameOf = (item: TreeNode) => getNode(item, ['name']) ?? getNode(item, ['me
 export function hasValue(live: TreeNode | undefined, given: TreeNode | undefined): boolean {
   if (isEmpty(given) || isEmpty(live)) return isEmpty(given) && isEmpty(live);
   if (isTree(given))
-    return isTree(live) && Object.entries(given).every(([key, one]) => hasValue(live[key], one));
+    return isTree(live) && Object.entries(given).every(([key, node]) => hasValue(live[key], node));
   if (isList(given))
     return (
       isList(live) &&
       live.length === given.length &&
-      given.every((one, index) => hasValue(live[index], one))
+      given.every((item, index) => hasValue(live[index], item))
     );
   if (isTree(live) || isList(live)) return false;
   return String(live) === String(given) || parseQuantity(`${live}`) === parseQuantity(`${given}`);
 }
 
-/** The server leaves out empty fields. */
+/** An empty field counts as missing, because the server leaves it out. */
 const isEmpty = (node: TreeNode | undefined): node is undefined | null =>
   node === undefined ||
   node === null ||

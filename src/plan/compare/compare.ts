@@ -55,7 +55,7 @@ export async function compareWithLive(
   readonly live: ReadonlyMap<string, LiveObject>;
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
-  /** What happens to passwords and the API key. */
+  /** Notices about new passwords and the API key. */
   readonly notices: readonly string[];
 }> {
   const { api } = access;
@@ -68,9 +68,9 @@ export async function compareWithLive(
     plan.live ? listEndedTrialPods(api, target, signal) : [],
   ]);
   const live = await readLiveObjects(api, target.namespace, [...former, ...wanted], signal);
-  const held = keepReplicas({ wanted, dryRuns: input.dryRuns, former, live });
-  const { dryRuns } = held;
-  const compared = { ...held, claimsToKeep, serverSide };
+  const withReplicas = keepReplicas({ wanted, dryRuns: input.dryRuns, former, live });
+  const { dryRuns } = withReplicas;
+  const compared = { ...withReplicas, claimsToKeep, serverSide };
   const objects = planObjects(compared);
   const [workloads, [claims, secrets, endedTrials]] = await Promise.all([
     readWorkloadChanges(api, target.namespace, compared, signal),
@@ -96,7 +96,9 @@ export async function compareWithLive(
   const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
   const stopping = [...Object.values(stops), ...restarts.map(({ pods }) => pods)].flat();
   const pods = hasUnknownPods ? undefined : [...new Set(stopping)];
-  const running = workloads.flatMap((one) => one.pods ?? []).filter((pod) => !bundledServerOf(pod));
+  const running = workloads
+    .flatMap((workload) => workload.pods ?? [])
+    .filter((pod) => !bundledServerOf(pod));
   const pipelines = await planPipelines(access, plan, { stopping: pods, running }, signal);
   const { atRisk, change } = pipelines;
   const raft = raftOf(wanted, workloads);
@@ -157,23 +159,23 @@ export async function compareWithLive(
 }
 
 function addsMembersFirst(steps: readonly Step[]): boolean {
-  const first = steps.find(({ run }) => run === scaleMembers || run === replaceStatefulSets);
-  return first?.run === scaleMembers;
+  const earliest = steps.find(({ run }) => run === scaleMembers || run === replaceStatefulSets);
+  return earliest?.run === scaleMembers;
 }
 
-/** The ended pods that would stall a rollout of this change, or one that has begun. */
+/** Finds the ended pods that would stall this change's rollout, or a rollout that has begun. */
 function stallingPods(workloads: readonly WorkloadChange[], stopping: readonly Pod[]): Pod[] {
-  const stops = ({ metadata }: Pod) => stopping.some((one) => one.metadata.uid === metadata.uid);
+  const stops = ({ metadata }: Pod) => stopping.some((pod) => pod.metadata.uid === metadata.uid);
   return workloads.flatMap(({ after, pods = [], leftovers }) =>
     isStalledByLeftovers(asWorkload(after)) && pods.every(stops) ? leftovers : [],
   );
 }
 
-/** Raft's members now, and their StatefulSet after the change. */
+/** Returns Raft's current members, and their StatefulSet after the change. */
 function raftOf(wanted: readonly ManifestObject[], workloads: readonly WorkloadChange[]) {
   const name = workloadsOf(wanted)[0]?.name ?? '';
   const { before, after, pods } =
-    workloads.find((one) => one.object === `StatefulSet/${name}`) ?? {};
+    workloads.find((workload) => workload.object === `StatefulSet/${name}`) ?? {};
   if (backendOf(wanted) !== 'raft' || !pods) return undefined;
   const replicas = asWorkload(before)?.spec.replicas ?? undefined;
   return { members: { name, replicas, pods }, after: asWorkload(after) };
@@ -185,7 +187,7 @@ function isSame(live: ChangePlan['live'], objects: readonly PlannedObject[]): bo
   return live?.status === 'deployed' && same;
 }
 
-/** A new revision ends an unfinished change, also if the user wants to stay where it stopped. */
+/** Whether an earlier change stopped halfway. Only a new revision ends it, even with equal values. */
 function isUnfinished(release: ChangePlan['live'], live: ReadonlyMap<string, LiveObject>): boolean {
   const [main] = workloadsOf(release?.manifest.objects ?? []);
   if (!release || !main) return false;

@@ -22,21 +22,21 @@ export interface DataInput {
 }
 
 /**
- * What happens to each PVC, those that lose data first. A StatefulSet's retention policy may delete
- * PVCs together with the StatefulSet or with a removed replica.
+ * Plans what happens to each PVC, and lists deleted PVCs first. A StatefulSet's retention policy may
+ * delete PVCs together with the StatefulSet or with a removed replica.
  */
 export function planData(input: DataInput): PlannedData[] {
   const { wanted, former, claims, claimsToKeep, addsMembersFirst } = input;
   const used = wantedSizes(wanted);
   const usedBefore = wantedSizes(former);
-  const [set, wantedSet] = [former, wanted].map((objects) =>
+  const [formerSet, wantedSet] = [former, wanted].map((objects) =>
     workloadsOf(objects).find(({ kind }) => kind === 'StatefulSet'),
   );
   // If the StatefulSet stays, its new policy applies before its replicas are removed.
   const policy =
-    set?.name === wantedSet?.name
+    formerSet?.name === wantedSet?.name
       ? wantedSet?.object.spec.persistentVolumeClaimRetentionPolicy?.whenScaled
-      : set?.object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted;
+      : formerSet?.object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted;
   const known = claims ?? claimsOfRelease(former);
   const existing = known.map((entry): PlannedData => {
     const { name: claim, size, owner } = entry;
@@ -58,17 +58,17 @@ export function planData(input: DataInput): PlannedData[] {
       );
     return planned('kept', 'no longer used; stays with its data');
   });
-  const there = new Set(known.map(({ name }) => name));
+  const existingNames = new Set(known.map(({ name }) => name));
   const [, formerSize] = (addsMembersFirst && templateClaims(former)[0]) || [];
   const created = [...used].flatMap(([claim, wantedSize]): PlannedData[] => {
     // A volume that starts too small grows later, but one that starts too large cannot shrink.
     const size = formerSize && isSmaller(wantedSize, formerSize) ? formerSize : wantedSize;
-    return there.has(claim) ? [] : [{ claim, size, fate: 'created', message: 'new and empty' }];
+    return existingNames.has(claim)
+      ? []
+      : [{ claim, size, fate: 'created', message: 'new and empty' }];
   });
   const order: readonly PlannedData['fate'][] = ['deleted', 'kept', 'used', 'untouched', 'created'];
-  return [...existing, ...created].sort(
-    (one, other) => order.indexOf(one.fate) - order.indexOf(other.fate),
-  );
+  return [...existing, ...created].sort((a, b) => order.indexOf(a.fate) - order.indexOf(b.fate));
 }
 
 /** A PVC from an earlier install still has its data: a raft member continues from there. */
@@ -79,7 +79,7 @@ function describeUse({ size }: KnownClaim, wanted: string, wasUsed: boolean): st
   return `${use}; grows to ${wanted}, and cannot shrink again`;
 }
 
-/** The PVCs that a release should have, if they cannot be read. */
+/** Returns the PVCs that a manifest implies. They stand in for live PVCs that cannot be read. */
 function claimsOfRelease(manifest: readonly ManifestObject[]): KnownClaim[] {
   const claims = (sizes: readonly ClaimSize[], owner: ReleaseClaim['owner']) =>
     sizes.map(([name, size]) => ({

@@ -9,8 +9,8 @@ import type { WorkloadChange } from './stopping-pods.ts';
 
 /**
  * Estimates how many pods stop or restart, and how many at a time.
- * @param isRollback a rollback also names the pods that start
- * @param restarted the workloads, as `Kind/name`, that get a row for a restart of all their pods
+ * @param isRollback whether to name the pods that start, too
+ * @param restarted the workloads, as `Kind/name`, that already have a row for a restart of all their pods
  */
 export function estimateDisruption(
   objects: readonly PlannedObject[],
@@ -77,7 +77,7 @@ function allAtOnce(object: string, count: number, message: string): Disruption {
   return { workload: object, restarts: count, atOnce: count, message };
 }
 
-/** How many pods stop for good, are replaced, and start in addition. */
+/** The numbers of pods that stop for good, are replaced, and start in addition. */
 type PodCounts = Readonly<Record<'stops' | 'restarts' | 'starts', number>>;
 
 function countReplicas(before: number, after: number): PodCounts {

@@ -13,20 +13,20 @@ export function segmentsOf(path: string): readonly Segment[] {
   );
 }
 
-/** Reads the field of an object; undefined if it has none. */
+/** Reads a field of an object. Returns undefined if the object lacks it. */
 export function readField(object: Tree, path: string): TreeNode | undefined {
   return segmentsOf(path).reduce<TreeNode | undefined>((node, segment) => {
     if ('key' in segment) return getChild(node, segment.key);
     if (!isList(node)) return undefined;
     return node.find(
-      (one) => isTree(one) && identities.some((read) => String(read(one)) === segment.entry),
+      (item) => isTree(item) && identities.some((read) => String(read(item)) === segment.entry),
     );
   }, object);
 }
 
 const fieldSet = z.record(z.string(), z.unknown());
 
-/** Who set a field of a live object, or a field below it. */
+/** Returns the field managers that set a field of a live object, or a field below it. */
 export function managersOf(object: Tree, path: string): readonly string[] {
   const { data } = z.safeParse(managedObject, object);
   const segments = segmentsOf(path);
@@ -35,17 +35,17 @@ export function managersOf(object: Tree, path: string): readonly string[] {
     .map(({ manager = '' }) => manager);
 }
 
-/** The format: https://pkg.go.dev/sigs.k8s.io/structured-merge-diff/v6/fieldpath */
-function owns(fields: unknown, [segment, ...rest]: readonly Segment[]): boolean {
+/** Whether a field set has the path. Its format: https://pkg.go.dev/sigs.k8s.io/structured-merge-diff/v6/fieldpath */
+function owns(fields: unknown, [segment, ...deeper]: readonly Segment[]): boolean {
   const { data = {} } = z.safeParse(fieldSet, fields);
   const names = Object.keys(data);
   // The owner of a whole list or map owns everything in it.
   if (segment === undefined || names.length === 0) return true;
   const name =
     'key' in segment
-      ? names.find((one) => one === `f:${segment.key}`)
-      : names.find((one) => one.startsWith('k:') && hasValue(one.slice(2), segment.entry));
-  return name !== undefined && owns(data[name], rest);
+      ? names.find((field) => field === `f:${segment.key}`)
+      : names.find((field) => field.startsWith('k:') && hasValue(field.slice(2), segment.entry));
+  return name !== undefined && owns(data[name], deeper);
 }
 
 function hasValue(keys: string, entry: string): boolean {

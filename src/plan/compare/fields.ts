@@ -22,15 +22,18 @@ const serverAnnotations: ReadonlySet<string> = new Set([
   'volume.kubernetes.io/selected-node',
 ]);
 
-/** An object without status and server-written metadata. */
+/** Returns an object without its status and server-written metadata. */
 export function plannable(object: Tree): Tree {
-  const { status: _, metadata, ...rest } = object;
-  if (!isTree(metadata)) return rest;
+  const { status: _, metadata, ...body } = object;
+  if (!isTree(metadata)) return body;
   const annotations = isTree(metadata.annotations) ? metadata.annotations : {};
-  const ours = without(annotations, serverAnnotations);
-  const { annotations: _all, ...others } = without(metadata, serverFields);
-  const kept = Object.keys(ours).length > 0 ? { ...others, annotations: ours } : others;
-  return { ...rest, metadata: kept };
+  const ownAnnotations = without(annotations, serverAnnotations);
+  const { annotations: _all, ...ownMetadata } = without(metadata, serverFields);
+  const kept =
+    Object.keys(ownAnnotations).length > 0
+      ? { ...ownMetadata, annotations: ownAnnotations }
+      : ownMetadata;
+  return { ...body, metadata: kept };
 }
 
 function without(tree: Tree, keys: ReadonlySet<string>): Tree {
@@ -93,7 +96,7 @@ function compareNodes(
 /** Keys by which Kubernetes merges lists (patchMergeKey in its API types). */
 const mergeKeys = ['name', 'containerPort', 'port', 'mountPath', 'topologyKey', 'type', 'ip'];
 
-/** Objects in a list, such as claim templates, have their name in `metadata`. */
+/** The ways to name a list entry. Whole objects, such as claim templates, have the name in `metadata`. */
 export const identities: readonly ((item: Tree) => TreeNode | undefined)[] = [
   ...mergeKeys.map((key) => (item: Tree) => item[key]),
   ({ metadata }) => (isTree(metadata) ? metadata.name : undefined),
@@ -102,8 +105,8 @@ export const identities: readonly ((item: Tree) => TreeNode | undefined)[] = [
 function identityOf(items: readonly TreeNode[]): ((item: TreeNode) => string) | undefined {
   const trees = items.filter(isTree);
   if (trees.length < items.length) return undefined;
-  const read = identities.find((one) =>
-    trees.every((item) => ['string', 'number'].includes(typeof one(item))),
+  const read = identities.find((identify) =>
+    trees.every((item) => ['string', 'number'].includes(typeof identify(item))),
   );
   return read && ((item) => String(read(item as Tree)));
 }
@@ -115,14 +118,14 @@ function compareLists(
   path: string,
   secret: boolean,
 ): FieldChange[] {
-  const [old, now] = [before, after].map(
-    (list) => new Map(list.map((one) => [identity(one), one])),
+  const [oldItems, newItems] = [before, after].map(
+    (list) => new Map(list.map((item) => [identity(item), item])),
   );
-  // Duplicate names: compare the lists as a whole.
-  if (!old || !now || old.size < before.length || now.size < after.length)
+  // Duplicate names cannot be matched, so the lists count as one changed field.
+  if (!oldItems || !newItems || oldItems.size < before.length || newItems.size < after.length)
     return [{ kind: 'changed', path, before: maskNode(before), after: maskNode(after) }];
-  return [...new Set([...old.keys(), ...now.keys()])].flatMap((name) =>
-    compareNodes(old.get(name), now.get(name), `${path}[${name}]`, secret),
+  return [...new Set([...oldItems.keys(), ...newItems.keys()])].flatMap((name) =>
+    compareNodes(oldItems.get(name), newItems.get(name), `${path}[${name}]`, secret),
   );
 }
 

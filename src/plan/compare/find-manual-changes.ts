@@ -21,7 +21,7 @@ export interface ManualChangesInput extends Pick<ObjectsInput, 'wanted' | 'forme
 
 /**
  * Finds the manual changes that a change of the release would revert. helm 4 refuses to, and
- * helm 3 does it without a word. A field that gets the value that it has is not among them.
+ * helm 3 does it without a word. A field whose value stays the same does not count.
  */
 export async function findManualChanges(
   api: ReadApi,
@@ -56,10 +56,10 @@ export async function findManualChanges(
         release: readField(given, path),
         live: readField(object.object, path),
       }))
-      .filter(({ by, release, live: now }) => {
-        if (hasValue(now, release)) return false;
+      .filter(({ by, release, live: current }) => {
+        if (hasValue(current, release)) return false;
         // Nobody owns a field that was removed, nor replicas that were scaled to zero.
-        return now === undefined || (now === 0 && release !== undefined)
+        return current === undefined || (current === 0 && release !== undefined)
           ? isDeployed
           : by.length > 0;
       }) as ManualChange[];
@@ -72,6 +72,6 @@ function isRestart({ path, before }: FieldChange): boolean {
   return keys.every((key) => key.includes(restartedAt));
 }
 
-/** helm 3 takes the name of its file, which may be `helm3`. */
+/** Whether a field manager is no person. helm 3 names itself after its file, such as `helm3`. */
 const isProgram = (manager: string): boolean =>
   manager.includes('helm') || manager === fieldManager || isController(manager);

@@ -36,7 +36,7 @@ export function findTrial(
   objects: readonly PlannedObject[],
 ): Trial | undefined {
   if (plan.action !== 'upgrade') return undefined;
-  // With the user's own command, nobody knows how the image starts XERV.
+  // With the user's own command, a trial cannot know how the image starts XERV.
   const { command } = plan.values;
   if (isList(command) && command.length > 0) return undefined;
   const wanted = plan.manifest.objects;
@@ -62,7 +62,7 @@ function compareSpecs(
   const pipelineSecret = sourceOfPod(spec)?.secret;
   return {
     spec,
-    hasNewImage: isNew((one) => xervContainerOf(one)?.image),
+    hasNewImage: isNew((podSpec) => xervContainerOf(podSpec)?.image),
     hasNewProxyImage: isNew(proxyImageOf),
     // A Secret of the manifest does not have the new pipeline until helm has run.
     hasNewPipeline:
@@ -74,15 +74,18 @@ function compareSpecs(
 const proxyImageOf = (spec: PodSpec): string | undefined =>
   requiresApiKey(spec) ? authContainerOf(spec)?.image : undefined;
 
-/** The pods that make way for this workload's new pods, in the order in which they stop. */
-function findExposedPods(change: WorkloadChange, all: readonly WorkloadChange[]): ExposedPod[] {
+/** Finds the pods that make way for this workload's new pods, in the order in which they stop. */
+function findExposedPods(
+  change: WorkloadChange,
+  workloads: readonly WorkloadChange[],
+): ExposedPod[] {
   const exposed = ({ templateOf }: WorkloadChange, pods: readonly Pod[]): ExposedPod[] =>
     pods.filter(isPodReady).map((pod) => ({
       nodeName: pod.spec.nodeName ?? undefined,
       spec: templateOf(pod),
     }));
   // A new backend or name replaces the workload, and helm removes the old one at once.
-  const replaced = all
+  const replaced = workloads
     .filter(({ before, after }) => !change.before && !after && !bundledServerOf(asWorkload(before)))
     .flatMap((removed) => exposed(removed, removed.pods ?? []));
   if (change.object.startsWith('StatefulSet/')) {
@@ -96,7 +99,7 @@ function findExposedPods(change: WorkloadChange, all: readonly WorkloadChange[])
 
 /** Whether helm creates or alters an object. Labels do not count: they hold XERV's version. */
 function isWritten(object: ManifestObject, planned: readonly PlannedObject[]): boolean {
-  const { action, changes = [] } = planned.find((one) => one.object === keyOf(object)) ?? {};
+  const { action, changes = [] } = planned.find((entry) => entry.object === keyOf(object)) ?? {};
   if (action === 'changed') return changes.some(({ path }) => !path.startsWith('metadata.labels'));
   return action !== 'unchanged';
 }

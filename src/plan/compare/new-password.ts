@@ -13,7 +13,7 @@ import { asWorkload } from './disruption.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
 export interface PasswordRestarts {
-  /** The workloads that helm would leave with the old password or API key, the server first. */
+  /** The workloads that helm would leave with the old password or API key. The bundled server is first. */
   readonly restarts: readonly RunningWorkload[];
   readonly notices: readonly string[];
 }
@@ -23,18 +23,18 @@ type Change = Pick<ChangePlan, 'target' | 'manifest' | 'live' | 'secrets'>;
 /** A password or key that all pods must agree on. */
 interface SharedSecret {
   readonly isReadBy: (use: ComparedInput) => boolean;
-  /** Whether this change gives it new content. */
+  /** Whether this change gives the Secret new content. */
   readonly isNew: boolean;
-  /** Whether a write after the pods' start is a rotation that still lacks its restart. */
+  /** Whether a change of the Secret after the pods started is a rotation, which needs a restart. */
   readonly isRotated: boolean;
-  /** @param name of its Secret */
+  /** Returns the notices, given the name of the Secret. */
   readonly describe: (name: string) => string[];
 }
 
 /**
- * Pods read a bundled server's password and the API key when they start. Once one pod has a new one,
- * all of them need it.
- * @param runsHelm whether the workloads change as compared
+ * Pods read a bundled server's password and the API key when they start. Once a pod has a new value,
+ * all pods need it.
+ * @param runsHelm whether helm runs, and so replaces the outdated pods
  */
 export async function findPasswordRestarts(
   api: ReadApi,
@@ -71,7 +71,7 @@ export async function findPasswordRestarts(
     const isDue = isNew || isRotated || startsPods || (has('changed') && has('current'));
     return stale[0] && isDue ? [{ stale, notices: describe(stale[0].name) }] : [];
   });
-  const stale = found.flatMap((one) => one.stale);
+  const stale = found.flatMap((secret) => secret.stale);
   return {
     restarts: workloads.filter(
       ({ staying, hasUnknownPods }) =>
@@ -109,7 +109,7 @@ function sharedSecrets({ target, manifest, secrets }: Change): SharedSecret[] {
       isReadBy: isApiKey,
       isNew,
       isRotated: apiKey.name === apiKeySecretName(target.release),
-      // `compareApiKey` announces a new key, also if no pod runs.
+      // `compareApiKey` announces a new key, even if no pod runs.
       describe: (name) =>
         isNew
           ? []

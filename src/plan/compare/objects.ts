@@ -12,7 +12,7 @@ import { dropRemoved } from '../dry-run/helm-3-merge.ts';
 import { applyLocally } from './apply-locally.ts';
 import { compareObjects } from './fields.ts';
 
-/** The live object of a name. */
+/** The result of reading an object from the cluster. */
 export type LiveObject =
   | { readonly state: 'present'; readonly object: Tree }
   | { readonly state: 'absent' }
@@ -24,7 +24,7 @@ export interface ObjectsInput {
   readonly dryRuns: readonly ObjectDryRun[];
   /** Objects in the live release's manifest. */
   readonly former: readonly ManifestObject[];
-  /** Keyed by `Kind/name`. */
+  /** The live objects, by `Kind/name`. */
   readonly live: ReadonlyMap<string, LiveObject>;
   /** PVCs that are kept although the new manifest lacks them. */
   readonly claimsToKeep: readonly string[];
@@ -34,7 +34,7 @@ export interface ObjectsInput {
   readonly serverSide: boolean;
 }
 
-/** What happens to every object of the release, removals first. */
+/** Plans what happens to every object of the release. Removals come first. */
 export function planObjects(input: ObjectsInput): PlannedObject[] {
   const wanted = input.wanted.filter(isPartOfRelease);
   const names = new Set(wanted.map(keyOf));
@@ -45,9 +45,7 @@ export function planObjects(input: ObjectsInput): PlannedObject[] {
     ...gone.flatMap((object) => planRemoval(object, input)),
     ...wanted.map((object) => planObject(object, input)),
   ];
-  return planned.sort(
-    (one, other) => objectActions.indexOf(one.action) - objectActions.indexOf(other.action),
-  );
+  return planned.sort((a, b) => objectActions.indexOf(a.action) - objectActions.indexOf(b.action));
 }
 
 function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject[] {
@@ -71,7 +69,9 @@ function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
 function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject {
   const object = keyOf(source);
   const live = input.live.get(object);
-  const dryRun = input.dryRuns.find((one) => one.source === source || one.entry.object === object);
+  const dryRun = input.dryRuns.find(
+    (result) => result.source === source || result.entry.object === object,
+  );
   if (live?.state === 'absent') return { object, action: 'created', changes: [] };
   if (live?.state !== 'present')
     return { object, action: 'unknown', changes: [], because: live?.why ?? 'not checked' };
@@ -92,18 +92,18 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
       because: 'an immutable field would change: it has to be replaced (XV-903)',
     };
   const because = 'an estimate: the API server did not dry-run it';
-  if (!input.former.some((one) => keyOf(one) === object))
+  if (!input.former.some((former) => keyOf(former) === object))
     return { ...planned, action: 'unknown', because };
   return changes.length > 0 ? { ...planned, because } : planned;
 }
 
 /**
- * An object as it will be after the change; undefined if the change removes it.
+ * Returns an object as it will be after the change, or undefined if the change removes it.
  * @param key `Kind/name`
  */
 export function objectAfter(key: string, input: ObjectsInput): Tree | undefined {
   const [wanted, former] = [input.wanted, input.former].map(
-    (objects) => objects.find((one) => keyOf(one) === key) as Tree | undefined,
+    (objects) => objects.find((object) => keyOf(object) === key) as Tree | undefined,
   );
   if (!wanted) return undefined;
   const live = input.live.get(key);
@@ -128,16 +128,20 @@ export function keepReplicas<
     .filter(({ to }) => to === 'autoscaler')
     .map(({ kind, name }) => `${kind}/${name}`);
   if (kept.length === 0) return input;
-  const withLive = (one: ObjectDryRun): ObjectDryRun => {
-    const live = one.source && liveReplicas(input.live.get(keyOf(one.source)));
-    if (!one.stored || live === undefined || !kept.includes(one.entry.object)) return one;
-    return { ...one, stored: setNode(one.stored as Tree, replicas, live) };
+  const withLiveReplicas = (dryRun: ObjectDryRun): ObjectDryRun => {
+    const live = dryRun.source && liveReplicas(input.live.get(keyOf(dryRun.source)));
+    if (!dryRun.stored || live === undefined || !kept.includes(dryRun.entry.object)) return dryRun;
+    return { ...dryRun, stored: setNode(dryRun.stored as Tree, replicas, live) };
   };
-  const without = (object: ManifestObject): ManifestObject =>
+  const withoutReplicas = (object: ManifestObject): ManifestObject =>
     kept.includes(keyOf(object))
       ? (deleteNode(object as unknown as Tree, replicas) as unknown as ManifestObject)
       : object;
-  return { ...input, dryRuns: input.dryRuns.map(withLive), former: input.former.map(without) };
+  return {
+    ...input,
+    dryRuns: input.dryRuns.map(withLiveReplicas),
+    former: input.former.map(withoutReplicas),
+  };
 }
 
 function liveReplicas(live: LiveObject | undefined): number | undefined {

@@ -42,14 +42,14 @@ export async function readLiveObjects(
   return new Map(found);
 }
 
-/** Undefined if it is absent, or could not be read. */
+/** Returns undefined if the workload is absent or could not be read. */
 export function parseLiveWorkload(live: LiveObject | undefined): Workload | undefined {
   return live?.state === 'present' ? z.safeParse(workload, live.object).data : undefined;
 }
 
 /**
- * The objects that an upgrade may find of the release. After a failed or unfinished revision, helm
- * removes those of the last deployed one, which the newest may lack.
+ * Reads the objects that the release may have before an upgrade. After a failed or unfinished
+ * revision, helm also removes objects of the last deployed revision, which the newest may lack.
  */
 export async function readFormerObjects(
   { session, live, state }: Pick<Draft, 'session' | 'live' | 'state'>,
@@ -62,5 +62,5 @@ export async function readFormerObjects(
   const read = await session.releases.revision({ namespace, name, revision }, signal);
   const deployed = (read.ok && read.value?.manifest.objects) || [];
   const keys = new Set(newest.map(keyOf));
-  return [...newest, ...deployed.filter((one) => !keys.has(keyOf(one)))];
+  return [...newest, ...deployed.filter((object) => !keys.has(keyOf(object)))];
 }

@@ -53,9 +53,9 @@ function rolloutsOf(
   return Object.fromEntries(
     planned
       .filter(({ action }) => ['created', 'changed', 'unchanged'].includes(action))
-      .map((one) => {
-        const replicas = replicasOf(input.live.get(one.object));
-        return [one.object, { replicas, restarts: changesPods(one) }];
+      .map((workload) => {
+        const replicas = replicasOf(input.live.get(workload.object));
+        return [workload.object, { replicas, restarts: changesPods(workload) }];
       }),
   );
 }

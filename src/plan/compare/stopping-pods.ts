@@ -19,12 +19,12 @@ import { type ObjectsInput, objectAfter } from './objects.ts';
 
 /** What a change does to one workload and to the pods that it has now. */
 export interface WorkloadChange {
-  /** `Kind/name`. */
+  /** The workload's `Kind/name`. */
   readonly object: string;
   readonly before: Tree | undefined;
-  /** As the server would store it; undefined if it is removed. */
+  /** The workload as the server would store it; undefined if the change removes it. */
   readonly after: Tree | undefined;
-  /** Undefined if they cannot be read. */
+  /** The running pods; undefined if they cannot be read. */
   readonly pods: readonly Pod[] | undefined;
   /** Pods that have ended. They are not among `pods`. */
   readonly leftovers: readonly Pod[];
@@ -32,7 +32,7 @@ export interface WorkloadChange {
   readonly surplus: readonly Pod[];
   /** Pods that restart because they were made from another template. */
   readonly outdated: readonly Pod[];
-  /** The spec that a pod was made from. The pod's own spec also has what webhooks added. */
+  /** Returns the spec that a pod was made from. The pod's own spec also has what webhooks added. */
   readonly templateOf: (pod: Pod) => Pod['spec'];
 }
 
@@ -43,8 +43,10 @@ export function readWorkloadChanges(
   input: ObjectsInput,
   signal?: AbortSignal,
 ): Promise<WorkloadChange[]> {
-  const all = allWorkloadsOf([...input.wanted, ...input.former]);
-  const workloads = new Map(all.map((one) => [`${one.kind}/${one.name}`, one]));
+  const everyWorkload = allWorkloadsOf([...input.wanted, ...input.former]);
+  const workloads = new Map(
+    everyWorkload.map((workload) => [`${workload.kind}/${workload.name}`, workload]),
+  );
   return Promise.all(
     [...workloads].map(async ([object, workload]): Promise<WorkloadChange> => {
       const live = input.live.get(object);
@@ -72,10 +74,10 @@ export function readWorkloadChanges(
   );
 }
 
-/** The pods that a change may stop, by the reason. */
+/** The pods that a change may stop, grouped by the reason. */
 export type StoppingPods = Readonly<Record<'surplus' | 'outdated' | 'growing', readonly Pod[]>>;
 
-/** @param smallClaims PVCs that grow: some drivers need their pods to restart */
+/** @param smallClaims the PVCs that grow, for which some drivers need the pods to restart */
 export function podsToStop(
   workloads: readonly WorkloadChange[],
   smallClaims: readonly { readonly name: string }[],
@@ -102,14 +104,16 @@ const replicasOf = (workload: Tree | undefined) =>
 /** An autoscaler stops the pods beyond its maximum at once. */
 function withinMaximum(workload: Tree, wanted: readonly ManifestObject[]): Tree {
   const name = getNode(workload, ['metadata', 'name']);
-  const scaler = wanted.find((one) => getNode(one, ['spec', 'scaleTargetRef', 'name']) === name);
+  const scaler = wanted.find(
+    (object) => getNode(object, ['spec', 'scaleTargetRef', 'name']) === name,
+  );
   const max =
     getNode(scaler, ['spec', 'maxReplicas']) ?? getNode(scaler, ['spec', 'maxReplicaCount']);
   if (typeof max !== 'number' || max >= replicasOf(workload)) return workload;
   return { ...workload, spec: { ...(workload.spec as Tree), replicas: max } };
 }
 
-/** A StatefulSet stops its highest pods. Of a Deployment, it may be any. */
+/** A StatefulSet stops its highest pods. A Deployment may stop any pod. */
 function isSurplus(pod: Pod, before: Tree | undefined, after: Tree): boolean {
   return after.kind === 'StatefulSet'
     ? ordinalOfPod(pod) >= replicasOf(after)
@@ -125,7 +129,7 @@ function isRolled(pod: Pod, after: Tree): boolean {
   return getNode(strategy, ['type']) !== 'OnDelete' && ordinalOfPod(pod) >= partition;
 }
 
-/** The template that a pod was made from; that of its workload, if nothing else is known. */
+/** Reads the template that a pod was made from. The workload's template is the fallback. */
 async function readTemplate(
   api: ReadApi,
   namespace: string,
@@ -144,7 +148,7 @@ async function readTemplate(
   return getNode(read.value, revision ? ['data', ...templatePath] : templatePath);
 }
 
-/** Without what controllers add to their copy of a template. */
+/** Removes the fields that controllers add to their copy of a template. */
 function comparable(template: TreeNode | undefined): TreeNode | undefined {
   if (!isTree(template)) return undefined;
   const added = [

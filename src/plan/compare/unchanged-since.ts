@@ -15,19 +15,24 @@ export async function findChangeSinceReview(
 ): Promise<Problem | undefined> {
   // Kubernetes itself fills in the specification of a PVC.
   const watched = objects.filter(
-    (one) => one.kind !== 'PersistentVolumeClaim' && reviewed.get(keyOf(one))?.state === 'present',
+    (object) =>
+      object.kind !== 'PersistentVolumeClaim' && reviewed.get(keyOf(object))?.state === 'present',
   );
-  const changes = [...(await readLiveObjects(api, namespace, watched))].flatMap(([key, now]) => {
-    const before = reviewed.get(key);
-    if (now.state === 'absent') return `${key} is gone`;
-    if (before?.state !== 'present' || now.state !== 'present') return [];
-    const isScaled = objects.some(
-      (one) => keyOf(one) === key && getNode(one, ['spec', 'replicas']) === undefined,
-    );
-    return compareObjects(before.object, now.object)
-      .filter(({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'))
-      .map(({ path }) => `${key}: ${path}`);
-  });
+  const changes = [...(await readLiveObjects(api, namespace, watched))].flatMap(
+    ([key, current]) => {
+      const before = reviewed.get(key);
+      if (current.state === 'absent') return `${key} is gone`;
+      if (before?.state !== 'present' || current.state !== 'present') return [];
+      const isScaled = objects.some(
+        (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
+      );
+      return compareObjects(before.object, current.object)
+        .filter(
+          ({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'),
+        )
+        .map(({ path }) => `${key}: ${path}`);
+    },
+  );
   if (changes.length === 0) return undefined;
   return {
     message: 'Objects of the release were changed in the meantime.',

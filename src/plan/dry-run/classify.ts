@@ -2,7 +2,7 @@ import { type RefusalReason, refusalOf } from '../../cluster/failures/refusal.ts
 import type { ApiFailure } from '../../cluster/types.ts';
 
 export interface Classified {
-  /** `unknown`: the server did not validate the object. */
+  /** `unknown` means that the server did not validate the object. */
   readonly outcome: 'refused' | 'unknown';
   readonly reason: RefusalReason | 'timeout' | 'failed';
 }

@@ -39,7 +39,7 @@ export interface ObjectDryRun {
 export interface DryRunInput extends ReleaseName {
   readonly objects: readonly ManifestObject[];
   readonly state: TargetState['namespace'];
-  /** Whether helm uses server-side apply, which is refused fields of others unless it forces it. */
+  /** Whether helm uses server-side apply, which must force a change to other managers' fields. */
   readonly serverSide: boolean;
   /** Objects in the live release's manifest. */
   readonly former: readonly ManifestObject[];
@@ -68,21 +68,21 @@ export async function dryRunObjects(
   const accounts = objects
     .filter(({ kind }) => kind === 'ServiceAccount')
     .map(({ metadata }) => metadata.name);
-  const trying = Promise.all([
+  const sending = Promise.all([
     ...(input.state === 'absent' ? [dryRunNamespace(api, input, signal)] : []),
     ...objects.flatMap((object) => [
       dryRunObject(api, lookups, input, object, signal),
       dryRunPod(api, input, object, accounts, signal),
     ]),
   ]);
-  const [tried, growth] = await Promise.all([
-    trying,
+  const [results, growth] = await Promise.all([
+    sending,
     dryRunGrowth(lookups, input.namespace, objects, signal),
   ]);
   return [
-    ...tried.filter((one) => one !== undefined),
-    ...growth.map(({ claim, ...one }) => ({
-      ...toResult(`PersistentVolumeClaim/${claim}`, undefined, one, false),
+    ...results.filter((result) => result !== undefined),
+    ...growth.map(({ claim, ...answer }) => ({
+      ...toResult(`PersistentVolumeClaim/${claim}`, undefined, answer, false),
       needs: 'growth' as const,
     })),
   ];
@@ -96,11 +96,11 @@ async function dryRunNamespace(
   signal: AbortSignal | undefined,
 ): Promise<ObjectDryRun> {
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
-  const tried = await api.dryRun(
+  const answer = await api.dryRun(
     { method: 'create', path: '/api/v1/namespaces', object, fieldManager: helmManager },
     signal,
   );
-  return toResult(`Namespace/${namespace}`, undefined, tried, false);
+  return toResult(`Namespace/${namespace}`, undefined, answer, false);
 }
 
 async function dryRunObject(
@@ -116,8 +116,10 @@ async function dryRunObject(
   if (kind.state === 'not-served') {
     const crd = crdName(object);
     const missing = `The cluster does not serve ${object.kind} of ${object.apiVersion}`;
-    const words = crd ? `${missing}: CustomResourceDefinition ${crd} is not there.` : `${missing}.`;
-    return notSent(name, object, 'refused', 'not-served', words);
+    const message = crd
+      ? `${missing}: CustomResourceDefinition ${crd} is not there.`
+      : `${missing}.`;
+    return notSent(name, object, 'refused', 'not-served', message);
   }
   const { resource } = kind;
   const sent = withHelmMetadata(object, input, resource.namespaced);
@@ -125,7 +127,7 @@ async function dryRunObject(
   const body = moved ? toOtherNamespace(sent) : sent;
   const hook = hooksOf(object).length > 0;
   const { apiVersion, metadata } = body;
-  const asked: DryRunRequest = {
+  const firstRequest: DryRunRequest = {
     method: hook ? 'create' : 'apply',
     path: resourcePath(
       apiVersion,
@@ -137,39 +139,47 @@ async function dryRunObject(
     fieldManager: helmManager,
     force: !input.serverSide,
   };
-  const first = await dryRunAfterSteps(api, asked, object, input, signal);
+  const firstAnswer = await dryRunAfterSteps(api, firstRequest, object, input, signal);
   const isContested =
     input.serverSide &&
-    isRefusedFor(first, 'conflict') &&
-    (isFree(first, object, input) || (await willBeTakenOver(api, asked.path, input)));
-  const request = isContested ? { ...asked, force: true } : asked;
-  const tried = isContested ? await dryRunAfterSteps(api, request, object, input, signal) : first;
-  const answered = (answer: DryRunAnswer): ObjectDryRun => ({
-    ...toResult(name, object, withOwnName(answer, metadata.name, object.metadata.name), moved),
+    isRefusedFor(firstAnswer, 'conflict') &&
+    (mayForceConflicts(firstAnswer, object, input) ||
+      (await willBeTakenOver(api, firstRequest.path, input)));
+  const request = isContested ? { ...firstRequest, force: true } : firstRequest;
+  const answer = isContested
+    ? await dryRunAfterSteps(api, request, object, input, signal)
+    : firstAnswer;
+  const toDryRun = (final: DryRunAnswer): ObjectDryRun => ({
+    ...toResult(name, object, withOwnName(final, metadata.name, object.metadata.name), moved),
     ...(isContested && { isContested }),
   });
-  if (object.kind === 'StatefulSet' && isRefusedFor(tried, 'immutable')) {
+  if (object.kind === 'StatefulSet' && isRefusedFor(answer, 'immutable')) {
     const replaced = await dryRunReplacement(api, request, signal);
-    if (replaced) return { ...answered(replaced), needs: 'replacement' };
+    if (replaced) return { ...toDryRun(replaced), needs: 'replacement' };
   }
   const former = input.former.find(
-    (one) => one.kind === object.kind && one.metadata.name === metadata.name,
+    (candidate) => candidate.kind === object.kind && candidate.metadata.name === metadata.name,
   );
-  const exists = tried.result.ok && !isNewObject(tried.result.value);
-  if (input.serverSide && exists && !former && (await willBeTakenOver(api, asked.path, input)))
-    return answered(await withFreshTemplate(api, request, tried, signal));
-  if (!input.serverSide && former === undefined && isRefusedFor(tried, 'forbidden')) {
-    // helm 3 creates without a patch, for which a role may lack the permission.
+  const exists = answer.result.ok && !isNewObject(answer.result.value);
+  if (
+    input.serverSide &&
+    exists &&
+    !former &&
+    (await willBeTakenOver(api, firstRequest.path, input))
+  )
+    return toDryRun(await withFreshTemplate(api, request, answer, signal));
+  if (!input.serverSide && former === undefined && isRefusedFor(answer, 'forbidden')) {
+    // A role may forbid patches and still let helm 3 create the object, which needs no patch.
     const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);
     const created = await api.dryRun({ ...request, method: 'create', path }, signal);
-    return answered(isRefusedFor(created, 'exists') ? tried : created);
+    return toDryRun(isRefusedFor(created, 'exists') ? answer : created);
   }
-  if (input.serverSide || former === undefined || !isRefusedFor(tried, 'invalid'))
-    return answered(tried);
+  if (input.serverSide || former === undefined || !isRefusedFor(answer, 'invalid'))
+    return toDryRun(answer);
   const before = withHelmMetadata(former, input, resource.namespaced);
   const patch = mergePatchOf(before as unknown as Tree, body as unknown as Tree);
-  const again = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
-  return answered(again);
+  const patched = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
+  return toDryRun(patched);
 }
 
 /** Ignores the errors that the steps before helm will fix when another autoscaler takes over. */
@@ -180,35 +190,36 @@ async function dryRunAfterSteps(
   { former }: Pick<DryRunInput, 'former'>,
   signal: AbortSignal | undefined,
 ): Promise<DryRunAnswer> {
-  const tried = await api.dryRun(request, signal);
-  if (tried.result.ok) return tried;
-  const { message } = tried.result.failure;
+  const answer = await api.dryRun(request, signal);
+  if (answer.result.ok) return answer;
+  const { message } = answer.result.failure;
   // KEDA's webhook found the live HorizontalPodAutoscaler.
   const isKedaAllowed = autoscalersForKeda(former, [object]).length > 0;
   if (isKedaAllowed && /already managed by the hpa/.test(message))
-    return { result: { ok: true, value: request.object as Tree }, warnings: tried.warnings };
-  return tried;
+    return { result: { ok: true, value: request.object as Tree }, warnings: answer.warnings };
+  return answer;
 }
 
 /**
- * Whether the server refuses only fields that helm may take over: those that people set, about which
- * XV-907 asks, and the number of replicas that a step hands over. A controller would set its fields
- * again.
+ * Whether helm may take over every field in a conflict. It may take fields that people set, which
+ * XV-907 asks about, and the replicas that a step hands over. It may not take a controller's fields,
+ * because the controller would set them again.
  */
-function isFree(
+function mayForceConflicts(
   { result }: DryRunAnswer,
   object: ManifestObject,
   { former }: Pick<DryRunInput, 'former'>,
 ): boolean {
   if (result.ok) return false;
-  const isFreed = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
-  // Such as: conflict with "kubectl-set" using apps/v1: .spec.replicas
+  const getsReplicasBack = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
+  // A conflict reads like this: conflict with "kubectl-set" using apps/v1: .spec.replicas
   const [, ...conflicts] = result.failure.message.split(/conflicts? with (?=")/);
   const mayBeSet = (conflict: string) => {
     const [, manager = ''] = /^"([^"]*)"/.exec(conflict) ?? [];
     const fields = conflict.match(/(?<=\s)\.\S+/g) ?? [];
     return (
-      !isController(manager) || (isFreed && fields.every((field) => field === '.spec.replicas'))
+      !isController(manager) ||
+      (getsReplicasBack && fields.every((field) => field === '.spec.replicas'))
     );
   };
   return conflicts.length > 0 && conflicts.every(mayBeSet);
@@ -234,9 +245,13 @@ function toOtherNamespace(object: ManifestObject): ManifestObject {
   return { ...object, metadata: { ...object.metadata, name, namespace: fallbackNamespace } };
 }
 
-/** The user never gave the name that an object has in the other namespace. */
-function withOwnName({ result, warnings }: DryRunAnswer, sent: string, own: string): DryRunAnswer {
-  const restore = (text: string) => text.replaceAll(sent, () => own);
+/** Restores an object's name in messages, because the user does not know its temporary name. */
+function withOwnName(
+  { result, warnings }: DryRunAnswer,
+  sentName: string,
+  ownName: string,
+): DryRunAnswer {
+  const restore = (text: string) => text.replaceAll(sentName, () => ownName);
   return {
     result: result.ok
       ? result
@@ -257,7 +272,7 @@ async function dryRunPod(
   const namespace = moved ? fallbackNamespace : (source.metadata.namespace ?? input.namespace);
   const pod = podOfTemplate(source, namespace, missing);
   if (!pod) return undefined;
-  const tried = await api.dryRun(
+  const answer = await api.dryRun(
     {
       method: 'create',
       path: paths.pods(namespace),
@@ -266,14 +281,14 @@ async function dryRunPod(
     },
     signal,
   );
-  const judged = toResult(`Pod/${source.metadata.name}-*`, undefined, tried, moved);
-  const { outcome, message } = judged.entry;
+  const dryRun = toResult(`Pod/${source.metadata.name}-*`, undefined, answer, moved);
+  const { outcome, message } = dryRun.entry;
   // The pod was sent with another ServiceAccount than it will have.
   if (pod.hasOtherAccount && outcome === 'refused' && /account/i.test(message))
-    return { ...judged, entry: { ...judged.entry, outcome: 'unknown' } };
+    return { ...dryRun, entry: { ...dryRun.entry, outcome: 'unknown' } };
   // The controller creates the pods, so the user needs no permission for it.
-  if (judged.entry.reason !== 'forbidden') return judged;
-  return { ...judged, entry: { ...judged.entry, outcome: 'unknown' } };
+  if (dryRun.entry.reason !== 'forbidden') return dryRun;
+  return { ...dryRun, entry: { ...dryRun.entry, outcome: 'unknown' } };
 }
 
 function notSent(
@@ -311,7 +326,7 @@ function toResult(
     };
   const { outcome, reason } = classify(result.failure);
   const message = redact(result.failure.message, []);
-  // Nor do other rules of that namespace.
+  // The other namespace has its own rules, so most of its refusals say nothing about the release.
   const skipped = moved && !namespaceIndependent.has(reason);
   return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, reason, message } };
 }

@@ -16,7 +16,7 @@ interface Growth {
   readonly claim: string;
   readonly size: string;
   /** Additional bytes that count against the quota. */
-  readonly more: number;
+  readonly extraBytes: number;
   readonly storageClass: string;
 }
 
@@ -33,15 +33,15 @@ export async function dryRunGrowth(
       const live = await optional(api.get(path, persistentVolumeClaim, signal));
       if (!live.ok || !live.value) return [];
       const { resources, storageClassName } = live.value.spec;
-      const now = String(resources.requests.storage ?? '');
-      if (!isSmaller(now, size)) return [];
-      const more = parseQuantity(size) - parseQuantity(now);
-      return [{ claim, size, more, storageClass: storageClassName ?? '' }];
+      const currentSize = String(resources.requests.storage ?? '');
+      if (!isSmaller(currentSize, size)) return [];
+      const extraBytes = parseQuantity(size) - parseQuantity(currentSize);
+      return [{ claim, size, extraBytes, storageClass: storageClassName ?? '' }];
     }),
   );
   const growing = found.flat();
   if (growing.length === 0) return [];
-  const [tried, exceeded] = await Promise.all([
+  const [answers, exceeded] = await Promise.all([
     Promise.all(
       growing.map(async ({ claim, size }) => {
         const path = `${paths.claims(namespace)}/${claim}`;
@@ -54,7 +54,7 @@ export async function dryRunGrowth(
     ),
     exceededQuotas(api, namespace, growing, signal),
   ]);
-  return [...tried, ...exceeded];
+  return [...answers, ...exceeded];
 }
 
 /** Each PVC alone may fit into the quota, but not all together. */
@@ -67,19 +67,19 @@ async function exceededQuotas(
   const quotas = await api.list(paths.quotas(namespace), resourceQuota, signal);
   if (!quotas.ok) return [];
   const wanted = new Map<string, number>();
-  for (const { more, storageClass } of growing)
+  for (const { extraBytes, storageClass } of growing)
     for (const prefix of ['', `${storageClass}.storageclass.storage.k8s.io/`]) {
       const resource = `${prefix}requests.storage`;
-      wanted.set(resource, (wanted.get(resource) ?? 0) + more);
+      wanted.set(resource, (wanted.get(resource) ?? 0) + extraBytes);
     }
   return quotas.value.flatMap(({ metadata, status: { hard, used } }) =>
-    [...wanted].flatMap(([resource, more]): GrowthResult[] => {
+    [...wanted].flatMap(([resource, extraBytes]): GrowthResult[] => {
       const limit = hard[resource];
       if (limit === undefined) return [];
       const left = parseQuantity(limit) - parseQuantity(used[resource] ?? 0);
-      if (more <= left) return [];
+      if (extraBytes <= left) return [];
       const names = growing.map(({ claim }) => claim).join(', ');
-      const message = `persistentvolumeclaims "${names}" is forbidden: exceeded quota: ${metadata.name}, together they need ${more} more bytes of ${resource}, and ${left} are left`;
+      const message = `persistentvolumeclaims "${names}" is forbidden: exceeded quota: ${metadata.name}, together they need ${extraBytes} more bytes of ${resource}, and ${left} are left`;
       return [
         {
           claim: names,

@@ -36,13 +36,15 @@ function dropFrom(stored: TreeNode, former: TreeNode, wanted: TreeNode): TreeNod
   if (isTree(stored) && isTree(former) && isTree(wanted))
     return dropRemoved(stored, former, wanted);
   if (!isList(stored) || !isList(former) || !isList(wanted)) return stored;
-  const [was, is] = [former, wanted].map((list) => new Map(list.map((one) => [nameOf(one), one])));
+  const [formerItems, wantedItems] = [former, wanted].map(
+    (list) => new Map(list.map((item) => [nameOf(item), item])),
+  );
   return stored.flatMap((item): TreeNode[] => {
     const name = nameOf(item);
-    const old = was?.get(name);
-    const now = is?.get(name);
-    if (name === undefined || old === undefined) return [item];
-    return now === undefined ? [] : [dropFrom(item, old, now)];
+    const formerItem = formerItems?.get(name);
+    const wantedItem = wantedItems?.get(name);
+    if (name === undefined || formerItem === undefined) return [item];
+    return wantedItem === undefined ? [] : [dropFrom(item, formerItem, wantedItem)];
   });
 }
 

@@ -16,7 +16,7 @@ export interface TemplatePod {
   /** `Kind/name` of the workload. */
   readonly owner: string;
   readonly object: Tree;
-  /** Whether it uses the default ServiceAccount instead of its own. */
+  /** Whether the pod uses the default ServiceAccount instead of its own. */
   readonly hasOtherAccount: boolean;
 }
 
@@ -68,6 +68,6 @@ export function podOfTemplate(
 }
 
 function withoutAccount(spec: Tree, missing: readonly string[]): Tree {
-  const { serviceAccountName, serviceAccount, ...rest } = spec;
-  return missing.includes(String(serviceAccountName ?? serviceAccount)) ? rest : spec;
+  const { serviceAccountName, serviceAccount, ...remainingSpec } = spec;
+  return missing.includes(String(serviceAccountName ?? serviceAccount)) ? remainingSpec : spec;
 }

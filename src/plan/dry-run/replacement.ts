@@ -39,37 +39,37 @@ export async function dryRunReplacement(
     ({ result }) => !result.ok && !isQuotaFailure(result.failure),
   );
   if (refused) return refused;
-  // helm creates it from the chart alone, so nothing stays that others have added.
+  // helm creates the StatefulSet from the chart alone, so fields that others have added are lost.
   const fresh = created.result.ok ? (created.result.value as Tree) : wanted;
   const value = setNode(fresh, ['metadata', 'name'], nameOf(live) ?? '');
   return { ...changed, result: { ok: true, value } };
 }
 
 /**
- * Corrects the dry run of a workload that helm 4 takes over. A step makes helm the owner of all that
- * people have set, so its pod template becomes that of a new workload.
+ * Corrects the dry run of a workload that helm 4 takes over. A step makes helm the owner of every
+ * field that people have set, so the pod template ends up as in a new workload.
  */
 export async function withFreshTemplate(
   api: ReadApi,
   request: DryRunRequest,
-  tried: DryRunAnswer,
+  answer: DryRunAnswer,
   signal?: AbortSignal,
 ): Promise<DryRunAnswer> {
   const wanted = request.object as Tree;
   const path = ['spec', 'template'];
-  if (!tried.result.ok || !getNode(wanted, path)) return tried;
+  if (!answer.result.ok || !getNode(wanted, path)) return answer;
   const { result } = await api.dryRun(creationRequest(request, wanted), signal);
   const template = getNode(result.ok ? result.value : wanted, path) ?? {};
   return {
-    ...tried,
-    result: { ok: true, value: setNode(tried.result.value as Tree, path, template) },
+    ...answer,
+    result: { ok: true, value: setNode(answer.result.value as Tree, path, template) },
   };
 }
 
 /** Quota errors do not count: the old StatefulSet is deleted before the new one is created. */
 const isQuotaFailure = (failure: ApiFailure): boolean => classify(failure).reason === 'quota';
 
-/** Creates it under another name, because the old object still exists. */
+/** Returns a request that creates the object under another name, because the old object still exists. */
 function creationRequest(request: DryRunRequest, wanted: Tree): DryRunRequest {
   const [, collection = '', name = ''] = /^(.*)\/([^/]+)$/.exec(request.path) ?? [];
   const object = setNode(wanted, ['metadata', 'name'], `${name.slice(0, 40)}-new`);
@@ -77,12 +77,12 @@ function creationRequest(request: DryRunRequest, wanted: Tree): DryRunRequest {
 }
 
 /** Copies the fields that only a replacement can change from another StatefulSet. */
-function withReplaceable(set: Tree, other: Tree): Tree {
-  const policy = getNode(other, ['spec', 'podManagementPolicy']) ?? 'OrderedReady';
+function withReplaceable(set: Tree, source: Tree): Tree {
+  const policy = getNode(source, ['spec', 'podManagementPolicy']) ?? 'OrderedReady';
   const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
   const sized = setNode(set, ['spec', 'podManagementPolicy'], policy);
   if (!isList(templates)) return sized;
-  const sizes = templatesOf(other);
+  const sizes = templatesOf(source);
   const changed = templates.map((template) => {
     const size = getNode(sizes.get(nameOf(template)), sizePath);
     return size === undefined ? template : setNode(template as Tree, sizePath, size);
@@ -96,5 +96,7 @@ const nameOf = (template: TreeNode) => getNode(template, ['metadata', 'name']);
 
 function templatesOf(set: Tree): ReadonlyMap<TreeNode | undefined, TreeNode> {
   const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
-  return new Map((isList(templates) ? templates : []).map((one) => [nameOf(one), one]));
+  return new Map(
+    (isList(templates) ? templates : []).map((template) => [nameOf(template), template]),
+  );
 }

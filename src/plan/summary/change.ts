@@ -12,7 +12,7 @@ import { liveSide, type Rendered, settingsOf, workloadOf } from './settings.ts';
 
 export interface ChangeSummary {
   readonly summary: readonly ChangedRow[];
-  /** What a rollback does not undo. */
+  /** The effects that a rollback does not undo. */
   readonly risks: readonly string[];
 }
 
@@ -31,13 +31,13 @@ export async function describeChange(
   if (!live) return { summary: [], risks: [] };
   const before = liveSide({ chartDefaults }, live);
   const after = { effective, objects: manifest.objects };
-  const was = settingsOf(chart, before);
-  const now = settingsOf(chart, after);
+  const oldSettings = settingsOf(chart, before);
+  const newSettings = settingsOf(chart, after);
   const source = { api, namespace: target.namespace, planned: secrets, signal };
-  const [left, queue] = await Promise.all(
-    [was, now].map(({ values }) => readQueue(values, source)),
+  const [oldQueue, newQueue] = await Promise.all(
+    [oldSettings, newSettings].map(({ values }) => readQueue(values, source)),
   );
-  const moves = left?.text !== queue?.text;
+  const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
   const { version, rows } = compareImages(before, after, objects);
   return {
@@ -45,21 +45,21 @@ export async function describeChange(
       ...rows,
       ...differing({ id: 'chart', label: 'Chart', before: live.chartVersion, after: chartVersion }),
       ...changedRows(
-        shorten(moves ? withQueue(was, left) : was, before, sizes.before),
-        shorten(moves ? withQueue(now, queue) : now, after, sizes.after),
+        shorten(moves ? withQueue(oldSettings, oldQueue) : oldSettings, before, sizes.before),
+        shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
       ),
     ],
     risks: [
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
       ...(version ? describeDataFormat(version, action) : []),
-      ...describeLeftQueue(left, queue),
+      ...describeLeftQueue(oldQueue, newQueue),
     ],
   };
 }
 
 const differing = (row: ChangedRow): ChangedRow[] => (row.before === row.after ? [] : [row]);
 
-/** The version, and the image unless the version says it all. */
+/** Returns a row for the version, and a row for the image if more than its version changes. */
 function compareImages(former: Rendered, wanted: Rendered, objects: Preview['objects']) {
   const [recorded = 'none', after = 'none'] = [former, wanted].map(
     (side) => workloadOf(side.objects).server?.image,
@@ -78,27 +78,30 @@ function compareImages(former: Rendered, wanted: Rendered, objects: Preview['obj
   const [version] = [versions.before, versions.after].every(isBareVersion)
     ? differing(versions)
     : [];
-  const saysAll = version && before.replace(`:${version.before}`, `:${version.after}`) === after;
-  const image = saysAll ? [] : differing({ id: 'image', label: 'Image', before, after });
+  const differsOnlyInVersion =
+    version && before.replace(`:${version.before}`, `:${version.after}`) === after;
+  const image = differsOnlyInVersion
+    ? []
+    : differing({ id: 'image', label: 'Image', before, after });
   return { version, rows: version ? [version, ...image] : image };
 }
 
-/** The sizes of the volumes themselves, which grow but never shrink, whatever the values say. */
+/** Compares the sizes of the volumes themselves, which grow but never shrink, whatever the values say. */
 function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data']) {
-  const had = wantedSizes(former.objects);
-  const wants = wantedSizes(wanted.objects);
-  const [before] = had.values();
-  const [after] = wants.values();
+  const formerSizes = wantedSizes(former.objects);
+  const newSizes = wantedSizes(wanted.objects);
+  const [before] = formerSizes.values();
+  const [after] = newSizes.values();
   const [smallest] = data
     .filter(({ fate }) => fate === 'used')
     .map(({ size }) => size)
-    .sort((one, other) => Number(isSmaller(other, one)) - Number(isSmaller(one, other)));
+    .sort((a, b) => Number(isSmaller(b, a)) - Number(isSmaller(a, b)));
   if (!smallest || !after) return { before, after, grows: false };
   const grows = isSmaller(smallest, after);
   return { before: before && smallest, after: grows ? after : smallest, grows };
 }
 
-/** The texts for a row with two sides, whose label says what they are. */
+/** Shortens the texts for a before-and-after row, whose label already names the setting. */
 function shorten(
   { values, texts }: Settings,
   { objects }: Rendered,
@@ -115,7 +118,7 @@ function shorten(
   };
 }
 
-/** For a rollback to an older version, XV-904 says it. */
+/** Warns that an older XERV may not read newer data. XV-904 gives this warning for a rollback. */
 function describeDataFormat({ before, after }: ChangedRow, action: ChangePlan['action']): string[] {
   if (isNewer(after, before)) return [`XERV ${before} may not read the data that ${after} writes.`];
   return isNewer(before, after) && action !== 'rollback'

@@ -17,7 +17,7 @@ const aboutNewPods: readonly CheckId[] = [
   ...(['XV-802', 'XV-803', 'XV-808', 'XV-809', 'XV-810', 'XV-811'] as const),
 ];
 
-/** The warnings that the live release has, too, and that this change makes no worse. */
+/** Finds the warnings that the live release has, too, and that this change makes no worse. */
 export async function findEarlierWarnings(
   context: CommandContext,
   draft: Draft,
@@ -26,7 +26,7 @@ export async function findEarlierWarnings(
 ): Promise<readonly Finding[]> {
   const { live } = draft;
   const warnings = findings.filter((finding) => mayBeEarlier(finding, preview));
-  // A revision that helm could not apply is not what runs.
+  // If helm could not apply the live revision, its manifest does not describe the running pods.
   if (live?.status !== 'deployed' || warnings.length === 0) return [];
   const before = liveSide(draft, live);
   const { findings: earlier } = await checkDraft(
@@ -40,16 +40,18 @@ export async function findEarlierWarnings(
     },
   );
   const isNewVersion = versionIn(before.objects) !== versionIn(wanted.objects);
-  const isSame = (one: Finding, other: Finding) =>
-    one.check === other.check &&
-    one.status === other.status &&
-    isDeepStrictEqual(one.evidence, other.evidence) &&
-    // Another version has the same limit in other words.
-    (one.message === other.message || (isNewVersion && isLimit(one)));
-  return warnings.filter((finding) => earlier.some((other) => isSame(finding, other)));
+  const isSame = (finding: Finding, earlierFinding: Finding) =>
+    finding.check === earlierFinding.check &&
+    finding.status === earlierFinding.status &&
+    isDeepStrictEqual(finding.evidence, earlierFinding.evidence) &&
+    // The message about a limit differs between XERV versions, although the limit is the same.
+    (finding.message === earlierFinding.message || (isNewVersion && isLimit(finding)));
+  return warnings.filter((finding) =>
+    earlier.some((earlierFinding) => isSame(finding, earlierFinding)),
+  );
 }
 
-/** False for a warning about the change itself, whatever the live release has. */
+/** Returns false for a warning about the change itself, whatever the live release has. */
 export function mayBeEarlier(finding: Finding, { objects, steps }: Preview): boolean {
   const { status, category, check } = finding;
   if (status !== 'warn' || category === 'release' || needsTypedName(finding, objects)) return false;

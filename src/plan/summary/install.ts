@@ -7,7 +7,7 @@ import type { ChangePlan } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
 import { settingsOf, workloadOf } from './settings.ts';
 
-/** The choices of a first install, topic by topic; empty for another chart. */
+/** Returns the choices of a first install, topic by topic. Only the bundled chart has such rows. */
 export async function describeInstall(
   { chart, effective }: Pick<Draft, 'chart' | 'effective'>,
   { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
@@ -27,13 +27,15 @@ export async function describeInstall(
 
 function namesNoClass(objects: readonly ManifestObject[]): boolean {
   const templates = workloadsOf(objects).flatMap(
-    (one) => one.object.spec.volumeClaimTemplates ?? [],
+    (workload) => workload.object.spec.volumeClaimTemplates ?? [],
   );
   return [...claimsOf(objects), ...templates].every(({ spec }) => spec.storageClassName == null);
 }
 
 async function describeDefaultClass(cluster: Cluster): Promise<string> {
   const classes = (await cluster.hint(storageClasses)) ?? [];
-  const [only, ...others] = classes.filter(({ isDefault }) => isDefault);
-  return only && others.length === 0 ? `class ${only.name} (default)` : 'the default class';
+  const [defaultClass, ...moreDefaults] = classes.filter(({ isDefault }) => isDefault);
+  return defaultClass && moreDefaults.length === 0
+    ? `class ${defaultClass.name} (default)`
+    : 'the default class';
 }

@@ -11,9 +11,9 @@ import { addressOf } from '../../values/server-url.ts';
 /** The Redis or NATS that holds the queue of a release. */
 export interface Queue {
   readonly server: ServerName;
-  /** `unknown`: its URL could not be read. */
+  /** Where the server runs. `unknown` means that its URL could not be read. */
   readonly place: 'bundled' | 'own' | 'unknown';
-  /** Such as `Redis at redis.data.svc:6379`. Never has a login. */
+  /** A description such as `Redis at redis.data.svc:6379`. It never contains a login. */
   readonly text: string;
 }
 
@@ -42,7 +42,7 @@ export async function readQueue(
 
 async function readUrl(name: string, key: string, source: QueueSource): Promise<string> {
   const { api, namespace, planned = [], signal } = source;
-  const pending = planned.find((one) => one.name === name)?.pending;
+  const pending = planned.find((plannedSecret) => plannedSecret.name === name)?.pending;
   if (pending) return pending.material.reveal();
   const found = await api.get(
     `${paths.secrets(namespace)}/${encodeURIComponent(name)}`,
@@ -59,7 +59,7 @@ export function withQueue({ values, texts }: Settings, queue: Queue | undefined)
   return { values, texts: { ...texts, ...named } };
 }
 
-/** What becomes of queued work if XERV leaves its server. XV-206 covers a change of the backend. */
+/** Says what becomes of queued work if XERV leaves its server. XV-206 covers a change of the backend. */
 export function describeLeftQueue(before: Queue | undefined, after: Queue | undefined): string[] {
   if (!before || before.text === after?.text) return [];
   const advice = 'Let queued work finish first.';

@@ -19,7 +19,7 @@ export interface Rendered {
   readonly objects: readonly ManifestObject[];
 }
 
-/** The live release, with the defaults of its own chart. Those of this chart stand in for keys that it lacks. */
+/** Returns the live release with its own chart's defaults. The new chart's defaults fill the gaps. */
 export function liveSide(
   { chartDefaults }: Pick<Draft, 'chartDefaults'>,
   { chartValues, values, manifest }: StoredRelease,
@@ -28,7 +28,7 @@ export function liveSide(
   return { effective: coalesce(defaults, values as Tree), objects: manifest.objects };
 }
 
-/** The choices of a release. Where the objects show one, they count, not the values. */
+/** Returns the settings of a release. If the objects show a setting, they win over the values. */
 export function settingsOf(chart: Chart, { effective, objects }: Rendered): Settings {
   const values = typedValuesFor(chart, effective);
   const { replicas, server } = workloadOf(objects);
@@ -52,7 +52,7 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
   };
 }
 
-/** XERV's container, and its number of pods unless an autoscaler sets that. */
+/** Returns XERV's container, and its number of pods unless an autoscaler sets that. */
 export function workloadOf(objects: readonly ManifestObject[]) {
   const spec = workloadsOf(objects)[0]?.object.spec;
   const pod = spec?.template?.spec;

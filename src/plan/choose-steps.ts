@@ -1,18 +1,7 @@
 import { removeSupersededSecrets } from '../apply/delete-secrets.ts';
-import { watchPods } from '../apply/follow-rollout.ts';
-import { changePodsFirst, podsToChangeFirst } from '../apply/steps/change-pods-first.ts';
 import { deleteLeftovers } from '../apply/steps/delete-leftovers.ts';
-import { recordDescription } from '../apply/steps/describe-rollback.ts';
-import { awaitVolumes, growVolumes } from '../apply/steps/grow-volumes.ts';
-import {
-  allowKeda,
-  autoscalersForKeda,
-  findHandOvers,
-  handOverReplicas,
-  recordReplicas,
-  startFirstPods,
-} from '../apply/steps/hand-over-replicas.ts';
-import { type PipelineInput, pipelineSteps } from '../apply/steps/keep-pipelines.ts';
+import { recordReplicas } from '../apply/steps/hand-over-replicas.ts';
+import { pipelineSteps } from '../apply/steps/keep-pipelines.ts';
 import {
   allowRecreate,
   createNamespace,
@@ -20,73 +9,28 @@ import {
   keptObjects,
   makeSecrets,
   recordKeptObjects,
-  removeCopiedRecord,
   takeOverObjects,
 } from '../apply/steps/prepare.ts';
 import { replaceApiKey } from '../apply/steps/replace-api-key.ts';
-import { brokenMembers, replaceBrokenPods } from '../apply/steps/replace-broken-pods.ts';
-import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
-import { findMemberChange, scaleMembers } from '../apply/steps/scale-members.ts';
-import type { MemberEffect, Step } from '../apply/steps/step.ts';
+import type { Step } from '../apply/steps/step.ts';
 import { writeValues } from '../apply/steps/write-values.ts';
 import { deleteEndedTrials, trialStep } from '../apply/trial/trial.ts';
-import type { Trial } from '../apply/trial/trial-pod.ts';
-import { counted } from '../base/text.ts';
-import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
-import type { Pod, Workload } from '../cluster/objects/objects.ts';
-import { type PlannedObject, tally } from '../release/preview.ts';
-import { isPodReady, type RunningWorkload, wantedReplicas } from '../release/rollout/snapshot.ts';
-import type { InstallPlan, RollbackPlan } from '../release/types.ts';
+import type { PlannedObject } from '../release/preview.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
-import type { StoppingPods } from './compare/stopping-pods.ts';
-import type { ObjectDryRun } from './dry-run/dry-run.ts';
-import { restartStep } from './restart-step.ts';
-
-export interface StepsInput {
-  readonly plan: InstallPlan | RollbackPlan;
-  /** Reads a live workload by `Kind/name`. */
-  readonly live: (object: string) => Workload | undefined;
-  readonly objects: readonly PlannedObject[];
-  readonly dryRuns: readonly ObjectDryRun[];
-  /** PVCs whose volumes are smaller than the change wants. */
-  readonly smallClaims: readonly { readonly name: string; readonly wanted: string }[];
-  readonly pipelines: PipelineInput;
-  /** The Secrets that we have already created for the release. */
-  readonly ownSecrets: readonly string[];
-  /** The Secrets among `ownSecrets` that may be unused after the change. */
-  readonly superseded: readonly string[];
-  /** Whether objects or values change. If not, helm has nothing to do. */
-  readonly isChange: boolean;
-  readonly stops: StoppingPods;
-  /** Ended pods that would stall the rollout. */
-  readonly leftovers: readonly Pod[];
-  readonly trial: Trial | undefined;
-  /** The trial pods that killed commands have left. */
-  readonly endedTrials: readonly Pod[];
-  /** Raft's StatefulSet as the change leaves it. */
-  readonly raft: Workload | undefined;
-  /** Workloads that need a restart for a new password or API key. */
-  readonly restarts: readonly RunningWorkload[];
-  /** The check that runs again before each step that applies objects or stops pods. */
-  readonly precondition: NonNullable<Step['precondition']>;
-}
+import { rolloutSteps } from './rollout-steps.ts';
+import type { StepsInput } from './steps-input.ts';
 
 /** Returns the steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
   const { plan, ownSecrets } = input;
   const pipelines = pipelineSteps(plan.target, input.pipelines);
-  const interimReplicas = podsToChangeFirst(input);
-  const scaling = scaleMembersSteps(input, interimReplicas);
   const steps = [
     ...openingSteps(input),
     ...pipelines.before,
     ...preparingSteps(input),
     ...rollbackRecordSteps(input),
-    ...(interimReplicas === undefined
-      ? oneRevisionSteps(input, scaling)
-      : twoRevisionSteps(input, scaling, interimReplicas)),
-    ...waitingSteps(input),
+    ...rolloutSteps(input),
     ...pipelines.after,
     ...deleteSupersededSteps(input),
   ];
@@ -165,188 +109,6 @@ function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
     };
 }
 
-/** Yields the usual rollout: Raft gets its new number of members, then helm runs once. */
-function* oneRevisionSteps(input: StepsInput, scaling: readonly Step[]): Iterable<Step> {
-  const { plan, objects, stops } = input;
-  yield* scaling;
-  yield* stepsJustBeforeHelm(input);
-  yield* finalHelmSteps(input, {
-    step: `${helmCommand(plan)} (${tally(objects)})`,
-    why: `creates revision ${(plan.live?.revision ?? 0) + 1}`,
-    stops: podNames(scaling.length > 0 ? stops.outdated : [...stops.outdated, ...stops.surplus]),
-  });
-  yield* replacePodsSteps(input);
-}
-
-/**
- * Yields a rollout that changes the running pods before it adds any: helm runs with `replicas`
- * pods, and then again with all of them.
- */
-function* twoRevisionSteps(
-  input: StepsInput,
-  scaling: readonly Step[],
-  replicas: number,
-): Iterable<Step> {
-  const { plan, objects, stops, raft } = input;
-  yield* stepsJustBeforeHelm(input);
-  yield {
-    step: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
-    why: 'new pods join by the new rules only when the running ones have them, too',
-    writes: true,
-    stops: podNames(stops.outdated),
-    members: applyEffect(raft, replicas),
-    run: (change) => changePodsFirst(change, replicas),
-    isGuided: true,
-  };
-  yield* replacePodsSteps(input);
-  yield {
-    step: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
-    why: 'others join only when all are ready',
-    result: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
-    writes: false,
-    members: { kind: 'wait' },
-    run: (change) => watchPods(change, { isLast: false }),
-  };
-  yield* scaling;
-  yield* finalHelmSteps(input, {
-    step: `${helmCommand(plan)} with all replicas`,
-    why: `creates revision ${(plan.live?.revision ?? 0) + 2}`,
-    stops: [],
-  });
-}
-
-/** Returns the step that adds or removes Raft members one at a time, if the change needs it. */
-function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefined): Step[] {
-  const members = membersToMove(input, interimReplicas);
-  if (!members) return [];
-  return [
-    {
-      step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
-      why: 'with several at once, raft can lose its majority and XERV goes down',
-      meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
-      writes: true,
-      stops: podNames(input.stops.surplus),
-      members: { kind: 'scale', replicas: members.after },
-      run: scaleMembers,
-      isGuided: true,
-    },
-  ];
-}
-
-/** Yields the changes that helm cannot make itself, and that must precede its first run. */
-function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
-  const { plan } = input;
-  const forKeda = autoscalersForKeda(plan.live?.manifest.objects ?? [], plan.manifest.objects);
-  if (forKeda.length > 0)
-    yield {
-      step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
-      why: 'KEDA refuses a workload that another autoscaler controls',
-      writes: true,
-      run: allowKeda,
-      isGuided: true,
-    };
-  yield* statefulSetSteps(input);
-  const handOvers = neededHandOvers(input);
-  if (handOvers.length > 0)
-    yield {
-      step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
-      why: 'otherwise helm would reduce the number to 1, or fail',
-      writes: true,
-      run: handOverReplicas,
-      isGuided: true,
-    };
-  if (plan.copy !== undefined)
-    yield {
-      step: 'remove helm’s record, which was copied from another namespace',
-      why: 'before helm, which would change the release there',
-      writes: true,
-      run: removeCopiedRecord,
-    };
-}
-
-/** Yields the steps that work around the immutable fields of a StatefulSet. */
-function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterable<Step> {
-  const namesThatNeed = (need: ObjectDryRun['needs']) =>
-    dryRuns.filter(({ needs }) => needs === need).map(({ entry }) => entry.object.split('/')[1]);
-  const growing = namesThatNeed('growth');
-  if (growing.length > 0)
-    yield {
-      step: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
-      why: 'before the StatefulSet, which never changes the size of its PVCs',
-      meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
-      writes: true,
-      run: growVolumes,
-      isGuided: true,
-    };
-  const replaced = namesThatNeed('replacement');
-  if (replaced.length > 0)
-    yield {
-      step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
-      why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
-      meanwhile: 'a pod that fails meanwhile comes back when helm is done',
-      writes: true,
-      run: replaceStatefulSets,
-      isGuided: true,
-    };
-}
-
-/** Yields the run of helm that completes the change, and the description of a rollback. */
-function* finalHelmSteps(
-  { plan, isChange, raft, precondition }: StepsInput,
-  shown: Pick<Step, 'step' | 'why' | 'stops'>,
-): Iterable<Step> {
-  if (!isChange) return;
-  const members = applyEffect(raft, wantedReplicas(raft));
-  yield { ...shown, writes: true, members, precondition, run: runHelm };
-  const { description } = plan;
-  if (plan.action === 'rollback' && description !== undefined)
-    yield {
-      step: 'record the description',
-      why: 'helm rollback cannot set one',
-      writes: true,
-      run: (change) => recordDescription(change, description),
-    };
-}
-
-/**
- * Returns the steps that replace pods with an old password, and broken pods that block the rollout.
- * They follow helm, so that all pods keep the old password if helm fails.
- */
-function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInput): Step[] {
-  const broken = brokenMembers(stops.outdated);
-  const unblocking = replaceBrokenPods(broken, isChange ? broken : stops.outdated);
-  return [
-    ...restarts.map((workload) => restartStep(workload, precondition)),
-    ...unblocking.map((step) => ({ ...step, precondition })),
-  ];
-}
-
-/** Yields the steps that end when the pods are ready and the volumes have grown. */
-function* waitingSteps(input: StepsInput): Iterable<Step> {
-  const { plan, smallClaims, stops, precondition } = input;
-  if (neededHandOvers(input).length === 0 && startsFromZero(input))
-    yield {
-      step: 'start the first pod',
-      why: 'KEDA scaled to zero, and a HorizontalPodAutoscaler cannot scale up from zero',
-      writes: true,
-      run: startFirstPods,
-      isGuided: true,
-    };
-  yield watchStep(plan.timeoutSeconds);
-  if (smallClaims.length > 0)
-    yield {
-      step: `wait until the volumes of PVC ${smallClaims.map(({ name }) => name).join(', ')} have grown`,
-      why: 'the driver grows them in the background',
-      meanwhile: 'one pod at a time restarts, where the driver needs that',
-      writes: true,
-      stops: podNames(stops.growing),
-      members: { kind: 'evict' },
-      precondition,
-      run: awaitVolumes,
-      isGuided: true,
-    };
-}
-
 function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
   if (superseded.length === 0) return [];
   return [
@@ -370,15 +132,6 @@ function withReservations(steps: readonly Step[], reserves: readonly string[]): 
   return steps.map((step) => (step === reserving ? { ...step, reserves } : step));
 }
 
-export const watchStep = (seconds: number): Step => ({
-  step: `watch the pods (time limit: ${describeSeconds(seconds)})`,
-  why: 'only ready pods show that it worked',
-  result: 'the rollout is complete',
-  writes: false,
-  members: { kind: 'wait' },
-  run: watchPods,
-});
-
 /** Returns the step that creates these Secrets, if there are any. */
 export function secretSteps(secrets: readonly PlannedSecret[]): Step[] {
   if (secrets.length === 0) return [];
@@ -391,55 +144,10 @@ const describeSecret = ({ name, pending }: PlannedSecret): string =>
     ? `a Secret with pipeline ${pending.pipeline.name}`
     : `Secret ${name}`;
 
-const podNames = (pods: readonly Pod[]): string[] => [
-  ...new Set(pods.map(({ metadata }) => metadata.name)),
-];
-
-const helmCommand = ({ action, target }: StepsInput['plan']): string =>
-  `helm ${action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
-
-const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect | undefined =>
-  raft && { kind: 'apply', replicas, spec: raft.spec };
-
-/** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
-function neededHandOvers({ plan, live }: StepsInput) {
-  const handOvers = findHandOvers(plan.live?.manifest.objects ?? [], plan.manifest.objects);
-  return handOvers.filter(({ kind, name, to }) => {
-    const replicas = live(`${kind}/${name}`)?.spec.replicas;
-    // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
-    return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);
-  });
-}
-
-/** Finds the change in the number of Raft members, unless helm should make it at once. */
-function membersToMove({ plan, live, stops }: StepsInput, interimReplicas: number | undefined) {
-  const members = findMemberChange(plan.manifest.objects, (name) => live(`StatefulSet/${name}`));
-  if (!members || members.after < members.before || interimReplicas !== undefined) return members;
-  // After a failed rollout, new members would start from the broken template.
-  // So helm repairs the template and adds the members in one step.
-  return stops.outdated.every(isPodReady) ? members : undefined;
-}
-
-/** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
-function startsFromZero({ plan, live }: StepsInput): boolean {
-  const wanted = plan.manifest.objects;
-  const has = (objects: readonly ManifestObject[], kind: string) =>
-    objects.some((object) => object.kind === kind);
-  return (
-    has(plan.live?.manifest.objects ?? [], 'ScaledObject') &&
-    has(wanted, 'HorizontalPodAutoscaler') &&
-    workloadsOf(wanted).some(({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0)
-  );
-}
-
 function switchesToRecreate(objects: readonly PlannedObject[]): boolean {
   return objects.some(
     ({ object, changes }) =>
       object.startsWith('Deployment/') &&
       changes.some(({ path, after }) => path === 'spec.strategy.type' && after === 'Recreate'),
   );
-}
-
-function describeSeconds(seconds: number): string {
-  return seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
 }

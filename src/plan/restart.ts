@@ -24,7 +24,7 @@ import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Target } from '../release/target.ts';
 import { kubectlCommand } from '../shell/cluster-commands.ts';
 import type { Tree } from '../values/tree.ts';
-import { secretSteps, watchStep } from './choose-steps.ts';
+import { secretSteps } from './choose-steps.ts';
 import { type Skips, skipFindings } from './input/skips.ts';
 import { readLiveState } from './live-state.ts';
 import { findLostMajority } from './majority.ts';
@@ -32,6 +32,7 @@ import { planPipelines } from './pipelines.ts';
 import type { Plan } from './plan.ts';
 import { checkRestart } from './restart-checks.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
+import { watchStep } from './rollout-steps.ts';
 import type { Session } from './session.ts';
 import { describeRegenerated, planGeneratedSecrets } from './values/generated-secrets.ts';
 

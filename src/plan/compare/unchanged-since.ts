@@ -18,21 +18,18 @@ export async function findChangeSinceReview(
     (object) =>
       object.kind !== 'PersistentVolumeClaim' && reviewed.get(keyOf(object))?.state === 'present',
   );
-  const changes = [...(await readLiveObjects(api, namespace, watched))].flatMap(
-    ([key, current]) => {
-      const before = reviewed.get(key);
-      if (current.state === 'absent') return `${key} is gone`;
-      if (before?.state !== 'present' || current.state !== 'present') return [];
-      const isScaled = objects.some(
-        (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
-      );
-      return compareObjects(before.object, current.object)
-        .filter(
-          ({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'),
-        )
-        .map(({ path }) => `${key}: ${path}`);
-    },
-  );
+  const live = await readLiveObjects(api, namespace, watched);
+  const changes = [...live].flatMap(([key, current]) => {
+    const before = reviewed.get(key);
+    if (current.state === 'absent') return `${key} is gone`;
+    if (before?.state !== 'present' || current.state !== 'present') return [];
+    const isScaled = objects.some(
+      (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
+    );
+    return compareObjects(before.object, current.object)
+      .filter(({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'))
+      .map(({ path }) => `${key}: ${path}`);
+  });
   if (changes.length === 0) return undefined;
   return {
     message: 'Objects of the release were changed in the meantime.',

@@ -1,0 +1,39 @@
+import type { PipelineInput } from '../apply/steps/keep-pipelines.ts';
+import type { Step } from '../apply/steps/step.ts';
+import type { Trial } from '../apply/trial/trial-pod.ts';
+import type { Pod, Workload } from '../cluster/objects/objects.ts';
+import type { PlannedObject } from '../release/preview.ts';
+import type { RunningWorkload } from '../release/rollout/snapshot.ts';
+import type { InstallPlan, RollbackPlan } from '../release/types.ts';
+import type { StoppingPods } from './compare/stopping-pods.ts';
+import type { ObjectDryRun } from './dry-run/dry-run.ts';
+
+/** Everything that decides which steps a change takes. */
+export interface StepsInput {
+  readonly plan: InstallPlan | RollbackPlan;
+  /** Reads a live workload by `Kind/name`. */
+  readonly live: (object: string) => Workload | undefined;
+  readonly objects: readonly PlannedObject[];
+  readonly dryRuns: readonly ObjectDryRun[];
+  /** PVCs whose volumes are smaller than the change wants. */
+  readonly smallClaims: readonly { readonly name: string; readonly wanted: string }[];
+  readonly pipelines: PipelineInput;
+  /** The Secrets that we have already created for the release. */
+  readonly ownSecrets: readonly string[];
+  /** The Secrets among `ownSecrets` that may be unused after the change. */
+  readonly superseded: readonly string[];
+  /** Whether objects or values change. If not, helm has nothing to do. */
+  readonly isChange: boolean;
+  readonly stops: StoppingPods;
+  /** Ended pods that would stall the rollout. */
+  readonly leftovers: readonly Pod[];
+  readonly trial: Trial | undefined;
+  /** The trial pods that killed commands have left. */
+  readonly endedTrials: readonly Pod[];
+  /** Raft's StatefulSet as the change leaves it. */
+  readonly raft: Workload | undefined;
+  /** Workloads that need a restart for a new password or API key. */
+  readonly restarts: readonly RunningWorkload[];
+  /** The check that runs again before each step that applies objects or stops pods. */
+  readonly precondition: NonNullable<Step['precondition']>;
+}

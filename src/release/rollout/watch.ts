@@ -1,5 +1,5 @@
 import type { Pod } from '../../cluster/objects/objects.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
@@ -67,81 +67,131 @@ export type WatchResult =
   /** The server is no longer reachable. */
   | { readonly kind: 'unwatchable'; readonly message: string };
 
+/** The parts of a watch that stay the same in every round. */
+interface Watch {
+  readonly deps: WatchDependencies;
+  readonly options: WatchOptions;
+  readonly signal: AbortSignal;
+  readonly startedAt: number;
+  /** `confirmedCauses` keeps this map up to date. */
+  readonly sightings: Map<string, Sighting>;
+}
+
+/** What one round of a watch hands to the next. */
+interface Watching {
+  readonly kind: 'watching';
+  /** The state that the last snapshot showed. */
+  readonly state: RolloutState | undefined;
+  /** When the API server last answered. */
+  readonly answeredAt: number;
+  readonly hasReportedOutage: boolean;
+  /** When the events and logs were last read. */
+  readonly detailsReadAt: number;
+  readonly events: Snapshot['events'];
+  /** Whether a pod has waited for the cluster's first node. */
+  readonly hasAwaitedFirstNode: boolean;
+}
+
+type Round = AsyncGenerator<ReleaseEvent, Watching | WatchResult>;
+
 /**
  * Watches a rollout until it is ready, has failed for good, or times out. Yields an event for every
  * visible change.
  */
 export async function* watchRollout(
-  { api, now, sleep, gracePeriods = defaultGracePeriods }: WatchDependencies,
+  deps: WatchDependencies,
   options: WatchOptions,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
-  const { target, shape } = options;
-  const startedAt = now();
-  const sightings = new Map<string, Sighting>();
-  let pause = firstPause;
-  let shown = '';
-  let lastDetails = Number.NEGATIVE_INFINITY;
-  let state: RolloutState | undefined;
-  let events: Snapshot['events'] = [];
-  let answeredAt = startedAt;
-  let hasReportedOutage = false;
-  let wasEmpty = false;
-  for (;;) {
-    if (signal.aborted) return { kind: 'stopped', state };
-    const read = await readSnapshot(api, target.namespace, shape, signal);
-    const time = now();
-    if (!read.ok && !isTransient(read.failure)) {
-      if (signal.aborted) return { kind: 'stopped', state };
-      return { kind: 'unwatchable', message: read.failure.message };
-    }
-    if (!read.ok && !hasReportedOutage && time - answeredAt >= outageGraceMilliseconds) {
-      hasReportedOutage = true;
-      yield notice(
-        `The cluster is not answering; trying again: ${read.failure.message}`,
-        'warning',
-      );
-    }
-    if (read.ok) {
-      if (await options.isReplaced?.(read.value)) return { kind: 'stopped', state };
-      answeredAt = time;
-      if (hasReportedOutage) yield notice('The cluster answers again.');
-      hasReportedOutage = false;
-      state = rolloutState({ ...read.value, events }, time);
-      const key = visibleKey(state);
-      if (key !== shown) {
-        shown = key;
-        yield toEvent(state, (time - startedAt) / 1000);
-      }
-      if (
-        state.done ||
-        options.isEnough?.(state) ||
-        (options.act && (yield* options.act(read.value)))
-      )
-        return { kind: 'ready', state, pods: read.value.workloads.flatMap(({ pods }) => pods) };
-      if (looksWrong(read.value, time) && time - lastDetails >= detailPause) {
-        lastDetails = time;
-        const details = await addDetails(api, target.namespace, read.value, signal);
-        events = details.events;
-        const possibleCauses = findPossibleCauses(details, { ...options, now: time });
-        // The checks refuse an empty cluster that nothing adds nodes to, and the first node takes minutes.
-        wasEmpty ||= possibleCauses.some(awaitsFirstNode);
-        const grace = wasEmpty ? { ...gracePeriods, unschedulable: Infinity } : gracePeriods;
-        const final = confirmedCauses(possibleCauses, sightings, time, grace);
-        if (final.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(final) };
-      }
-    }
-    if (time - startedAt >= options.timeoutSeconds * 1000) {
-      if (!read.ok) return { kind: 'unwatchable', message: read.failure.message };
-      return {
-        kind: 'timeout',
-        state: rolloutState(read.value, time),
-        diagnoses: await explain(api, read.value, { ...options, now: time }),
-      };
-    }
+  const { api, now, sleep } = deps;
+  const watch: Watch = { deps, options, signal, startedAt: now(), sightings: new Map() };
+  let watching: Watching = {
+    kind: 'watching',
+    state: undefined,
+    answeredAt: watch.startedAt,
+    hasReportedOutage: false,
+    detailsReadAt: Number.NEGATIVE_INFINITY,
+    events: [],
+    hasAwaitedFirstNode: false,
+  };
+  for (let pause = firstPause; !signal.aborted; pause = Math.min(maxPause, pause * pauseGrowth)) {
+    const read = await readSnapshot(api, options.target.namespace, options.shape, signal);
+    const result: Watching | WatchResult = read.ok
+      ? yield* handleSnapshot(watch, watching, read.value, now())
+      : yield* handleFailedRead(watch, watching, read.failure, now());
+    if (result.kind !== 'watching') return result;
+    watching = result;
     await sleep(pause, signal).catch(() => {});
-    pause = Math.min(maxPause, pause * pauseGrowth);
   }
+  return { kind: 'stopped', state: watching.state };
+}
+
+async function* handleFailedRead(
+  watch: Watch,
+  watching: Watching,
+  failure: ApiFailure,
+  time: number,
+): Round {
+  const unwatchable = { kind: 'unwatchable', message: failure.message } as const;
+  if (!isTransient(failure))
+    return watch.signal.aborted ? { kind: 'stopped', state: watching.state } : unwatchable;
+  const isOutage = time - watching.answeredAt >= outageGraceMilliseconds;
+  if (isOutage && !watching.hasReportedOutage)
+    yield notice(`The cluster is not answering; trying again: ${failure.message}`, 'warning');
+  if (hasTimedOut(watch, time)) return unwatchable;
+  return { ...watching, hasReportedOutage: watching.hasReportedOutage || isOutage };
+}
+
+async function* handleSnapshot(
+  watch: Watch,
+  before: Watching,
+  snapshot: Snapshot,
+  time: number,
+): Round {
+  const { options } = watch;
+  if (await options.isReplaced?.(snapshot)) return { kind: 'stopped', state: before.state };
+  if (before.hasReportedOutage) yield notice('The cluster answers again.');
+
+  const state = rolloutState({ ...snapshot, events: before.events }, time);
+  if (!before.state || visibleKey(state) !== visibleKey(before.state))
+    yield toEvent(state, (time - watch.startedAt) / 1000);
+  if (state.done || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot))))
+    return { kind: 'ready', state, pods: snapshot.workloads.flatMap(({ pods }) => pods) };
+
+  const answered = { ...before, state, answeredAt: time, hasReportedOutage: false };
+  const { watching, causes } = await findConfirmedCauses(watch, answered, snapshot, time);
+  if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
+  if (!hasTimedOut(watch, time)) return watching;
+  return {
+    kind: 'timeout',
+    state: rolloutState(snapshot, time),
+    diagnoses: await explain(watch.deps.api, snapshot, { ...options, now: time }),
+  };
+}
+
+/** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
+async function findConfirmedCauses(
+  { deps: { api, gracePeriods = defaultGracePeriods }, options, signal, sightings }: Watch,
+  watching: Watching,
+  snapshot: Snapshot,
+  time: number,
+): Promise<{ readonly watching: Watching; readonly causes: readonly PossibleCause[] }> {
+  if (!looksWrong(snapshot, time) || time - watching.detailsReadAt < detailPause)
+    return { watching, causes: [] };
+  const details = await addDetails(api, options.target.namespace, snapshot, signal);
+  const possibleCauses = findPossibleCauses(details, { ...options, now: time });
+  // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
+  // has no autoscaler.
+  const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
+  const grace = hasAwaitedFirstNode ? { ...gracePeriods, unschedulable: Infinity } : gracePeriods;
+  return {
+    watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
+    causes: confirmedCauses(possibleCauses, sightings, time, grace),
+  };
+}
+
+function hasTimedOut({ startedAt, options }: Watch, time: number): boolean {
+  return time - startedAt >= options.timeoutSeconds * 1000;
 }
 
 async function explain(

@@ -1,6 +1,6 @@
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import { servicesOf } from '../values/addresses.ts';
-import { getChild, getNode, isList, isTree, type Tree } from '../values/tree.ts';
+import { getChild, getNode, isList, isTree, type Tree, type TreeNode } from '../values/tree.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from './scheduling/workloads.ts';
 
 /** What to read of the cluster. Depends on the values and the rendered objects. */
@@ -131,21 +131,25 @@ const secretFields: Readonly<Record<string, 'name' | 'secretName' | ''>> = {
  * containers and volumes.
  */
 export function secretsIn(objects: readonly unknown[]): readonly string[] {
-  const found = new Set<unknown>();
-  const visit = (value: unknown): void => {
-    if (isList(value)) for (const item of value) visit(item);
-    if (!isTree(value)) return;
-    for (const [key, inner] of Object.entries(value)) {
-      for (const one of [inner].flat()) {
-        const field = Object.hasOwn(secretFields, key) ? secretFields[key] : undefined;
-        if (isTree(one) && one.optional === true) continue;
-        if (field !== undefined) found.add(field === '' ? one : getChild(one, field));
-        // A Secret volume has `secretName`, a source of a projected volume has `name`.
-        if (key === 'secret' && isTree(one)) found.add(one.secretName ?? one.name);
-      }
-      visit(inner);
-    }
-  };
-  visit(objects);
-  return [...found].filter((name) => typeof name === 'string' && name !== '').sort() as string[];
+  const names = findSecretNames(objects).filter((name) => typeof name === 'string');
+  return [...new Set(names)].filter((name) => name !== '').sort();
+}
+
+function findSecretNames(node: unknown): readonly unknown[] {
+  if (isList(node)) return node.flatMap(findSecretNames);
+  if (!isTree(node)) return [];
+  return Object.entries(node).flatMap(([key, value]) => [
+    ...[value].flat().map((reference) => requiredSecretName(key, reference)),
+    ...findSecretNames(value),
+  ]);
+}
+
+/** @returns undefined unless the field `key` refers to a Secret that must exist */
+function requiredSecretName(key: string, reference: TreeNode | undefined): unknown {
+  if (isTree(reference) && reference.optional === true) return undefined;
+  // A Secret volume has `secretName`, a source of a projected volume has `name`.
+  if (key === 'secret' && isTree(reference)) return reference.secretName ?? reference.name;
+  const nameKey = Object.hasOwn(secretFields, key) ? secretFields[key] : undefined;
+  if (nameKey === undefined) return undefined;
+  return nameKey === '' ? reference : getChild(reference, nameKey);
 }

@@ -4,6 +4,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -22,7 +23,8 @@ import { onWindows } from '../../support/platform.ts';
 let directory: string;
 const at = (name: string) => join(directory, name);
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'files-test-'));
+  // The program resolves paths. The temp folder is a link on macOS, and may have a short name on Windows.
+  directory = realpathSync.native(mkdtempSync(join(tmpdir(), 'files-test-')));
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 15
     permissions:
       contents: read
-      id-token: write # signs the provenance
+      id-token: write # logs in as npm's trusted publisher, and signs the provenance
     steps:
       - uses: actions/checkout@v7
         with:
@@ -30,9 +30,6 @@ jobs:
           registry-url: https://registry.npmjs.org
       - run: npm ci --ignore-scripts
       - run: npm run release -- npm
-        env:
-          # Only for the first release. Later ones use trusted publishing.
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   chart:
     needs: npm

@@ -43,7 +43,11 @@ export function formatLogText(text: string, { faint, bad, careful }: Palette): s
   // The spans name the pipeline, the workflow run and the node.
   const { name, ...inherited } = Object.assign({}, ...spans, inner);
   const fields = { ...inherited, ...own, ...(name && { span: name }) };
-  const style = level === 'ERROR' ? bad : level === 'WARN' ? careful : String;
+  const styles = new Map([
+    ['ERROR', bad],
+    ['WARN', careful],
+  ]);
+  const style = styles.get(level) ?? String;
   const details = Object.entries(fields).map(
     ([key, value]) =>
       `${key}=${typeof value === 'string' && /^\S+$/.test(value) ? value : JSON.stringify(value)}`,

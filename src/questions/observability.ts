@@ -214,12 +214,10 @@ function selectedLabels(facts: QuestionContext['facts']) {
 
 function grafanaOptions({ facts }: QuestionContext): readonly QuestionOption[] {
   const namespaces = (knownFact(facts, 'grafana') ?? []).flatMap(
-    ({ namespace, searchNamespaces }) =>
-      searchNamespaces.includes('ALL')
-        ? []
-        : searchNamespaces.length > 0
-          ? searchNamespaces
-          : [namespace],
+    ({ namespace, searchNamespaces }) => {
+      if (searchNamespaces.includes('ALL')) return [];
+      return searchNamespaces.length > 0 ? searchNamespaces : [namespace];
+    },
   );
   return [
     { value: '', label: "the release's", description: 'for a sidecar that looks everywhere' },

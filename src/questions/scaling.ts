@@ -51,7 +51,10 @@ export const scalingQuestions: readonly Question[] = [
       'max-replicas',
     ],
     checkedBy: ['XV-203', 'XV-401', 'XV-404', 'XV-405', 'XV-406', 'XV-409', 'XV-410'],
-    read: ({ keda, autoscaling }) => (keda.enabled ? 'keda' : autoscaling.enabled ? 'hpa' : 'none'),
+    read: ({ keda, autoscaling }) => {
+      if (keda.enabled) return 'keda';
+      return autoscaling.enabled ? 'hpa' : 'none';
+    },
     write: (answer) => ({
       autoscaling: { enabled: answer === 'hpa' },
       keda: { enabled: answer === 'keda' },

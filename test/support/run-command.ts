@@ -35,12 +35,10 @@ export function runCommand(
         cwd,
         maxBuffer: 64 * 1024 * 1024,
       },
-      (error, stdout, stderr) =>
-        resolve({
-          code: typeof error?.code === 'number' ? error.code : error ? 128 : 0,
-          stdout,
-          stderr,
-        }),
+      (error, stdout, stderr) => {
+        const failureCode = typeof error?.code === 'number' ? error.code : 128;
+        resolve({ code: error ? failureCode : 0, stdout, stderr });
+      },
     );
     child.stdin?.on('error', () => {});
     child.stdin?.end(input);

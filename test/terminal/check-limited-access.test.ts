@@ -18,8 +18,10 @@ describeCluster('check with a bad connection or few permissions', (cluster) => {
     ['slow', () => ({ delayMilliseconds: 200 })],
     [
       'answering 429 and 500 now and then',
-      ({ index }: { index: number }) =>
-        index % 11 === 4 ? { status: 429 } : index % 13 === 7 ? { status: 500 } : {},
+      ({ index }: { index: number }) => {
+        if (index % 11 === 4) return { status: 429 };
+        return index % 13 === 7 ? { status: 500 } : {};
+      },
     ],
   ])('an API server that is %s: the same findings', async (_, mishap) => {
     const { run } = await openWorkplace(cluster, await makeNamespace(cluster));

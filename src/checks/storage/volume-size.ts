@@ -105,17 +105,17 @@ async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<CheckRe
   const existing = claim === '' ? [] : await cluster.read(claims);
   const size = existing.find(({ name }) => name === claim)?.size;
   if (claim !== '' && size === undefined) return skip(`PVC ${claim} was not found.`);
-  const room: Storage | undefined = volume
-    ? { words: `${volume.path.join('.')}: ${volume.size}`, path: volume.path, of: volume.size }
-    : size !== undefined
-      ? { words: `PVC ${claim}: ${size}`, path: undefined, of: size }
-      : limit !== undefined && limit !== null
-        ? {
-            words: `resources.limits.ephemeral-storage: ${limit}`,
-            path: ['resources', 'limits', 'ephemeral-storage'],
-            of: String(limit),
-          }
-        : undefined;
+  const findRoom = (): Storage | undefined => {
+    if (volume) {
+      const words = `${volume.path.join('.')}: ${volume.size}`;
+      return { words, path: volume.path, of: volume.size };
+    }
+    if (size !== undefined) return { words: `PVC ${claim}: ${size}`, path: undefined, of: size };
+    if (limit === undefined || limit === null) return undefined;
+    const path = ['resources', 'limits', 'ephemeral-storage'];
+    return { words: `${path.join('.')}: ${limit}`, path, of: String(limit) };
+  };
+  const room = findRoom();
   const arithmetic = `executor.maxConcurrentTraces: ${traces} × 16Mi = ${bytesText(needed)}`;
   if (!room) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
   const bytes = parseQuantity(room.of);

@@ -129,10 +129,9 @@ export function classifyHelmError(
   const detail = errorPart(stderr);
   const refusal = readRefusal(detail);
   if (refusal) {
-    const { reason } = refusal;
     const { message, ...advice } = explainRefusal(refusal, context);
     return {
-      kind: reason === 'busy' ? 'transient' : reason === 'forbidden' ? reason : 'other',
+      kind: kindOfRefusal(refusal.reason),
       message: redact(message),
       detail: redact(detail),
       ...advice,
@@ -166,3 +165,8 @@ function errorPart(stderr: string): string {
 
 /** Lines of helm 4's log, helm 3's warnings and Kubernetes' logging library. */
 const logLine = /^(?:time=|level=|WARNING: |[IWEF]\d{4} \d{2}:|[a-z_]+\.go:\d+: )/;
+
+function kindOfRefusal(reason: string): HelmFailure['kind'] {
+  if (reason === 'busy') return 'transient';
+  return reason === 'forbidden' ? 'forbidden' : 'other';
+}

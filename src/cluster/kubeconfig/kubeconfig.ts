@@ -284,13 +284,10 @@ function noKubeconfig(paths: readonly string[], { env, root = '/' }: KubeconfigL
     "Get one from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.";
   const forSudo =
     'sudo looks in the home directory of root. Run this without sudo, or name your file with --kubeconfig.';
+  const advice = env.SUDO_USER ? forSudo : general;
   return {
     message: 'There is no kubeconfig, so there is no cluster to talk to.',
     why: `Looked for ${paths.join(', ')}.`,
-    next: found
-      ? `This machine runs a cluster; use its kubeconfig: --kubeconfig ${found}`
-      : env.SUDO_USER
-        ? forSudo
-        : general,
+    next: found ? `This machine runs a cluster; use its kubeconfig: --kubeconfig ${found}` : advice,
   };
 }

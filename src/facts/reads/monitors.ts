@@ -65,12 +65,13 @@ function toMonitor(kind: Monitor['kind'], { metadata, spec }: z.infer<typeof mon
   const { any, matchNames = [] } = spec.namespaceSelector ?? {};
   const { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': home } =
     metadata.annotations;
+  const named = matchNames.length > 0 ? matchNames : [namespace];
   return {
     kind,
     namespace,
     name: metadata.name,
     selector: spec.selector,
-    namespaces: any ? null : matchNames.length > 0 ? matchNames : [namespace],
+    namespaces: any ? null : named,
     owner: release === undefined ? '' : `${home ?? namespace}/${release}`,
   };
 }

@@ -30,19 +30,20 @@ export async function followLogs(
   const streams = new Map<string | undefined, { done: Promise<unknown>; stop: AbortController }>();
   const lastTimes = new Map<string | undefined, string>();
   const readRuns = new Set<string>();
-  const said = new Set<string>();
+  const shownNotices = new Set<string>();
   let refusal: ApiFailure | undefined;
 
   const report = (what: string, failure: ApiFailure) => {
     const notice = `Could not read ${what}, trying again: ${failure.message}`;
     if (failure.kind === 'forbidden' || failure.kind === 'unauthorized') refusal = failure;
-    else if (!said.has(notice) && !outer.aborted) notify(notice);
-    said.add(notice);
+    else if (!shownNotices.has(notice) && !outer.aborted) notify(notice);
+    shownNotices.add(notice);
   };
   const follow = async (pod: Pod, signal: AbortSignal) => {
     const { name, uid } = pod.metadata;
     const last = lastTimes.get(uid);
-    const start = last ? [`--since-time=${last}`] : firstRuns.has(runOf(pod)) ? limits : [];
+    const firstLimits = firstRuns.has(runOf(pod)) ? limits : [];
+    const start = last ? [`--since-time=${last}`] : firstLimits;
     const where = [`--namespace=${release.target.namespace}`, `--container=${container}`];
     const pass = (text: string) => {
       const line = toLine(name, text);

@@ -116,12 +116,13 @@ export function nothingInstalled(
     const command = typedCommand(elsewhere, { yes: [], confirm: [] }, action);
     return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
   });
-  return {
-    message: `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`,
-    ...(commands.length > 0
-      ? { why: 'XERV is installed elsewhere on this cluster.', next: commands.join('\n') }
-      : action !== 'uninstall'
-        ? { next: `To install it: ${typedCommand(target, {}, 'install')}` }
-        : {}),
-  };
+  const message = `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`;
+  if (commands.length > 0)
+    return {
+      message,
+      why: 'XERV is installed elsewhere on this cluster.',
+      next: commands.join('\n'),
+    };
+  if (action === 'uninstall') return { message };
+  return { message, next: `To install it: ${typedCommand(target, {}, 'install')}` };
 }

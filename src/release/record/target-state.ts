@@ -42,13 +42,11 @@ export async function readTargetState(
     const problem = describeApiFailure(cut, { doing: 'ask the cluster', access, target });
     return { namespace: 'unknown', history: undefined, problems: [problem], cut };
   }
-  const phase = namespace.ok
-    ? namespace.value.status.phase === 'Terminating'
-      ? 'terminating'
-      : 'present'
-    : namespace.failure.kind === 'not-found'
-      ? 'absent'
-      : 'unknown';
+  const findPhase = () => {
+    if (!namespace.ok) return namespace.failure.kind === 'not-found' ? 'absent' : 'unknown';
+    return namespace.value.status.phase === 'Terminating' ? 'terminating' : 'present';
+  };
+  const phase = findPhase();
   const nothing = { namespace: phase, history: undefined } as const;
   if (!history.ok) {
     const doing = `read helm's record for release ${target.release} in namespace ${target.namespace}`;

@@ -86,8 +86,12 @@ const order: readonly Diagnosis['cause'][] = [
 ];
 
 function rank({ settles, diagnosis }: PossibleCause): number {
-  const certainty = settles === 'now' ? 0 : settles === 'never' ? 2 : 1;
-  return certainty * order.length + order.indexOf(diagnosis.cause);
+  return rankCertainty(settles) * order.length + order.indexOf(diagnosis.cause);
+}
+
+function rankCertainty(settles: PossibleCause['settles']): number {
+  if (settles === 'now') return 0;
+  return settles === 'never' ? 2 : 1;
 }
 
 /** Merges possible causes with the same cause into one diagnosis, which lists the other objects. */

@@ -39,11 +39,10 @@ export async function readKind(
 export function crdName({ apiVersion, kind }: KindReference): string | undefined {
   const [group = '', version] = apiVersion.split('/');
   if (version === undefined || !group.includes('.')) return undefined;
-  const word = kind.toLowerCase();
-  const plural = /[^aeiou]y$/.test(word)
-    ? `${word.slice(0, -1)}ies`
-    : /(s|x|ch|sh)$/.test(word)
-      ? `${word}es`
-      : `${word}s`;
-  return `${plural}.${group}`;
+  return `${pluralOf(kind.toLowerCase())}.${group}`;
+}
+
+function pluralOf(word: string): string {
+  if (/[^aeiou]y$/.test(word)) return `${word.slice(0, -1)}ies`;
+  return /(s|x|ch|sh)$/.test(word) ? `${word}es` : `${word}s`;
 }

@@ -84,19 +84,12 @@ describe('known Services', () => {
       service('jaeger-query', 'jaeger', [{ port: 16686 }]),
       service('prometheus-server', 'prometheus', [{ name: 'http', port: 80 }]),
     ];
-    const { fact } = await gather('knownServices', ({ path }) => ({
-      json: {
-        items: path.includes('opentelemetry-collector%20')
-          ? []
-          : path.includes('component')
-            ? [
-                service('otel', 'custom', [{ port: 4317 }], {
-                  component: 'opentelemetry-collector',
-                }),
-              ]
-            : services,
-      },
-    }));
+    const labels = { component: 'opentelemetry-collector' };
+    const collector = service('otel', 'custom', [{ port: 4317 }], labels);
+    const { fact } = await gather('knownServices', ({ path }) => {
+      if (path.includes('opentelemetry-collector%20')) return { json: { items: [] } };
+      return { json: { items: path.includes('component') ? [collector] : services } };
+    });
     expect(fact).toEqual({
       state: 'known',
       value: [

@@ -402,12 +402,10 @@ describe('written YAML', () => {
 /** JSON with sorted keys, and without what JSON cannot express: -0, lone surrogates. */
 function normalise(value: unknown): string {
   return Buffer.from(
-    JSON.stringify(value, (_, node: unknown) =>
-      typeof node === 'object' && node !== null && !Array.isArray(node)
-        ? Object.fromEntries(Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1)))
-        : Object.is(node, -0)
-          ? 0
-          : node,
-    ),
+    JSON.stringify(value, (_, node: unknown) => {
+      if (typeof node === 'object' && node !== null && !Array.isArray(node))
+        return Object.fromEntries(Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1)));
+      return Object.is(node, -0) ? 0 : node;
+    }),
   ).toString();
 }

@@ -246,11 +246,9 @@ describe('an expression', () => {
 
 /** JSON with sorted keys; Go prints -0 as such. */
 function sorted(value: unknown): string {
-  return JSON.stringify(value, (_, node: unknown) =>
-    typeof node === 'object' && node !== null && !Array.isArray(node)
-      ? Object.fromEntries(Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : Object.is(node, -0)
-        ? 0
-        : node,
-  );
+  return JSON.stringify(value, (_, node: unknown) => {
+    if (typeof node === 'object' && node !== null && !Array.isArray(node))
+      return Object.fromEntries(Object.entries(node).sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.is(node, -0) ? 0 : node;
+  });
 }

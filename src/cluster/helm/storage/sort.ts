@@ -6,5 +6,6 @@ export function sortReleases(releases: StoredRelease[]): StoredRelease[] {
 }
 
 function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
 }

@@ -32,23 +32,21 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
   const lacksObject = failures.find(({ message }) =>
     /(?:configmap|secret) .*not found/i.test(message ?? ''),
   );
-  const found = lacksObject
-    ? ({ cause: 'config', why: oneLine(lacksObject.message) } as const)
-    : newest.reason === 'FailedCreatePodSandBox'
-      ? ({
-          cause: 'no-sandbox',
-          why: `its sandbox cannot be created on ${pod.spec.nodeName}`,
-        } as const)
-      : ({ cause: 'unmounted-volume', why: 'its volume cannot be mounted' } as const);
+  const findCause = () => {
+    if (lacksObject) return { cause: 'config', why: oneLine(lacksObject.message) } as const;
+    if (newest.reason !== 'FailedCreatePodSandBox')
+      return { cause: 'unmounted-volume', why: 'its volume cannot be mounted' } as const;
+    const why = `its sandbox cannot be created on ${pod.spec.nodeName}`;
+    return { cause: 'no-sandbox', why } as const;
+  };
+  const found = findCause();
+  const mayAllPass = failures.every(({ message }) => mayPass.test(message ?? ''));
+  const settles = mayAllPass ? 'never' : 'preparation';
   return [
     {
       key: `${uid}/preparation`,
       group: lacksObject ? `preparation ${found.why}` : found.cause,
-      settles: lacksObject
-        ? 'config'
-        : failures.every(({ message }) => mayPass.test(message ?? ''))
-          ? 'never'
-          : 'preparation',
+      settles: lacksObject ? 'config' : settles,
       diagnosis: {
         cause: found.cause,
         object: `Pod ${name}`,

@@ -16,7 +16,7 @@ import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/mis
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
 import { planOfflineFile } from '../plan/values-file/offline-file.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
-import { describeOther, namedPath } from '../plan/values-file/values-path.ts';
+import { describeOtherOwner, namedPath } from '../plan/values-file/values-path.ts';
 import type { ReleaseName } from '../release/target.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/file/document.ts';
@@ -110,7 +110,7 @@ async function writeNamedFile(
     return showOnStderr('Standard output has the values as the comment above the manifest.\n');
   const given = { topmostFile, paths: flags.list('values') };
   const { file, old } = await planOfflineFile(context, path, values, given);
-  const other = old.owner && describeOther(context, path, old.owner, target);
+  const other = old.owner && describeOtherOwner(context, path, old.owner, target);
   if (other)
     return showOnStderr(
       `Warning: ${other} It stays as it is. Name another file with --values-out.\n`,

@@ -6,16 +6,16 @@ import { areEqual } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 
-/** The given files as the user typed them, if `install` makes the same values from them alone. */
+/** Returns the given files as the user typed them, if `install` makes the same values from them alone. */
 export async function findCompleteFiles(
   { workingDirectory }: Pick<CommandContext, 'workingDirectory'>,
   { layers, values, taken }: Pick<Draft, 'layers' | 'values' | 'taken'>,
   { topmostFile }: Pick<ValuesInput, 'topmostFile'>,
 ): Promise<readonly string[]> {
   const paths = layers.flatMap(({ origin }) => (origin.kind === 'file' ? [origin.path] : []));
-  // The layer of a saved plan names a file too, but no values file.
+  // The layer of a saved plan also names a file, but that file is not a values file.
   if (paths.at(-1) !== topmostFile?.path || paths.some(isStream)) return [];
-  // A password in a file leads to the same Secret again. That of a pipeline needs its flag.
+  // A password in a file leads to the same Secret again, but a pipeline's Secret needs --pipeline.
   if (taken.some(({ origin }) => origin.kind !== 'file')) return [];
   const repeated = layers.filter(
     (layer) =>
@@ -25,7 +25,7 @@ export async function findCompleteFiles(
   const found = await Promise.all(
     paths.map((path) => stat(resolve(workingDirectory, path)).catch(() => undefined)),
   );
-  return found.every((one) => one?.isFile()) ? paths : [];
+  return found.every((stats) => stats?.isFile()) ? paths : [];
 }
 
 /** Whether a later command cannot read the path again. */
@@ -40,8 +40,8 @@ export async function includesFile(
   file: string,
 ): Promise<boolean> {
   const paths = [file, ...typed].map((path) => resolve(workingDirectory, path));
-  const [real = '', ...others] = await Promise.all(
+  const [realFile = '', ...realTyped] = await Promise.all(
     paths.map((path) => realpath(path).catch(() => path)),
   );
-  return !isStream(file) && others.includes(real);
+  return !isStream(file) && realTyped.includes(realFile);
 }

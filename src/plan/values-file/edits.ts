@@ -29,14 +29,14 @@ import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
 import { listPaths, listSome } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
-import { describeOther, namedPath } from './values-path.ts';
+import { describeOtherOwner, namedPath } from './values-path.ts';
 import { readOwnFile, readWritten } from './written-file.ts';
 
 /** The release that a values file is compared with. */
 export interface LiveValues {
   readonly revision: number;
   readonly values: Tree;
-  /** Undefined if helm no longer has that revision. */
+  /** Returns undefined if helm no longer has that revision. */
   readonly valuesOf: (revision: number) => Promise<Tree | undefined>;
 }
 
@@ -52,13 +52,13 @@ export function comparedReleaseOf(
   return { revision, values: values as Tree, valuesOf };
 }
 
-/** A values file beside its release. */
+/** A values file, with its differences from the release. */
 export interface ComparedFile extends Drift {
   readonly shown: string;
   readonly values: Tree;
   readonly live: LiveValues;
   readonly checksums: Checksums;
-  /** Whether its header has no checksums, so that an old value may count as an edit. */
+  /** Whether the file has no checksums, so that an old value may count as an edit. */
   readonly isGuess: boolean;
 }
 
@@ -69,29 +69,31 @@ export async function compareFile(
 ): Promise<ComparedFile> {
   const text = document.toString();
   const values = document.toTree();
-  const noted = parseChecksums(text);
-  // Without a header, the user wrote every value.
-  const checksums = noted ?? (parseHeader(text) ? await guessChecksums(values, live) : noChecksums);
+  const stored = parseChecksums(text);
+  // A file without a header is the user's own, so each of its values counts as an edit.
+  const checksums =
+    stored ?? (parseHeader(text) ? await guessChecksums(values, live) : noChecksums);
   const drift = findDrift(values, live.values, checksums);
-  return { ...drift, shown, values, live, checksums, isGuess: !noted };
+  return { ...drift, shown, values, live, checksums, isGuess: !stored };
 }
 
 /** How many revisions helm keeps by default. */
 const keptRevisions = 10;
 
-/** Releases up to 0.4.0 wrote no checksums: takes the revision that is most like the file. */
+/** Versions up to 0.4.0 wrote no checksums, so the revision that is most like the file supplies them. */
 async function guessChecksums(file: Tree, live: LiveValues): Promise<Checksums> {
   const distance = (values: Tree) => compareValues(values, file).length;
   let { revision, values } = live;
   const oldest = Math.max(1, live.revision - keptRevisions);
   for (let earlier = revision - 1; earlier >= oldest && distance(values) > 0; earlier -= 1) {
-    const other = await live.valuesOf(earlier);
-    if (other && distance(other) < distance(values)) [revision, values] = [earlier, other];
+    const candidate = await live.valuesOf(earlier);
+    if (candidate && distance(candidate) < distance(values))
+      [revision, values] = [earlier, candidate];
   }
   return checksumsOf(values, revision);
 }
 
-/** Compares the release with its file in this folder; undefined if either is missing. */
+/** Compares the release with its file in this folder. Returns undefined if either is missing. */
 export async function compareOwnFile(
   context: CommandContext,
   { target, releases }: Pick<Session, 'target' | 'releases'>,
@@ -130,18 +132,20 @@ function describeDrift(file: ComparedFile, target: Target, planned: Tree | undef
   return [`${describeAge(file)} It lacks ${listSome(lacking)}.`];
 }
 
-/** The edits that stay in the file after a command with these values, and still do not run. */
+/** Returns the edits that stay in the file after a command with these values, and still do not run. */
 export function editsLeft(
   { edits }: Drift,
   values: Tree,
   replaced: readonly Difference[] = [],
 ): Difference[] {
-  const gone = replaced.map(({ path }) => printPath(path));
-  return edits.filter((edit) => !isIn(values, edit) && !gone.includes(printPath(edit.path)));
+  const replacedPaths = replaced.map(({ path }) => printPath(path));
+  return edits.filter(
+    (edit) => !agreesWithFile(values, edit) && !replacedPaths.includes(printPath(edit.path)),
+  );
 }
 
-/** Whether the values are those of the file in this place. */
-function isIn(values: Tree, difference: Difference): boolean {
+/** Whether the values agree with the file at the path of this difference. */
+function agreesWithFile(values: Tree, difference: Difference): boolean {
   const node = getNode(values, difference.path);
   return areEqual(isTree(node) ? undefined : node, valueAfter(difference));
 }
@@ -163,22 +167,22 @@ export function describeEdits(
   const start = `${countEdits(file, edits)}: ${listPaths(edits)}.`;
   const apply = edits.length === 1 ? 'Apply it' : 'Apply them';
   const install = ownCommand(target, 'install', '-f', file.shown);
-  const others = file.newer.filter((one) => !file.edits.includes(one));
-  // The whole file would undo the newer changes.
-  const flags = others.length > 0 && !edits.some(dropsPassword) && setFlags(edits);
+  const onlyInRelease = file.newer.filter((change) => !file.edits.includes(change));
+  // Installing the whole file would undo the newer changes, so flags are the better advice.
+  const flags = onlyInRelease.length > 0 && !edits.some(dropsPassword) && setFlags(edits);
   if (flags) return [advise(`${start} ${apply}`, ownCommand(target, 'upgrade', ...flags))];
   if (file.newer.some(dropsPassword)) {
-    const withOther = ownCommand(target, 'install', '-f', file.shown, '-f', 'FILE');
+    const withPasswordFile = ownCommand(target, 'install', '-f', file.shown, '-f', 'FILE');
     return [
-      `${start} ${apply} together with the FILE that has the release’s password: ${withOther}`,
+      `${start} ${apply} together with the FILE that has the release’s password: ${withPasswordFile}`,
     ];
   }
-  if (others.length === 0) return [advise(`${start} ${apply}`, install)];
-  const copy = `Copy the newer changes to ${listPaths(others)} into it, then apply it`;
+  if (onlyInRelease.length === 0) return [advise(`${start} ${apply}`, install)];
+  const copy = `Copy the newer changes to ${listPaths(onlyInRelease)} into it, then apply it`;
   return [advise(`${start} ${copy}`, install)];
 }
 
-/** Undefined if flags cannot make these edits: none removes a value, and none may hold a password. */
+/** Returns undefined if an edit removes a value or holds a password, because a flag must do neither. */
 function setFlags(edits: readonly Difference[]): string[] | undefined {
   const removes = edits.some(({ kind }) => kind === 'removed');
   if (removes || findCredentials(withEdits({}, edits)).length > 0) return undefined;
@@ -196,18 +200,18 @@ export async function describeUndone(
   live: LiveValues | undefined,
   values: Tree,
 ): Promise<string[]> {
-  const given = live && (await findOwnAmong(context, target, input));
+  const given = live && (await findGivenOwnFile(context, target, input));
   if (!live || !given) return [];
   const file = await compareFile(
     given.path === '-' ? 'The file' : given.path,
     given.document,
     live,
   );
-  const undone = file.newer.filter((one) => isIn(values, one));
+  const undone = file.newer.filter((change) => agreesWithFile(values, change));
   const changes = `${counted(undone.length, 'newer change')}: ${undone.map(describeValue).join(', ')}`;
   return [
     ...(undone.length > 0 ? [`${describeAge(file)} It undoes ${changes}.`] : []),
-    // With the whole history, the guess is good.
+    // Guessed checksums are reliable as long as helm still has the first revision.
     ...(file.isGuess && file.edits.length > 0 && live.revision > 1 && !(await live.valuesOf(1))
       ? [`${file.shown} does not name its revision. Check that its values undo no newer change.`]
       : []),
@@ -216,27 +220,27 @@ export async function describeUndone(
 
 type GivenFiles = Pick<ValuesInput, 'layers' | 'topmostFile'>;
 
-/** The strongest given file whose header names this release. */
-export async function findOwnAmong(
+/** Returns the strongest given file whose header names this release. */
+export async function findGivenOwnFile(
   context: CommandContext,
   target: Target,
   { layers, topmostFile }: GivenFiles,
 ): Promise<ValuesInput['topmostFile']> {
   const paths = layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
-  const lower = await Promise.all(
+  const weakerFiles = await Promise.all(
     paths.slice(0, -1).map(async (path) => {
       const { document } = await readWritten(context, resolve(context.workingDirectory, path));
       return document && { path, document };
     }),
   );
-  return [...lower, topmostFile].findLast((file) => {
+  return [...weakerFiles, topmostFile].findLast((file) => {
     const owner = file && parseHeader(file.document.toString());
-    return file && owner && !describeOther(context, file.path, owner, target);
+    return file && owner && !describeOtherOwner(context, file.path, owner, target);
   });
 }
 
 function describeAge({ shown, checksums: { revision }, live }: ComparedFile): string {
-  // After a reinstall, the numbers start again.
+  // After a reinstall, the revisions count from 1 again, so the file's number may be too high.
   return revision !== undefined && revision < live.revision
     ? `${shown} is from revision ${revision} of ${live.revision}.`
     : `${shown} is older than the release.`;

@@ -13,13 +13,13 @@ import {
 import { findComments, maskComments } from '../../values/file/source-text.ts';
 import type { Tree } from '../../values/tree.ts';
 
-/** The file is meant for Git, so its command is the same on every machine and system. */
+/** Users commit the file, so the header's command must be the same on every machine and system. */
 export function headerFor(target: Target, shown: string, checksums?: Checksums): string {
   const name = isAbsolute(shown) ? basename(shown) : portablePath(shown);
   const file = shown === '-' ? 'FILE' : name;
-  const { kubeconfig = [], chart = [], 'values-out': out = [], ...others } = target.flags ?? {};
+  const { kubeconfig = [], chart = [], 'values-out': out = [], ...otherFlags } = target.flags ?? {};
   const flags = {
-    ...others,
+    ...otherFlags,
     kubeconfig: kubeconfig.filter((path) => !isAbsolute(path)).map(portablePath),
     chart: chart.map((path) => (isAbsolute(path) ? 'CHART' : portablePath(path))),
     'values-out': out.map((path) => (isAbsolute(path) ? file : portablePath(path))),
@@ -32,9 +32,9 @@ export function headerFor(target: Target, shown: string, checksums?: Checksums):
 }
 
 /**
- * The text of a new file.
- * @param base another file, whose comments it gets without their passwords
- * @param header replaces that of the base; without one, the file belongs to no release
+ * Returns the text of a new file.
+ * @param base a file whose comments the new file gets, with their passwords masked
+ * @param header replaces the header of the base. Without a header, the file belongs to no release
  */
 export function fileText(base: ValuesDocument | undefined, values: Tree, header?: string): string {
   const document = base?.copy().with(values) ?? ValuesDocument.of(values);
@@ -51,7 +51,9 @@ export function losesComments(before: string, after: string): boolean {
 /** Names the lines whose comments hold a password. */
 export function describePasswordComments(shown: string, text: string): string[] {
   const masked = maskComments(text).split('\n');
-  const lines = text.split('\n').flatMap((line, at) => (line === masked[at] ? [] : [at + 1]));
+  const lines = text
+    .split('\n')
+    .flatMap((line, index) => (line === masked[index] ? [] : [index + 1]));
   return lines.length === 0
     ? []
     : [`A comment in ${shown} holds a password (line ${lines.join(', ')}). Remove it.`];

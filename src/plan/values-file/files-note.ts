@@ -19,10 +19,10 @@ import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/t
 import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { isStream } from './edit-files.ts';
-import { findOwnAmong } from './edits.ts';
+import { findGivenOwnFile } from './edits.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
 
-/** What a change means for the user's files. */
+/** The result of comparing a change with the user's files. */
 export interface FilesReport {
   /** The note for the new revision. */
   readonly filesNote: FilesNote | undefined;
@@ -35,7 +35,7 @@ export interface FilesReport {
 export interface FilesInput {
   readonly input: Pick<ValuesInput, 'layers' | 'topmostFile'>;
   readonly startsFromLive: boolean;
-  /** A saved plan no longer has its files, so it brings the note along. */
+  /** A saved plan no longer has its files, so the plan stores the note. */
   readonly saved?: { readonly filesNote?: FilesNote | undefined } | undefined;
 }
 
@@ -45,28 +45,32 @@ export async function compareUserFiles(
   draft: Draft,
   { input, startsFromLive, saved }: FilesInput,
 ): Promise<FilesReport> {
-  const own = (await findOwnAmong(context, draft.session.target, input))?.document.toTree();
+  const writtenValues = (
+    await findGivenOwnFile(context, draft.session.target, input)
+  )?.document.toTree();
   const given = saved
     ? (saved.filesNote?.files ?? [])
-    : await findUserFiles(context, input, own !== undefined);
+    : await findUserFiles(context, input, writtenValues !== undefined);
   if (given.length === 0) return changeWithoutFiles(context, draft);
-  const before = draft.live?.filesNote;
+  const oldNote = draft.live?.filesNote;
   const filesNote = saved?.filesNote ?? noteWithFiles(draft, given, startsFromLive);
-  const isAbout = before?.files.some((noted) => given.some((one) => isSameFile(noted, one)));
+  const givesNotedFile = oldNote?.files.some((noted) =>
+    given.some((path) => isSameFile(noted, path)),
+  );
   const changes = changesOf(draft);
   const withoutFlags = valuesOf(draft, ['file', 'preset']);
   const undone = changes.filter(
     (change) =>
-      isNoted(before, change) &&
+      isNoted(oldNote, change) &&
       !isNoted(filesNote, change) &&
-      // The checksums in the header of a written file report these.
-      !(own && isFrom(own, draft, change.path)) &&
+      // The file that this program writes has checksums, so its undone changes get their own warning.
+      !(writtenValues && isFrom(writtenValues, draft, change.path)) &&
       (saved || isFrom(withoutFlags, draft, change.path)),
   );
   const byFlags = changes.filter((change) => isNoted(filesNote, change));
   return {
     filesNote,
-    undone: isAbout ? describeUndone(given, undone) : [],
+    undone: givesNotedFile ? describeUndone(given, undone) : [],
     leftBehind: await describeLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
@@ -75,46 +79,50 @@ export async function compareUserFiles(
   };
 }
 
-/** The report for a change by flags, the wizard or a rollback. */
+/** Returns the report for a change by flags, the wizard or a rollback. */
 export async function changeWithoutFiles(
   context: CommandContext,
   draft: Draft,
 ): Promise<FilesReport> {
-  const before = draft.live?.filesNote;
-  if (!before) return { filesNote: undefined, undone: [], leftBehind: [] };
-  const change: NotedChange = { files: before.files, changes: changesOf(draft), hasFiles: false };
-  const changed = new Set([...before.changed, ...change.changes.map(nameOf)]);
+  const oldNote = draft.live?.filesNote;
+  if (!oldNote) return { filesNote: undefined, undone: [], leftBehind: [] };
+  const change: NotedChange = { files: oldNote.files, changes: changesOf(draft), hasFiles: false };
+  const changed = new Set([...oldNote.changed, ...change.changes.map(nameOf)]);
   return {
-    filesNote: { files: before.files, changed: [...changed] },
+    filesNote: { files: oldNote.files, changed: [...changed] },
     undone: [],
     leftBehind: await describeLeftBehind(context, draft, change),
   };
 }
 
-/** A value leaves the note as soon as the files decide it again. */
+/** Returns the note for a command with files. A value leaves it once the files decide it again. */
 function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: boolean): FilesNote {
-  const before = draft.live?.filesNote;
+  const oldNote = draft.live?.filesNote;
   const ofFiles = valuesOf(draft, ['file']);
   const withPresets = valuesOf(draft, ['file', 'preset']);
   const isDecidedBy = (values: Tree, path: Path) =>
     isFrom(values, draft, path) && (!startsFromLive || hasNode(values, path));
-  const earlier = (before?.changed ?? []).filter((name) => {
+  const stillChanged = (oldNote?.changed ?? []).filter((name) => {
     const path = parsePath(name);
     return path && !isDecidedBy(withPresets, path);
   });
-  // The presets of a first install are no change: they belong to the command, as its files do.
-  const fresh = changesOf(draft).filter(
-    (one) => !isDecidedBy(draft.live && !isNoted(before, one) ? ofFiles : withPresets, one.path),
+  // The presets of a first install do not count as changes: like the files, they belong to the command.
+  const newlyChanged = changesOf(draft).filter(
+    (change) =>
+      !isDecidedBy(draft.live && !isNoted(oldNote, change) ? ofFiles : withPresets, change.path),
   );
-  // On top of the live values, the earlier files still count.
-  const files = new Set([...(startsFromLive ? (before?.files ?? []) : []), ...given]);
+  // A command that starts from the live values still builds on the earlier files.
+  const files = new Set([...(startsFromLive ? (oldNote?.files ?? []) : []), ...given]);
   return {
     files: [...files].slice(-maxNotedFiles),
-    changed: [...new Set([...earlier, ...fresh.map(nameOf)])],
+    changed: [...new Set([...stillChanged, ...newlyChanged.map(nameOf)])],
   };
 }
 
-/** Leaves out a default that is only spelled out, and what every command takes from the live objects. */
+/**
+ * Returns the values that the command changes. A default that is only spelled out does not count,
+ * nor does a value that every command takes from the live objects.
+ */
 function changesOf({ live, values, chartDefaults, effective, overrides }: Draft): Difference[] {
   const former = (live?.values ?? {}) as Tree;
   const before = coalesce(chartDefaults, former);
@@ -125,7 +133,7 @@ function changesOf({ live, values, chartDefaults, effective, overrides }: Draft)
   );
 }
 
-/** The values of these kinds of layers, with the Secrets that they lead to. */
+/** Returns the values of these kinds of layers, with the Secrets that they lead to. */
 function valuesOf({ layers, taken, overrides }: Draft, kinds: readonly Layer['origin']['kind'][]) {
   const hasUrlOfFiles = taken.every(({ origin }) => kinds.includes(origin.kind));
   const counts = ({ origin, values }: Layer) =>
@@ -147,16 +155,14 @@ function describeUndone(files: readonly string[], undone: readonly Difference[])
   return [`The release was changed without ${files.join(', ')}. This command undoes ${changes}.`];
 }
 
-/** A colleague may run the command one folder further up or down. */
-function isSameFile(one: string, other: string): boolean {
-  const [first = '', second = ''] = [one, other].map(
-    (path) => `/${path.replace(/^(\.\.\/)+/, '')}`,
-  );
-  return first.endsWith(second) || second.endsWith(first);
+/** Compares the ends of the paths, because a colleague may run the command from another folder. */
+function isSameFile(a: string, b: string): boolean {
+  const [endOfA = '', endOfB = ''] = [a, b].map((path) => `/${path.replace(/^(\.\.\/)+/, '')}`);
+  return endOfA.endsWith(endOfB) || endOfB.endsWith(endOfA);
 }
 
 /**
- * The given files that a colleague's clone may have, too.
+ * Returns the given files that a colleague's clone may have, too.
  * @param hasWritten whether one of them has the header of this release
  */
 async function findUserFiles(
@@ -172,7 +178,7 @@ async function findUserFiles(
   return paths.filter((path) => path !== undefined);
 }
 
-/** Undefined for a stream, and for an absolute path outside the folder: that is one machine's. */
+/** Returns undefined for what other machines lack: a stream, or an absolute path outside the folder. */
 async function toPortablePath(typed: string, folder: string): Promise<string | undefined> {
   const path = resolve(folder, typed);
   const found = isStream(typed) ? undefined : await stat(path).catch(() => undefined);

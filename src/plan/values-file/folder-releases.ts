@@ -12,8 +12,8 @@ export interface FolderRelease {
 }
 
 /**
- * The releases that the headers of the folder's values files name, each once, and that of the usual
- * file first. It leaves out those that a flag rules out or that the kubeconfig does not lead to.
+ * Lists the releases that the headers of the folder's values files name, with the usual file's first.
+ * A release is left out if a flag rules it out, or if the kubeconfig does not lead to it.
  */
 export async function findFolderReleases(
   context: CommandContext,
@@ -24,7 +24,7 @@ export async function findFolderReleases(
     .filter((entry) => (entry.isFile() || entry.isSymbolicLink()) && /\.ya?ml$/.test(entry.name))
     .map(({ name }) => name)
     .sort()
-    .sort((one, other) => Number(other === defaultName) - Number(one === defaultName));
+    .sort((a, b) => Number(b === defaultName) - Number(a === defaultName));
   const found = new Map<string, FolderRelease>();
   for (const file of files) {
     const owner = parseHeader(await readTextFile(pathOf(context, file), context).catch(() => ''));
@@ -41,11 +41,11 @@ function locate(
   owner: FileTarget,
   target: FileOwner,
 ): FolderRelease | undefined {
-  const other = findOtherRelease(context, [{ path: file, owner }], target);
-  if (other && !canReach(context, other, target)) return undefined;
-  // Flags override parts of the header. The result is then another release than the file's.
-  const { context: cluster = '', namespace, release } = other?.place ?? target;
+  const otherRelease = findOtherRelease(context, [{ path: file, owner }], target);
+  if (otherRelease && !canReach(context, otherRelease, target)) return undefined;
+  // A flag may override a part of the header, and then names a different release than the file does.
+  const { context: cluster = '', namespace, release } = otherRelease?.place ?? target;
   if (namespace !== owner.namespace || release !== owner.release) return undefined;
   if (cluster === (target.context ?? '') && !isOnCluster(context, owner, target)) return undefined;
-  return { place: { context: cluster, namespace, release }, isTarget: !other };
+  return { place: { context: cluster, namespace, release }, isTarget: !otherRelease };
 }

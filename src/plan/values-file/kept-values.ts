@@ -14,7 +14,7 @@ import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
 import { describeOutdated, findNewPasswords } from './passwords.ts';
-import { choosePath, describeOther, fileNameWith } from './values-path.ts';
+import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
 /**
@@ -37,15 +37,16 @@ export async function planKeptValues(
   if (isCurrent)
     return { valuesFile: usual.shown, pipelineFile: await findPipelineFile(context, plan) };
   const values = removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
-  const fits = (file: typeof usual) => !file.isOthers && areEqual(file.document?.toTree(), values);
-  // The wizard prefers the spare file, so that one must not go stale.
+  const fits = (file: typeof usual) =>
+    !file.hasOtherOwner && areEqual(file.document?.toTree(), values);
+  // The wizard prefers the spare file, so an existing spare file must be kept up to date.
   const file = !spare.isOwn && (!usual.exists || (usual.isOwn && fits(usual))) ? usual : spare;
   const { path, shown, document } = file;
   if (fits(file)) return { valuesFile: shown };
   if (findNewPasswords(values, document?.toTree()).length > 0) {
-    const outdated = [usual, spare].flatMap((one) =>
-      one.isOwn && one.document && !fits(one)
-        ? describeOutdated(one.shown, one.document.toTree(), values)
+    const outdated = [usual, spare].flatMap((candidate) =>
+      candidate.isOwn && candidate.document && !fits(candidate)
+        ? describeOutdated(candidate.shown, candidate.document.toTree(), values)
         : [],
     );
     const unsaved = 'The values hold a password, so they are not saved to a file.';
@@ -60,36 +61,36 @@ export async function planKeptValues(
 }
 
 /**
- * The user's file with the release's pipeline. A reinstall in the wizard finds it by the name of the
+ * Returns the user's file with the release's pipeline. A reinstall in the wizard finds it by the name of the
  * Secret in the values, so no other file may fit that name.
  */
 async function findPipelineFile(
   context: CommandContext,
   { target, ownPipelines }: UninstallPlan,
 ): Promise<string | undefined> {
-  const [own, ...others] = ownPipelines;
-  if (!own || others.length > 0) return undefined;
-  const fitting = (await findPipelines(context)).filter((one) =>
-    isSecretFor(own.secret, target.release, one),
+  const [pipeline, ...otherPipelines] = ownPipelines;
+  if (!pipeline || otherPipelines.length > 0) return undefined;
+  const fitting = (await findPipelines(context)).filter((candidate) =>
+    isSecretFor(pipeline.secret, target.release, candidate),
   );
   return fitting.length === 1 ? fitting[0]?.file : undefined;
 }
 
 /** Whether the file has edits, or comments that its new text lacks. */
-function hasUserEdits(document: ValuesDocument, next: string): boolean {
+function hasUserEdits(document: ValuesDocument, newText: string): boolean {
   const text = document.toString();
   const values = document.toTree();
   const ran = valuesThatRan(values, parseChecksums(text) ?? noChecksums);
-  return compareValues(ran, values).length > 0 || losesComments(text, next);
+  return compareValues(ran, values).length > 0 || losesComments(text, newText);
 }
 
-/** The lines for the review of an uninstall. */
+/** Returns the lines for the review of an uninstall. */
 export function keptValuesLines({ toWrite, unsaved }: KeptValues): readonly Line[] {
   if (unsaved) return [{ text: unsaved, sign: 'warning' }];
   return toWrite ? [{ label: 'Values', text: `saved to ${toWrite.shown}` }] : [];
 }
 
-/** The values file of an uninstalled release, as the user sees its path. */
+/** Returns the values file of an uninstalled release, as the user sees its path. */
 export async function findKeptValues(
   context: CommandContext,
   target: Target,
@@ -97,7 +98,7 @@ export async function findKeptValues(
   return (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn)?.shown;
 }
 
-/** The release's usual file and a spare one beside it; none if the user wants no file. */
+/** Reads the release's usual file and a spare file beside it, unless the values go to a stream. */
 async function readCandidateFiles(context: CommandContext, target: Target) {
   const { path: usual } = await choosePath(context, target);
   if (isStream(usual)) return [];
@@ -105,10 +106,17 @@ async function readCandidateFiles(context: CommandContext, target: Target) {
   return Promise.all(
     [usual, join(dirname(usual), spare)].map(async (path) => {
       const { owner, document, exists } = await readWritten(context, path);
-      const isOthers =
-        owner !== undefined && describeOther(context, path, owner, target) !== undefined;
+      const hasOtherOwner =
+        owner !== undefined && describeOtherOwner(context, path, owner, target) !== undefined;
       const shown = shownPath(path, context.workingDirectory);
-      return { path, shown, document, exists, isOthers, isOwn: owner !== undefined && !isOthers };
+      return {
+        path,
+        shown,
+        document,
+        exists,
+        hasOtherOwner,
+        isOwn: owner !== undefined && !hasOtherOwner,
+      };
     }),
   );
 }

@@ -25,11 +25,11 @@ export interface NotedChange {
 interface UserFile {
   readonly path: string;
   readonly values: Tree;
-  /** Whether the program keeps it up to date. */
+  /** Whether this is the file that the program writes and keeps up to date. */
   readonly isWritten: boolean;
 }
 
-/** What the user has to do in a file. */
+/** An edit that the user has to make in a file. */
 interface Edit {
   readonly file: UserFile;
   readonly verb: 'set' | 'remove';
@@ -56,7 +56,7 @@ export async function describeLeftBehind(
       const secret = secretAt(draft.values, change.path);
       const forUrl = secret === undefined ? undefined : editOfUrl(files, secret);
       if (forUrl) return [forUrl];
-      // A URL or pipeline that stands beside the files comes with the next command, too.
+      // A user who gives a URL or a pipeline by flag, next to the files, will give that flag again.
       const isRepeated = hasFiles && draft.secrets.some(({ name }) => name === secret);
       const isInFile = files.some(({ values }) => hasNode(values, change.path));
       return isRepeated && !isInFile ? [] : editsFor(files, change);
@@ -64,7 +64,7 @@ export async function describeLeftBehind(
   return files.filter(({ isWritten }) => !isWritten).flatMap((file) => describeFile(file, edits));
 }
 
-/** Leaves out the files that this folder lacks, such as one with secrets that Git ignores. */
+/** Reads the noted files. This folder may lack some, such as a file with secrets that Git ignores. */
 async function readUserFiles(
   context: CommandContext,
   { session, chart, values }: Draft,
@@ -83,14 +83,14 @@ async function readUserFiles(
   return files.flat();
 }
 
-/** The name of the Secret, if the path is a part of a reference to one. */
+/** Returns the name of the Secret, if the path is a part of a reference to one. */
 function secretAt(values: Tree, path: Path): string | undefined {
   if (!['url', 'existingSecret', 'existingSecretKey'].includes(`${path.at(-1)}`)) return undefined;
   const name = getNode(values, path.with(-1, 'existingSecret'));
   return typeof name === 'string' ? name : undefined;
 }
 
-/** A file with a password has the URL itself, where the release has a Secret that we made of it. */
+/** The release names a Secret where the file has a URL with a password, so the edit is to that URL. */
 function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined {
   const backend = backendOfSecret(secret);
   if (!backend) return undefined;
@@ -99,7 +99,10 @@ function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined
   return file && { file, verb: 'set', what: `${printPath(url)} to the URL of this change` };
 }
 
-/** A value belongs in the strongest file that has it. A new one goes to the last file of its kind. */
+/**
+ * A value belongs in the strongest file that has it. A new password goes to the last file with
+ * passwords, and any other new value goes to the last file without them.
+ */
 function editsFor(files: readonly UserFile[], change: Difference): Edit[] {
   const { path } = change;
   const holders = files.filter(({ values }) => hasNode(values, path));
@@ -118,8 +121,8 @@ const holdsSecret = (values: Tree): boolean => findCredentials(values).length > 
 
 function describeFile(file: UserFile, edits: readonly Edit[]): string[] {
   const tasks = (['set', 'remove'] as const).flatMap((verb) => {
-    const own = edits.filter((edit) => edit.file === file && edit.verb === verb);
-    const items = [...new Set(own.map(({ what }) => what))];
+    const matching = edits.filter((edit) => edit.file === file && edit.verb === verb);
+    const items = [...new Set(matching.map(({ what }) => what))];
     return items.length > 0 ? `${verb} ${items.join(', ')}` : [];
   });
   if (tasks.length === 0) return [];

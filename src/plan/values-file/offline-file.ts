@@ -9,7 +9,7 @@ import { findNewPasswords } from './passwords.ts';
 import { readWritten, type WrittenFile } from './written-file.ts';
 
 /**
- * Plans a file with exactly these values, where no cluster says what runs.
+ * Plans a file with exactly these values, for a command that does not connect to a cluster.
  * @param given the paths of the user's values files
  */
 export async function planOfflineFile(
@@ -22,7 +22,8 @@ export async function planOfflineFile(
   const old = await readWritten(context, path);
   if (areEqual(old.document?.toTree(), values))
     return { file: { path, shown, text: old.text }, old };
-  // Without a cluster, only a file that the user chose is known to deserve its header.
+  // Without a cluster, nothing confirms that the old header fits these values.
+  // The file therefore keeps its header only if the user gave this file as input.
   const chosen = (await includesFile(context, given.paths, path)) ? old.document : undefined;
   const text =
     chosen?.with(values).toString() ??

@@ -1,11 +1,11 @@
-// Keeps passwords out of the values files that users commit.
+// These functions keep passwords out of the values files that users commit.
 import { type Credential, findCredentials } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
 import { compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { getNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { listPaths } from './list-paths.ts';
 
-/** The credentials of the values that a file lacks. Their place in a list does not matter. */
+/** Returns the credentials that the values have and the file lacks. Their place in a list does not matter. */
 export function findNewPasswords(values: Tree, file: Tree = {}): Credential[] {
   const held = findCredentials(file).map(({ path }) => getNode(file, path));
   return findCredentials(values).filter(({ path }) => !held.includes(getNode(values, path)));

@@ -3,11 +3,11 @@ import { isStream } from './edit-files.ts';
 import type { PlannedValuesFile } from './values-file.ts';
 
 /**
- * The values file for `--rollback-on-failure`: as it was before the command. A plain rollback would
- * also take out the user's edits, which the failed change has applied.
+ * Plans to give the values file its old text back after `--rollback-on-failure`. A plain rollback
+ * would also take out the user's edits, which the failed change has applied.
  * @param failed the file that the failed change wrote
  * @param usual what a plain rollback would write
- * @param revision the newest one
+ * @param revision the release's newest revision
  */
 export function restoreValuesFile(
   failed: PlannedFile | undefined,
@@ -19,10 +19,10 @@ export function restoreValuesFile(
   if (failed && !file) return usual;
   if (!failed || !file || isStream(file.path)) return { file: undefined, notices: [], editFiles };
   const written = [failed.text, failed.markAsRunning?.(failed.text, revision)];
-  // The user has saved it meanwhile.
+  // The user has saved the file since the failed change wrote it, so a backup is needed.
   if (!written.includes(file.before)) return { ...usual, file: { ...file, keepsOld: true } };
-  // The failed change has created it.
+  // The failed change created the file, so there is no old text.
   if (!failed.before) return usual;
-  const { markAsRunning: _, ...rest } = file;
-  return { file: { ...rest, text: failed.before, keepsOld: false }, notices: [], editFiles };
+  const { markAsRunning: _, ...unmarked } = file;
+  return { file: { ...unmarked, text: failed.before, keepsOld: false }, notices: [], editFiles };
 }

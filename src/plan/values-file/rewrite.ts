@@ -24,11 +24,11 @@ import { areEqual, deleteNode, getNode, setNode, type Tree } from '../../values/
 import type { LiveValues } from './edits.ts';
 import { headerFor, losesComments } from './file-text.ts';
 
-/** What a command does to a values file. */
+/** The change that a command makes to a values file. */
 export interface FileChange {
   readonly target: Target;
   readonly shown: string;
-  /** Undefined without a release. */
+  /** The current release, or undefined before the first install. */
   readonly live: Pick<LiveValues, 'revision' | 'values'> | undefined;
   readonly values: Tree;
   /** Whether the file gets exactly these values, instead of only those that change. */
@@ -48,7 +48,7 @@ interface Rewritten {
   readonly keepsOld: boolean;
 }
 
-/** The file before helm runs. Its header does not count the new values as running: helm may fail. */
+/** Rewrites the file before helm runs. helm may fail, so the checksums do not yet record the new values. */
 export function rewrite(document: ValuesDocument, change: FileChange): Rewritten {
   const { live, values: wanted, checksums, isGiven } = change;
   const old = document.toString();
@@ -56,20 +56,23 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
   const before = live?.values ?? valuesThatRan(written, checksums);
   const source = isGiven ? withoutMovedUrls(written, wanted) : written;
   const values = change.isExact ? wanted : mergeChanges(source, before, wanted);
-  const isSame = areEqual(values, written);
-  const isIdle = areEqual(live?.values, wanted) && (isGiven || parseHeader(old) !== undefined);
-  if (isSame && isIdle) return { text: old, values, replaced: [], keepsOld: false };
+  const keepsFileValues = areEqual(values, written);
+  const changesNoValue =
+    areEqual(live?.values, wanted) && (isGiven || parseHeader(old) !== undefined);
+  if (keepsFileValues && changesNoValue)
+    return { text: old, values, replaced: [], keepsOld: false };
   const changed = compareValues(written, values);
   const replaced = findDrift(written, before, checksums).edits.filter(({ path }) =>
-    changed.some((one) => overlap(one.path, path)),
+    changed.some((difference) => overlap(difference.path, path)),
   );
-  const body = isSame ? old : document.with(values).toString();
-  // Without a release, a second try must be able to tell our values from the user's.
+  const body = keepsFileValues ? old : document.with(values).toString();
+  // Without a release, the checksums record the new values at once.
+  // Otherwise a second attempt would take them for the user's edits.
   const updated = live
     ? updateChecksums(checksums, written, live.values, live.revision)
     : updateChecksums(checksums, values, isGiven ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, updated));
-  // Without a release, nothing else has the old values.
+  // Without a release, the file is the only record of the old values.
   const lost = live
     ? replaced.filter(({ kind }) => kind !== 'removed')
     : changed.filter(losesValue);
@@ -84,19 +87,20 @@ function losesValue(difference: Difference): boolean {
   );
 }
 
-/** The file once helm has made the revision: only its header changes. */
+/** Updates the file's header once helm has made the revision. */
 export function markAsRunning(text: string, change: FileChange, revision: number): string {
   const parsed = parseDocument(text, change.shown);
   if (!parsed.ok || !parseHeader(text)) return text;
   const checksums = parseChecksums(text) ?? change.checksums;
   const updated = updateChecksums(checksums, parsed.document.toTree(), change.values, revision);
   // A revision with the same values, such as one for a newer chart, must not show up in Git.
-  const isIdle = areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
-  if (isIdle && areEqual(updated.entries, checksums.entries)) return text;
+  const changesNoValue =
+    areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
+  if (changesNoValue && areEqual(updated.entries, checksums.entries)) return text;
   return updateHeader(text, headerFor(change.target, change.shown, updated));
 }
 
-/** A URL with a password has moved to a Secret. */
+/** Removes or replaces each URL with a password, because the command has moved that URL to a Secret. */
 function withoutMovedUrls(file: Tree, wanted: Tree): Tree {
   return serverNames.reduce((values, server) => {
     const path = connectionPaths(server).url;

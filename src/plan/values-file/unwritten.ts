@@ -1,4 +1,4 @@
-// What a change says when a password keeps it from writing the values file.
+// A change does not write the values file if that would add a password. These notices explain that.
 import { ownCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Target } from '../../release/target.ts';
@@ -20,7 +20,7 @@ import {
   findNewPasswords,
 } from './passwords.ts';
 
-/** A rollback has no layers. */
+/** The values that the user gave. `layers` is optional, because a rollback has none. */
 export type GivenValues = Pick<ValuesInput, 'topmostFile'> & Partial<Pick<ValuesInput, 'layers'>>;
 
 interface Unwritten {
@@ -31,9 +31,9 @@ interface Unwritten {
   readonly inFile: Tree | undefined;
   readonly values: Tree;
   readonly isFirstInstall: boolean;
-  /** See `findCompleteFiles`. */
+  /** The given files, if they alone make these values. See `findCompleteFiles`. */
   readonly complete: readonly string[];
-  /** See `ChangePlan`. */
+  /** The arguments that the next edit needs besides the files. */
   readonly editArguments: readonly string[];
 }
 
@@ -74,11 +74,11 @@ const pathsOf = (layers: Layers) =>
 
 function fileLayers({ layers = [], topmostFile }: GivenValues): Layers {
   const files = layers.filter(({ origin }) => origin.kind === 'file');
-  // The layer of a saved plan names a file too, but no values file.
+  // The layer of a saved plan also names a file, but that file is not a values file.
   return pathsOf(files).at(-1) === topmostFile?.path ? files : [];
 }
 
-/** The files for `upgrade`, which keeps the values that came from a pipe, a flag or the release. */
+/** Returns the files for `upgrade`, which keeps the values that came from a pipe, a flag or the release. */
 function filesToRepeat(layers: Layers, values: Tree): readonly string[] {
   const readable = layers.filter((layer) => !pathsOf([layer]).some(isStream));
   // A list in one of these files may replace the list with the password.
@@ -86,14 +86,14 @@ function filesToRepeat(layers: Layers, values: Tree): readonly string[] {
   return readable.length > 0 && isHarmless ? pathsOf(readable) : ['FILE'];
 }
 
-/** The values of the files. A URL with a password becomes the Secret that the release's values name. */
+/** Merges the files. A URL with a password becomes the Secret that the release's values name. */
 function mergeFiles(layers: Layers, values: Tree): Tree {
   const secretOf = (server: string) =>
     String(getNode(values, ['dispatch', server, 'existingSecret']));
   return withoutUnknownNulls(userValues(extractSecrets(layers, secretOf).layers));
 }
 
-/** No release gets these nulls, so they are no difference. */
+/** A null for an unknown key never reaches a release, so it must not count as a difference. */
 function withoutUnknownNulls(values: Tree): Tree {
   return userValues(removeUnknownNulls([{ origin: { kind: 'file', path: '' }, values }]).layers);
 }
@@ -114,7 +114,7 @@ async function describeExisting(
   return [describeOutdated(shown, inFile, values), ...describeUnapplied(shown, unapplied)];
 }
 
-/** The values of a file that a first install does not apply. */
+/** Returns the values of a file that a first install does not apply. */
 export function findUnapplied(file: Tree, values: Tree): Difference[] {
   return compareValues(values, withoutUnknownNulls(file)).filter(({ kind }) => kind !== 'removed');
 }

@@ -22,33 +22,33 @@ import {
   findUnapplied,
   type GivenValues,
 } from './unwritten.ts';
-import { choosePath, describeOther, namedPath } from './values-path.ts';
+import { choosePath, describeOtherOwner, namedPath } from './values-path.ts';
 import { parseWritten, readWritten, type WrittenFile } from './written-file.ts';
 
 /** The values file to write, with notices for the user. */
 export interface PlannedValuesFile {
-  /** Undefined to write none. */
+  /** The file to write, or undefined if no file is written. */
   readonly file: PlannedFile | undefined;
   readonly notices: readonly string[];
-  /** See `ChangePlan`. */
+  /** The files with which `install -f` reproduces the release. */
   readonly editFiles: readonly string[];
-  /** See `ChangePlan`. */
+  /** The command that applies the next edit, if a password keeps the file from being written. */
   readonly nextEdit?: Command;
 }
 
 interface FileOptions {
-  /** Undefined without a release. */
+  /** The current release, or undefined before the first install. */
   readonly live?: LiveValues | undefined;
   /** A file that gets exactly these values, unless --values-out names another. */
   readonly name?: string | undefined;
   /** The given files, if they alone make these values. */
   readonly complete?: readonly string[];
-  /** See `ChangePlan`. */
+  /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
 }
 
 /**
- * Plans the values file. The usual one gets the values that change, a named one all of them.
+ * Plans the values file. The usual file gets only the values that change. A named file gets all values.
  * @param problems receives a conflict with the file of another release
  */
 export async function planValuesFile(
@@ -59,24 +59,24 @@ export async function planValuesFile(
   problems: Problem[],
   { live, name, complete = [], editArguments = [] }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
-  const none = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
+  const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
   const isExact = namedPath(context, name) !== undefined;
   const { path, notice } = await choosePath(context, target, name);
   const isAmongGiven = await includesFile(context, complete, path);
   const isOneOfSeveral = isAmongGiven && complete.length > 1 && !isExact;
   const old = await readWritten(context, path);
-  const message = old.owner && describeOther(context, path, old.owner, target);
+  const message = old.owner && describeOtherOwner(context, path, old.owner, target);
   if (message !== undefined) {
     const next = 'Name another file with --values-out, or move this one.';
-    if (context.flags.isOn('dry-run')) return none(`${message} ${next}`);
+    if (context.flags.isOn('dry-run')) return withoutFile(`${message} ${next}`);
     problems.push({ message, next, where: '--values-out' });
   }
   const shown = shownPath(path, context.workingDirectory);
   if (!isExact && !isOneOfSeveral && old.text.trim() !== '' && !old.document)
-    return none(`${shown} is not a plain values file, so it is not updated.`);
+    return withoutFile(`${shown} is not a plain values file, so it is not updated.`);
   const isNamed = namedPath(context) !== undefined;
   const inFile = old.document?.toTree();
-  const usual = {
+  const candidate = {
     target,
     path,
     shown,
@@ -86,10 +86,10 @@ export async function planValuesFile(
     complete,
     editArguments,
   };
-  const unwritten = isNamed ? undefined : await explainUnwritten(context, input, usual);
-  if (unwritten) return { ...none(), ...unwritten };
+  const unwritten = isNamed ? undefined : await explainUnwritten(context, input, candidate);
+  if (unwritten) return { ...withoutFile(), ...unwritten };
   // Merging the other files into one of them would hide their later edits.
-  if (isOneOfSeveral) return none(...describeHeldPasswords(shown, inFile));
+  if (isOneOfSeveral) return withoutFile(...describeHeldPasswords(shown, inFile));
   const { topmostFile } = input;
   const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
   const change = { target, shown, live, values, isExact, isGiven };
@@ -107,7 +107,7 @@ export async function planValuesFile(
   };
 }
 
-/** An existing file is edited in place; a new one starts from the topmost given file. */
+/** An existing file is edited in place. A new file starts from the topmost given file. */
 async function planText(
   context: CommandContext,
   { document, text: before }: WrittenFile,
@@ -120,7 +120,7 @@ async function planText(
     ...wanted,
     checksums: compared?.checksums ?? parseChecksums(before) ?? noChecksums,
   };
-  const later = {
+  const callbacks = {
     markAsRunning: (current: string, revision: number) => markAsRunning(current, change, revision),
     revise: (current: string) => {
       const edited = parseWritten(context, current);
@@ -133,26 +133,32 @@ async function planText(
   if (!document) {
     const checksums = checksumsOf(live?.values ?? values, live?.revision);
     const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
-    return { values, notices: [], file: { text, before, ...later } };
+    return { values, notices: [], file: { text, before, ...callbacks } };
   }
   const { text, keepsOld, replaced, values: written } = rewrite(document, change);
-  const left = compared ? editsLeft(compared, values, replaced) : findUnapplied(written, values);
-  // A failed command leaves the name of its Secret, which is no edit of the user's.
-  const isUsers = ({ path }: Difference) => !isGiven && path.at(-1) !== 'existingSecret';
-  const lost = replaced.filter(isUsers);
-  // The values of an uninstalled release are no edits, and leave the file.
+  const pendingEdits = compared
+    ? editsLeft(compared, values, replaced)
+    : findUnapplied(written, values);
+  // A failed command leaves the name of its Secret in the file. That name is not the user's edit.
+  const isByUser = ({ path }: Difference) => !isGiven && path.at(-1) !== 'existingSecret';
+  const lostEdits = replaced.filter(isByUser);
+  // The values of an uninstalled release are not edits, so a new install removes them from the file.
   const former = (live || isExact ? [] : findUnapplied(document.toTree(), values))
-    .filter(isUsers)
-    .filter(({ path }) => ![...left, ...lost].some((named) => overlap(named.path, path)));
+    .filter(isByUser)
+    .filter(
+      ({ path }) => ![...pendingEdits, ...lostEdits].some((named) => overlap(named.path, path)),
+    );
   const notices = [
-    ...describeEdits(compared ?? { shown, edits: left, newer: [] }, left, target),
-    ...(lost.length > 0 ? [`This replaces your edits in ${shown}: ${listPaths(lost)}.`] : []),
+    ...describeEdits(compared ?? { shown, edits: pendingEdits, newer: [] }, pendingEdits, target),
+    ...(lostEdits.length > 0
+      ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
+      : []),
     ...describeUnapplied(shown, former),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
   return {
     values: written,
     notices,
-    file: { text, before, keepsOld, hasEdits: left.length > 0, ...later },
+    file: { text, before, keepsOld, hasEdits: pendingEdits.length > 0, ...callbacks },
   };
 }

@@ -63,19 +63,19 @@ export function canReach(
   return isReachable && known.includes(place.context);
 }
 
-/** For commands that read no values: says so if the folder belongs to another release. */
+/** Warns if the folder belongs to another release. Commands that read no values call this. */
 export async function warnOfFolderRelease(
   context: CommandContext,
   target: FileOwner,
 ): Promise<void> {
   const owner = parseHeader(await readTextFile(pathOf(context), context).catch(() => ''));
-  const other = findOtherRelease(context, [{ path: `./${defaultName}`, owner }], target);
-  if (!other || !canReach(context, other, target)) return;
+  const otherRelease = findOtherRelease(context, [{ path: `./${defaultName}`, owner }], target);
+  if (!otherRelease || !canReach(context, otherRelease, target)) return;
   // The folder may hold a second file, for this release.
-  if ((await choosePath(context, target)).notice) warn(context, other, target);
+  if ((await choosePath(context, target)).notice) warn(context, otherRelease, target);
 }
 
-/** `--kubeconfig` names the cluster, unless it offers the file's context too. */
+/** Whether a flag names the cluster. `--kubeconfig` does, unless it also offers the file's context. */
 function namesCluster(context: CommandContext, owner: FileTarget): boolean {
   if (context.flags.text('context')) return true;
   const kubeconfig = context.flags.text('kubeconfig');
@@ -88,14 +88,14 @@ export function describeFileOwner({ release, namespace, context }: FileOwner): s
   return `${release} in namespace ${namespace}${context ? ` on ${context}` : ''}`;
 }
 
-/** For commands that overwrite nothing: says that the values belong to another release. */
+/** Warns if the values belong to another release. Commands that overwrite nothing call this. */
 export function warnOfOtherRelease(
   context: CommandContext,
   files: readonly OwnedFile[],
   target: FileOwner,
 ): void {
-  const other = findOtherRelease(context, files, target);
-  if (other) warn(context, other, target);
+  const otherRelease = findOtherRelease(context, files, target);
+  if (otherRelease) warn(context, otherRelease, target);
 }
 
 function warn(
@@ -107,32 +107,32 @@ function warn(
 }
 
 /**
- * Keeps the values of another release from overwriting one that the user did not name.
- * @throws DeployError (2) with a command for each of the two
+ * Keeps the values of another release from overwriting a release that the user did not name.
+ * @throws DeployError (2) with a command for each of the two releases
  */
 export async function refuseOtherRelease(
   context: CommandContext,
   files: readonly OwnedFile[],
   { target, releases }: Session,
 ): Promise<void> {
-  const other = findOtherRelease(context, files, target);
-  if (!other) return;
+  const otherRelease = findOtherRelease(context, files, target);
+  if (!otherRelease) return;
   const { namespace, release } = target;
   const history = await releases.history({ namespace, name: release }, context.signal);
   context.signal.throwIfAborted();
   if (history.ok && !isInstalled(history.value)) return warnOfOtherRelease(context, files, target);
-  const { message, place, isReachable } = other;
+  const { message, place, isReachable } = otherRelease;
   const isSameName = place.release === release;
-  const theirs = typedCommand({ ...target, ...place }, isSameName ? {} : { confirm: [] });
-  const ours = typedCommand(target, isSameName ? {} : { release: [release] });
+  const commandForOwner = typedCommand({ ...target, ...place }, isSameName ? {} : { confirm: [] });
+  const commandForTarget = typedCommand(target, isSameName ? {} : { release: [release] });
   throw new DeployError(exitCodes.usage, {
     message,
     why: `This command would overwrite ${describeFileOwner(target)}, which it does not name.`,
     next: [
       isReachable
-        ? `For ${describeFileOwner(place)}: ${theirs}`
+        ? `For ${describeFileOwner(place)}: ${commandForOwner}`
         : 'For the other cluster, name its kubeconfig with --kubeconfig FILE.',
-      `For ${describeFileOwner(target)}: ${ours}`,
+      `For ${describeFileOwner(target)}: ${commandForTarget}`,
     ].join('\n'),
     where: '--values',
   });

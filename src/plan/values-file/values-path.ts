@@ -17,7 +17,7 @@ export type FileOwner = ReleaseName & {
   readonly [Key in 'context' | 'server' | 'identity' | 'uid']?: Target[Key] | undefined;
 };
 
-/** The absolute path that --values-out names. Its variable also counts for commands without the flag. */
+/** Returns the absolute path that --values-out names. Its variable also counts for commands without the flag. */
 export function namedPath(
   { flags, env, workingDirectory }: CommandContext,
   fallback?: string,
@@ -25,21 +25,21 @@ export function namedPath(
   const variable = env[environmentVariable({ name: 'values-out' })];
   const named = flags.text('values-out') ?? (variable || fallback);
   if (named === undefined || named === '-') return named;
-  // On Windows, Node would take both for ordinary files.
+  // On Windows, Node would resolve the names of the null device like ordinary files.
   const isNull = named === nullDevice || (process.platform === 'win32' && /^nul$/i.test(named));
   return isNull ? nullDevice : resolve(workingDirectory, named);
 }
 
-/** `npm start` runs in the clone, so the playground has a folder of its own. */
+/** Returns the path of a values file. `npm start` runs in the clone, so its playground has its own folder. */
 export function pathOf({ env, workingDirectory }: CommandContext, name = defaultName): string {
   return resolve(workingDirectory, env.XERV_PLAYGROUND ?? '', name);
 }
 
 /**
  * Chooses where a release's values go, unless the user named a path. The first release of a folder gets the
- * usual file; each other one gets a file that is named after its cluster.
+ * usual file, and each later release gets a file that is named after its cluster.
  * @param fallback names a path if --values-out does not
- * @returns also why it is not the usual file, if this release has no file yet
+ * @returns the path, with a notice if this release gets a new file because the usual file is taken
  */
 export async function choosePath(
   context: CommandContext,
@@ -51,32 +51,38 @@ export async function choosePath(
   const usual = pathOf(context);
   const { context: cluster, identity = '', namespace, release } = target;
   const place = `${namespace}-${release}`;
-  const hasDefaultNames = place === 'xerv-xerv';
-  const name = cluster ? (hasDefaultNames ? cluster : `${cluster}-${place}`) : place;
+  const name = suffixFor(cluster, place);
   // Two clusters can have the same name, such as one that was deleted and recreated.
   const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
-  // Releases up to 0.2.0 named the file after the namespace alone.
+  // Versions up to 0.2.0 named the file after the namespace alone.
   const names = [name, `${name}-${id}`, place].map(fileNameWith);
   const files = await Promise.all(
-    [usual, ...names.map((one) => pathOf(context, one))].map(async (path) => {
+    [usual, ...names.map((fileName) => pathOf(context, fileName))].map(async (path) => {
       const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
-      return { path, owner, other: owner && describeOther(context, path, owner, target) };
+      return { path, owner, mismatch: owner && describeOtherOwner(context, path, owner, target) };
     }),
   );
-  const own = files.find(({ owner, other }) => owner && !other);
-  const taken = files[0]?.other;
-  if (own || !taken) return { path: own?.path ?? usual };
+  const ownFile = files.find(({ owner, mismatch }) => owner && !mismatch);
+  const usualMismatch = files[0]?.mismatch;
+  if (ownFile || !usualMismatch) return { path: ownFile?.path ?? usual };
   const path = files.find(({ owner }) => !owner)?.path ?? usual;
   const shown = shownPath(path, context.workingDirectory);
-  return { path, notice: `${taken} This release’s values go to ${shown}.` };
+  return { path, notice: `${usualMismatch} This release’s values go to ${shown}.` };
+}
+
+/** @param place the namespace and the release, joined by a dash */
+function suffixFor(cluster: string | undefined, place: string): string {
+  if (!cluster) return place;
+  if (place === 'xerv-xerv') return cluster;
+  return `${cluster}-${place}`;
 }
 
 export function fileNameWith(suffix: string): string {
   return `xerv-values-${suffix.replaceAll(/[^\w.-]+/g, '-')}.yaml`;
 }
 
-/** Says to which other cluster or release a values file belongs; undefined if it is the target's own. */
-export function describeOther(
+/** Says to which other cluster or release a values file belongs. Returns undefined for the target's own file. */
+export function describeOtherOwner(
   context: CommandContext,
   path: string,
   owner: FileTarget,
@@ -103,5 +109,5 @@ export function isOnCluster(
   const known = isSameCluster(parseIdentity(owner.cluster), { identity, uid });
   if (known !== undefined || owner.context === name) return known ?? true;
   const { contexts } = listContexts(context.flags.text('kubeconfig'), context);
-  return contexts.some((one) => one.name === owner.context && one.server === server);
+  return contexts.some((entry) => entry.name === owner.context && entry.server === server);
 }

@@ -11,7 +11,7 @@ export class ValuesDocument {
   readonly #text: string;
   readonly #values: Tree;
 
-  /** What the text holds besides the values: see `ignoring`. */
+  /** The keys that stand in the text but do not count as values. See `ignoring`. */
   readonly #ignored: Tree;
 
   constructor(text: string, values: Tree, ignored: Tree = {}) {
@@ -20,7 +20,6 @@ export class ValuesDocument {
     this.#values = values;
   }
 
-  /** A new document with these values. */
   static of(values: Tree): ValuesDocument {
     return new ValuesDocument(formatYaml(values, styleOf('')), values);
   }
@@ -29,11 +28,12 @@ export class ValuesDocument {
     return this.#values;
   }
 
-  /** The document with other values. Whatever stays the same keeps its text. */
+  /** Returns a document with these values. Each unchanged value keeps its text. */
   with(values: Tree): ValuesDocument {
     const edited = editText(this.#text, mergeTrees(this.#ignored, values));
     if (edited !== undefined) return new ValuesDocument(edited, values, this.#ignored);
-    // Rare syntax, such as explicit keys (`? a`), is rewritten below its comments.
+    // Rare syntax, such as explicit keys (`? a`), cannot be edited in place.
+    // Such a file is written anew, with all its comments at the top.
     const lines = [
       ...findComments(this.#text).map(([, , text]) => text.trimEnd()),
       formatYaml(values, styleOf(this.#text)),
@@ -41,36 +41,35 @@ export class ValuesDocument {
     return new ValuesDocument(lines.join('\n').replaceAll('\n', lineBreakOf(this.#text)), values);
   }
 
-  /** The same text, in which these keys are no values. An edit leaves them where they are. */
+  /** Returns a document in which these keys do not count as values. Edits leave them in the text. */
   ignoring(paths: readonly Path[]): ValuesDocument {
     const values = this.#values;
     const ignored = paths.reduce(
-      (all, path) => setNode(all, path, getNode(values, path) ?? null),
+      (tree, path) => setNode(tree, path, getNode(values, path) ?? null),
       this.#ignored,
     );
     return new ValuesDocument(this.#text, paths.reduce(deleteNode, values), ignored);
   }
 
-  /** A copy for another file: an edit removes the ignored keys, which may hold passwords. */
+  /** Returns a copy for another file. Editing it removes the ignored keys, which may hold passwords. */
   copy(): ValuesDocument {
     return new ValuesDocument(this.#text, this.#values);
   }
 
-  /** The map under a key, as a document of its own. */
+  /** Returns the map under a key as a document of its own. */
   section(key: string): ValuesDocument {
     const text = this.#text;
     const values = this.#values[key] as Tree;
     const root = parseDocument(text, helmYaml).contents;
-    const pair = isMap(root) ? root.items.find((one) => String(one.key) === key) : undefined;
+    const pair = isMap(root) ? root.items.find((item) => String(item.key) === key) : undefined;
     if (!pair || !isMap(pair.value) || pair.value.flow) return ValuesDocument.of(values);
     const column = startOf(pair.value) - lineStart(text, startOf(pair.value));
     const lines = text
       .slice(nextLine(text, endOf(pair.key)), nextLine(text, endOf(pair)))
       .replace(new RegExp(`^ {1,${column}}`, 'gm'), '');
-    // Writes out the aliases of anchors in other sections.
-    return new ValuesDocument(text.slice(0, lineStart(text, startOf(root))) + lines, values).with(
-      values,
-    );
+    const preamble = text.slice(0, lineStart(text, startOf(root)));
+    // `with` replaces each alias whose anchor was in another section by its value.
+    return new ValuesDocument(preamble + lines, values).with(values);
   }
 
   toString(): string {

@@ -14,11 +14,11 @@ export interface Style {
 
 /** Detects the formatting from the first line that shows it. */
 export function styleOf(text: string): Style {
-  const bare = text.replace(/(?:^| )#.*/gm, '').replace(/^\s*\n/gm, '\n');
+  const withoutComments = text.replace(/(?:^| )#.*/gm, '').replace(/^\s*\n/gm, '\n');
   return {
-    indent: /^[^\s-].*:[ \t]*[\r\n]+( {2,8})[^\s-]/m.exec(bare)?.[1]?.length ?? 2,
-    indentSeq: !/^( *)[^\s-].*:[ \t]*[\r\n]+\1- /m.test(bare),
-    flowCollectionPadding: !/[:,[{-] *[{[][^\s\]}]/.test(bare),
+    indent: /^[^\s-].*:[ \t]*[\r\n]+( {2,8})[^\s-]/m.exec(withoutComments)?.[1]?.length ?? 2,
+    indentSeq: !/^( *)[^\s-].*:[ \t]*[\r\n]+\1- /m.test(withoutComments),
+    flowCollectionPadding: !/[:,[{-] *[{[][^\s\]}]/.test(withoutComments),
   };
 }
 
@@ -26,18 +26,18 @@ export function lineBreakOf(text: string): string {
   return /\r?\n/.exec(text)?.[0] ?? '\n';
 }
 
-interface Form {
-  /** On one line, in brackets. */
+interface FormatOptions {
+  /** Whether a map or list goes on one line, in brackets. */
   readonly flow?: boolean;
-  /** The quotes of the text that this replaces. */
+  /** The quotes of the string that the value replaces. */
   readonly quotes?: Scalar.Type | undefined;
 }
 
-/** Values as YAML from which helm reads the same. */
+/** Formats a value so that helm reads exactly that value back. */
 export function formatYaml(
   value: TreeNode,
   style: Style,
-  { flow = false, quotes }: Form = {},
+  { flow = false, quotes }: FormatOptions = {},
 ): string {
   const document = new Document(value, { ...helmYaml, aliasDuplicateObjects: false });
   if (flow && isCollection(document.contents)) document.contents.flow = true;
@@ -62,6 +62,6 @@ export function formatYaml(
 function mustBeQuoted(text: string): boolean {
   // helm drops every underscore before it looks for a number.
   const mayBeNumber = text.includes('_') && /^[-+.\d][-+.\da-fox_]*$/i.test(text);
-  const hasOpenEdge = text.includes('\n') && /^\s|\n\n$/.test(text);
-  return mayBeNumber || hasOpenEdge || unreadableCharacter.test(text);
+  const hasSpaceAtEdge = text.includes('\n') && /^\s|\n\n$/.test(text);
+  return mayBeNumber || hasSpaceAtEdge || unreadableCharacter.test(text);
 }

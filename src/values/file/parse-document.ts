@@ -6,6 +6,7 @@ import {
   isScalar,
   LineCounter,
   parseDocument as parseYaml,
+  type Scalar,
   visit,
   type YAMLMap,
 } from 'yaml';
@@ -13,6 +14,7 @@ import type { Problem } from '../../base/errors.ts';
 import type { Tree } from '../tree.ts';
 import { helmYaml, maxAliasCount, unreadableCharacter } from '../yaml.ts';
 import { ValuesDocument } from './document.ts';
+import { startOf } from './source-text.ts';
 
 export type ParsedDocument =
   | {
@@ -75,24 +77,25 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
   const parse = (yaml: string, lineCounter?: LineCounter) =>
     parseYaml(yaml, {
       ...helmYaml,
-      uniqueKeys: (one, other) => String(one) === String(other),
+      uniqueKeys: (a, b) => String(a) === String(b),
       ...(lineCounter && { lineCounter }),
       prettyErrors: false,
       logLevel: 'error',
     });
   try {
     const parsed = parse(content, lines);
-    const broken = findMistakes(parsed);
-    const invisible = findInvisible(content, broken.length > 0);
+    const syntaxErrors = findMistakes(parsed);
+    const invisible = findInvisible(content, syntaxErrors.length > 0);
     // An odd space after a colon looks like a missing colon to the parser.
     const spaced = content.replace(new RegExp(oddSpace, 'g'), ' ');
-    const others = broken.length > 0 && invisible.length > 0 ? findMistakes(parse(spaced)) : broken;
-    const unreadable = [...invisible, ...others];
+    const otherErrors =
+      syntaxErrors.length > 0 && invisible.length > 0 ? findMistakes(parse(spaced)) : syntaxErrors;
+    const unreadable = [...invisible, ...otherErrors];
     if (unreadable.length > 0) return { ok: false, problems: unreadable.map(located) };
     const { mistakes, warnings } = inspect(parsed);
     if (mistakes.length > 0) return { ok: false, problems: mistakes.map(located) };
     const document = new ValuesDocument(content, (parsed.toJS({ maxAliasCount }) ?? {}) as Tree);
-    // Throws if a value contains itself or is nested too deeply for helm.
+    // This call throws if a value contains itself or is nested too deeply for helm.
     JSON.stringify(document.toTree());
     return { ok: true, document, warnings: warnings.map(located) };
   } catch (error) {
@@ -101,13 +104,13 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
   }
 }
 
-/** Spaces that YAML treats as text; they come from web pages and chats. */
+/** The spaces that YAML treats as text. Users paste them from web pages and chats. */
 const oddSpace = '[\\u00a0\\u1680\\u2000-\\u200f\\u202f\\u205f\\u2060\\u3000]';
 
 /** Finds invisible characters that helm refuses or YAML misinterprets. */
 function findInvisible(text: string, isBroken: boolean): readonly Mistake[] {
   // In a valid file, odd spaces matter only at the start or end of a key or value: see `inspect`.
-  // The lookbehind comes last: in front, it would run at every character.
+  // The lookbehind comes last, because in front it would run at every character.
   const spaces = isBroken ? `|${oddSpace}(?<=^[^#\\n]*)` : '';
   const invisible = new RegExp(`${unreadableCharacter.source}|\\r(?!\\n)${spaces}`, 'gm');
   return [...text.matchAll(invisible)].map(({ 0: character, index }) =>
@@ -117,9 +120,9 @@ function findInvisible(text: string, isBroken: boolean): readonly Mistake[] {
 
 function invisibleAt(offset: number, character: string): Mistake {
   const code = `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
-  const what = code === 'U+00A0' ? 'a no-break space' : 'an invisible character';
+  const description = code === 'U+00A0' ? 'a no-break space' : 'an invisible character';
   return {
-    message: `There is ${what} (${code}) here, which YAML does not treat as a space.`,
+    message: `There is ${description} (${code}) here, which YAML does not treat as a space.`,
     next: 'Replace it with a space, or put the text in double quotes.',
     offset,
   };
@@ -156,42 +159,52 @@ function inspect(document: Document): {
     Map(_, map) {
       mistakes.push(...overriddenKeys(document, map));
       for (const { key } of map.items) {
-        if (!isScalar(key) || key.value === null) {
-          const offset = (isNode(key) && key.range?.[0]) || 0;
+        const offset = isNode(key) ? startOf(key) : 0;
+        if (!isScalar(key) || key.value === null)
           mistakes.push({ message: 'A key must be text.', next: 'Quote it.', offset });
-          continue;
-        }
-        const { value, source } = key;
-        const offset = key.range?.[0] ?? 0;
-        if (typeof value === 'number' && !Number.isSafeInteger(value)) key.value = source;
-        else if (source !== undefined && typeof value !== 'symbol' && String(value) !== source)
-          warnings.push({
-            message: `helm reads the key ${source} as "${value}".`,
-            next: `Quote it if you mean the text: "${source}".`,
-            offset,
-          });
+        else if (typeof key.value === 'number' && !Number.isSafeInteger(key.value))
+          key.value = key.source;
+        else warnings.push(...warnOfMisreadKey(key));
       }
     },
     Scalar(position, node, path) {
-      const { value, source = '', range } = node;
-      // After a colon, the key and its value are read as one text.
-      const odd = node.type === 'PLAIN' && (edgeSpace.exec(source) ?? spaceAfterKey.exec(source));
-      if (odd) mistakes.push(invisibleAt((range?.[0] ?? 0) + odd.index, odd[0]));
+      const { value, source = '' } = node;
+      mistakes.push(...findOddSpace(node));
       if (typeof value !== 'number' || position === 'key') return;
       const pair = path.at(-1);
       const key = isPair(pair) ? String(pair.key) : '';
-      // Keep the original text of image tags, and of numbers that are too large.
+      // Image tags, and numbers that are too large, keep their original text.
       if (key === 'tag' || !Number.isFinite(value)) node.value = source;
       // File modes are octal on purpose.
       else if (looksLikeText(source, value) && !/mode$/i.test(key))
         warnings.push({
           message: `helm reads ${source} as the number ${value}.`,
           next: `Quote it if you mean the text: "${source}".`,
-          offset: range?.[0] ?? 0,
+          offset: startOf(node),
         });
     },
   });
   return { mistakes, warnings };
+}
+
+function warnOfMisreadKey(key: Scalar): Mistake[] {
+  const { value, source } = key;
+  if (source === undefined || typeof value === 'symbol' || String(value) === source) return [];
+  return [
+    {
+      message: `helm reads the key ${source} as "${value}".`,
+      next: `Quote it if you mean the text: "${source}".`,
+      offset: startOf(key),
+    },
+  ];
+}
+
+function findOddSpace(node: Scalar): Mistake[] {
+  const { type, source = '' } = node;
+  if (type !== 'PLAIN') return [];
+  // An odd space after a colon makes YAML read the key and its value as one text.
+  const match = edgeSpace.exec(source) ?? spaceAfterKey.exec(source);
+  return match ? [invisibleAt(startOf(node) + match.index, match[0])] : [];
 }
 
 /** Whether a number would lose its original form, such as a commit hash or a serial number. */
@@ -200,7 +213,8 @@ function looksLikeText(source: string, value: number): boolean {
 }
 
 /**
- * Finds keys above a `<<` that contains them too: YAML uses the map's own, helm those of the `<<`.
+ * Finds the keys that stand above a `<<` which has them too. YAML then uses the map's own value,
+ * but helm uses the merged value.
  */
 function overriddenKeys(document: Document, { items }: YAMLMap): readonly Mistake[] {
   const merge = items.findIndex(({ key }) => isScalar(key) && typeof key.value === 'symbol');

@@ -4,7 +4,7 @@ import { maskUrl } from '../../base/url-credentials.ts';
 /** Replaces the characters from `start` up to `end`. */
 export type Splice = readonly [start: number, end: number, text: string];
 
-/** Leaves out a splice that overlaps an earlier one. */
+/** Applies the splices from left to right, and skips any splice that overlaps an earlier one. */
 export function applySplices(text: string, splices: readonly Splice[]): string {
   let result = '';
   let position = 0;
@@ -16,13 +16,13 @@ export function applySplices(text: string, splices: readonly Splice[]): string {
   return result + text.slice(position);
 }
 
-/** Where a parsed node or pair starts. */
+/** Returns the offset at which a parsed node or pair starts. */
 export function startOf(node: unknown): number {
   if (isPair(node)) return startOf(node.key);
   return (isNode(node) && node.range?.[0]) || 0;
 }
 
-/** Where its last value ends, before any comment. */
+/** Returns the offset at which the last value of a node or pair ends, before any comment. */
 export function endOf(node: unknown): number {
   if (isPair(node)) return endOf(node.value ?? node.key);
   if (isCollection(node) && !node.flow) return endOf(node.items.at(-1));
@@ -33,7 +33,7 @@ export function lineStart(text: string, offset: number): number {
   return offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 }
 
-/** The start of the line below something that ends at this offset. */
+/** Returns the start of the line below the text that ends at this offset. */
 export function nextLine(text: string, end: number): number {
   return text.indexOf('\n', end - 1) + 1 || text.length;
 }
@@ -43,16 +43,16 @@ export function startsLine(text: string, offset: number): boolean {
   return text.slice(lineStart(text, offset), offset).trim() === '';
 }
 
-/** The comments of a YAML text. */
 export function findComments(text: string): readonly Splice[] {
   const comments: Splice[] = [];
-  const marks: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
+  // The lexer emits these tokens as signals. They are not characters of the text.
+  const signals: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
   let offset = 0;
   let previous = '';
   for (const token of new Lexer().lex(text)) {
     if (token.startsWith('#') && previous !== CST.SCALAR)
       comments.push([offset, offset + token.length, token]);
-    if (!marks.includes(token)) offset += token.length;
+    if (!signals.includes(token)) offset += token.length;
     previous = token;
   }
   return comments;
@@ -66,7 +66,7 @@ export function maskComments(text: string): string {
   );
 }
 
-/** The start of a line, or of the comments right above it that have its indentation. */
+/** Returns the start of a line, or of the equally indented comments right above it. */
 export function withCommentsAbove(text: string, offset: number): number {
   const comments = findComments(text).map(([start]) => start);
   let start = lineStart(text, offset);

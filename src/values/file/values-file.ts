@@ -10,7 +10,7 @@ import { findUnusedKeys } from '../unused-keys.ts';
 import { ValuesDocument } from './document.ts';
 import { type ParsedDocument, parseDocument } from './parse-document.ts';
 
-/** The heading in the default output of `helm get values`, below its warnings and the typed line. */
+/** The heading in the default output of `helm get values`, with any warnings or pasted command above it. */
 const helmHeading =
   /^(?:(?:WARNING: .*|[$#>] *helm .*|[ \t]*)\r?\n)*(?:USER-SUPPLIED|COMPUTED) VALUES:[ \t]*(?=\r?\n|$)/;
 
@@ -23,13 +23,13 @@ const sharedPaths: readonly Path[] = [
   ['global', 'imagePullSecrets'],
 ];
 
-/** The user's shell, for lines that make a file usable. */
+/** The facts about the user's shell that go into a command which makes a file usable. */
 export interface ShellContext {
   readonly file: string;
-  /** A line of this program that reads what another line prints. */
+  /** Turns a command that prints values into a command that gives them to this program. */
   readonly through: (line: Command) => Command;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** macOS and many container images lack it. */
+  /** macOS and many container images lack `envsubst`. */
   readonly hasEnvsubst: boolean;
 }
 
@@ -53,35 +53,35 @@ export function parseValuesFile(
   // Remove Markdown fences from pasted text, but keep the line numbers.
   const unfenced = /^```/.test(text) ? text.replace(/^```.*$/gm, '') : text;
   const content = unfenced.replace(helmHeading, (heading) => heading.replace(/[^\r\n]/g, ''));
-  const refuse = (other: OtherFile, others: readonly Problem[] = []): ParsedDocument => ({
+  const refuse = (otherFile: OtherFile, problems: readonly Problem[] = []): ParsedDocument => ({
     ok: false,
-    problems: [describeOtherFile(name, other, through), ...others],
+    problems: [describeOtherFile(name, otherFile, through), ...problems],
   });
   const output = bundled ? recognizeOutput(content, file) : undefined;
   if (output) return refuse(output);
   const parsed = parseDocuments(content, name);
   if (!parsed.ok) {
     const filled = withoutPlaceholders(content);
-    const again = filled.found.length > 0 ? parseDocuments(filled.text, name) : parsed;
-    const left = again.ok ? [] : again.problems;
-    // Otherwise the placeholders are not what is wrong.
-    if (left.length >= parsed.problems.length) return parsed;
-    return refuse(describeTemplate(filled.found, file, environment, hasEnvsubst), left);
+    const reparsed = filled.found.length > 0 ? parseDocuments(filled.text, name) : parsed;
+    const remaining = reparsed.ok ? [] : reparsed.problems;
+    // The file counts as a template only if its placeholders cause some of the problems.
+    if (remaining.length >= parsed.problems.length) return parsed;
+    return refuse(describeTemplate(filled.found, file, environment, hasEnvsubst), remaining);
   }
   const { document, warnings } = parsed;
   const values = document.toTree();
   if (isTree(values.sops) && 'mac' in values.sops)
     return refuse({ what: 'is encrypted with sops.', print: cmd`sops -d ${file}` });
-  const isParents = bundled && isTree(values[chartKey]);
-  if (isParents && !isForParent(values))
+  const hasChartSection = bundled && isTree(values[chartKey]);
+  if (hasChartSection && !isForParent(values))
     return refuse({
       what: `has values below ${chartKey}:, as for a parent chart, but also this chart’s values at the top level.`,
       print: cmd`yq .${chartKey} ${file}`,
     });
   const shared = sharedPaths.filter((path) => getNode(values, path));
-  const own = isParents ? ownSection(document, shared) : document;
-  const unused = bundled ? findUnusedKeys(own.toTree(), content, name) : undefined;
-  const used = own.ignoring(unused?.paths ?? []);
+  const forChart = hasChartSection ? chartSection(document, shared) : document;
+  const unused = bundled ? findUnusedKeys(forChart.toTree(), content, name) : undefined;
+  const used = forChart.ignoring(unused?.paths ?? []);
   const references = bundled ? findReferences(used.toTree(), file) : undefined;
   if (references && !references.isFreeText) return refuse(references);
   const placeholders = bundled ? findPlaceholders(used.toTree()) : [];
@@ -101,7 +101,7 @@ export function parseValuesFile(
       message: `The heading of helm get values in ${name} is left out.`,
       where: name,
     });
-  if (isParents)
+  if (hasChartSection)
     notices.push({
       message: `${name} has the values of a parent chart: only those under ${chartKey}: are used${shared.map((path) => `, and ${path.join('.')}`).join('')}.`,
       where: name,
@@ -114,35 +114,36 @@ function parseDocuments(text: string, name: string): ParsedDocument {
   const whole = parseDocument(text, name);
   const texts = text.split(/^(?=---(?:\s|$))/m);
   if (whole.ok || texts.length === 1) return whole;
-  let lines = 0;
-  const parts = texts.map((one) => {
-    const part = parseDocument(one, name, lines);
-    lines += one.split('\n').length - 1;
+  let linesAbove = 0;
+  const parts = texts.map((partText) => {
+    const part = parseDocument(partText, name, linesAbove);
+    linesAbove += partText.split('\n').length - 1;
     return part;
   });
   const problems = parts.flatMap((part) => (part.ok ? [] : part.problems));
   if (problems.length > 0) return { ok: false, problems };
-  const read = parts.filter((part) => part.ok);
-  const filled = read.filter(({ document }) => Object.keys(document.toTree()).length > 0);
-  const values = filled.map(({ document }) => document.toTree()).reduce(mergeTrees, {});
-  const [first, second] = filled;
+  const valid = parts.filter((part) => part.ok);
+  const nonEmpty = valid.filter(({ document }) => Object.keys(document.toTree()).length > 0);
+  const values = nonEmpty.map(({ document }) => document.toTree()).reduce(mergeTrees, {});
+  const [first, second] = nonEmpty;
   return {
     ok: true,
     document: first && !second ? first.document : ValuesDocument.of(values),
-    warnings: read.flatMap(({ warnings }) => warnings),
+    warnings: valid.flatMap(({ warnings }) => warnings),
   };
 }
 
 /** Whether the file has no values of this chart next to the key `xerv`. */
 function isForParent(values: Tree): boolean {
-  const others = Object.keys(values).filter((key) => key !== chartKey && key !== 'global');
-  return !others.some((key) => Object.hasOwn(chartDefaults, key));
+  const otherKeys = Object.keys(values).filter((key) => key !== chartKey && key !== 'global');
+  return !otherKeys.some((key) => Object.hasOwn(chartDefaults, key));
 }
 
-/** As in helm, the parent's global values win. */
-function ownSection(parent: ValuesDocument, shared: readonly Path[]): ValuesDocument {
+/** Returns this chart's part of a parent's values. As in helm, the parent's global values win. */
+function chartSection(parent: ValuesDocument, shared: readonly Path[]): ValuesDocument {
   return shared.reduce(
-    (own, path) => own.with(setNode(own.toTree(), path, getNode(parent.toTree(), path) ?? null)),
+    (section, path) =>
+      section.with(setNode(section.toTree(), path, getNode(parent.toTree(), path) ?? null)),
     parent.section(chartKey),
   );
 }

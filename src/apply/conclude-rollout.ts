@@ -29,19 +29,19 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   const { target, manifest } = plan;
   const { objects } = manifest;
   const [replacement, states, addresses, outdated] = await Promise.all([
-    // Steps after the watch can take minutes.
+    // The steps after the watch can take minutes, in which someone may have replaced the revision.
     findReplacement(change),
     readObjectStates(deps.api, target, objects),
     readAddresses(deps.api, target.namespace, objects),
     findOutdated(deps.api, target, { manifest, inputDigests: plan.live?.inputDigests }),
   ]);
   if (replacement) return yield* concludeReplaced(change, replacement);
-  const wrong = objectProblems(states, target);
-  if (wrong.length > 0)
+  const problems = objectProblems(states, target);
+  if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
       message: `The ${plan.action} is done, but not all of it is in the cluster.`,
       state: `Release ${target.release} is deployed in namespace ${target.namespace}.`,
-      problems: wrong,
+      problems,
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
   const record = writableRecord(change);
@@ -58,22 +58,23 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
     objects,
     running.map(({ spec }) => spec),
   );
-  const short = await awaitAutoscaler(change);
-  if (short) yield notice(short.message, short.state === 'scaling' ? 'info' : 'warning');
+  const shortfall = await awaitAutoscaler(change);
+  if (shortfall)
+    yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
   return yield* concludeDone({
     message: [
       ...(deps.writes.any() ? describeResult(plan) : upToDate),
-      doneMessage(progress.rollout, short),
+      doneMessage(progress.rollout, shortfall),
     ].join(' '),
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(change, addresses)],
     xerv: progress.xervAnswers,
-    brief: withoutKnown(plan, addresses, deployed, callers, notices),
+    brief: briefOutcome(plan, addresses, deployed, callers, notices),
   });
 }
 
-/** Skip the first commands if XERV ran before, and its addresses unless they change. */
-function withoutKnown(
+/** Returns a shorter outcome for a user who already runs XERV: it lists only new addresses and commands. */
+function briefOutcome(
   plan: ChangePlan,
   addresses: Addresses,
   deployed: string,
@@ -99,27 +100,28 @@ function withoutKnown(
   };
 }
 
-/** A running KEDA notes within moments that it has seen a new ScaledObject. */
+/** A running KEDA writes the status of a new ScaledObject within this time. */
 const kedaSeconds = 3;
 
 async function awaitAutoscaler({ deps, plan, progress, signal }: StepContext) {
   if (!progress.rollout) return undefined;
   for (let waited = 0; ; waited += 1) {
     const pods = { wanted: progress.rollout.wanted, now: deps.now() };
-    const short = await findShortfall(deps.api, plan.target, plan.manifest.objects, pods);
-    if (short?.state !== 'unseen' || waited >= kedaSeconds || signal.aborted) return short;
+    const shortfall = await findShortfall(deps.api, plan.target, plan.manifest.objects, pods);
+    if (shortfall?.state !== 'unseen' || waited >= kedaSeconds || signal.aborted) return shortfall;
     await deps.sleep(1000, signal);
   }
 }
 
-function doneMessage(rollout: RolloutState | undefined, short: Shortfall | undefined): string {
-  const below = short && short.state !== 'scaling' ? `, below the minimum of ${short.minimum}` : '';
+function doneMessage(rollout: RolloutState | undefined, shortfall: Shortfall | undefined): string {
+  const below =
+    shortfall && shortfall.state !== 'scaling' ? `, below the minimum of ${shortfall.minimum}` : '';
   return rollout && rollout.wanted > 0
     ? `XERV is running: ${rollout.ready} of ${rollout.wanted} ready${below}`
     : `XERV is installed with no pods${below}`;
 }
 
-/** `status` names those that do not fit. */
+/** The outcome suggests at most this many commands. `status` lists the others. */
 const maxCommands = 4;
 
 function nextSteps(
@@ -128,20 +130,20 @@ function nextSteps(
 ): string[] {
   const { target, manifest, blockedPaths: closed, atRisk } = plan;
   const hasRunBefore = atRisk !== undefined || hasPipelines(progress.xervAnswers ?? []);
-  const first =
+  const startCommands =
     progress.rollout && progress.rollout.wanted > 0
       ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: hasRunBefore })
       : [];
-  const always = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];
+  const standardCommands = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];
   return [
     ...describeAddresses(manifest.objects, target, { closed, addresses }),
-    ...first.slice(0, maxCommands - always.length),
+    ...startCommands.slice(0, maxCommands - standardCommands.length),
     ...testAddress(plan),
-    ...always,
+    ...standardCommands,
   ];
 }
 
-/** Only the user starts that test: no other command contacts an outside address. */
+/** Suggests the test of the address. Only the user starts it, because it contacts an outside address. */
 function testAddress({ target, manifest }: ChangePlan): string[] {
   if (findExposures(manifest.objects).length === 0) return [];
   return [row('Test the address', ownCommand(target, 'status', '--probe'))];

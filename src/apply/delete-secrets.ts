@@ -17,11 +17,11 @@ export type SecretFates = Readonly<Record<Fate, readonly string[]>>;
 interface DeleteOptions {
   /** The reservations that do not protect a Secret, such as the caller's own. */
   readonly ignoredReservations: readonly string[];
-  /** Older revisions do not protect a Secret. */
+  /** The oldest revision that protects the Secrets that it uses. */
   readonly firstRevision?: number;
 }
 
-/** Deletes those of the Secrets that no stored revision uses and no other command has reserved. */
+/** Deletes each named Secret that no stored revision uses and no other command has reserved. */
 export async function deleteUnusedSecrets(
   { api, releases }: ReleaseWriter,
   target: ReleaseName,
@@ -42,20 +42,20 @@ export async function deleteUnusedSecrets(
       const { metadata } = read.value;
       if (stored.manifests.some((manifest) => manifest.includes(metadata.name))) return 'used';
       const reservations = reservationsOf(metadata, stored.newest);
-      if (reservations.some((one) => !ignoredReservations.includes(one))) return 'reserved';
-      // With the version, the server refuses if a command has reserved the Secret since the read.
+      if (reservations.some((key) => !ignoredReservations.includes(key))) return 'reserved';
+      // The resourceVersion makes the server refuse if a command has reserved the Secret since the read.
       const { name, resourceVersion = '' } = metadata;
       const deleted = await api.delete(pathOf(name), { resourceVersion });
       if (deleted.ok || deleted.failure.kind === 'not-found') return 'removed';
       return deleted.failure.kind === 'conflict' ? 'reserved' : 'left';
     }),
   );
-  const all = (fate: Fate) => names.filter((_, index) => fates[index] === fate);
+  const namesWith = (fate: Fate) => names.filter((_, index) => fates[index] === fate);
   return {
-    removed: all('removed'),
-    used: all('used'),
-    reserved: all('reserved'),
-    left: all('left'),
+    removed: namesWith('removed'),
+    used: namesWith('used'),
+    reserved: namesWith('reserved'),
+    left: namesWith('left'),
   };
 }
 
@@ -80,27 +80,27 @@ async function readManifests(
   return { manifests, newest: history.value.newest.revision };
 }
 
-/** A change that moves Raft members after their pods makes two revisions. */
+/** A change makes two revisions if it changes the running pods before it adds more. */
 const maxNewRevisions = 2;
 
 /**
- * Those of our Secrets that may be unused after a change: its manifest does not name them, and neither
+ * Returns our Secrets that may be unused after a change: its manifest does not name them, and neither
  * does a revision that helm is sure to keep.
  */
 export async function findSupersededSecrets(
   releases: ReleaseReader['releases'],
   { target, manifest, live }: Pick<ChangePlan, 'target' | 'manifest' | 'live'>,
-  ours: readonly string[],
+  ourSecrets: readonly string[],
   historyLimit = defaultLimit,
 ): Promise<string[]> {
-  const former = ours.filter((name) => !manifest.text.includes(name));
+  const former = ourSecrets.filter((name) => !manifest.text.includes(name));
   if (!live || former.length === 0) return [];
   const firstKept = live.revision + maxNewRevisions - historyLimit + 1;
   const { manifests = [] } = (await readManifests(releases, target, firstKept)) ?? {};
   return former.filter((name) => !manifests.some((text) => text.includes(name)));
 }
 
-/** After a successful change, deletes those of the reviewed Secrets that are unused. */
+/** After a successful change, deletes each reviewed Secret that is now unused. */
 export async function* removeSupersededSecrets(
   { deps, plan: { target }, reservation }: StepContext,
   names: readonly string[],

@@ -10,7 +10,7 @@ import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
 import type { StepContext } from './steps/step.ts';
 
-/** What a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
+/** Says what a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
 export function describeResult(plan: StepContext['plan']): readonly string[] {
   switch (plan.action) {
     case 'rollback': {
@@ -60,7 +60,7 @@ function describeVersion(plan: InstallPlan): string | undefined {
   return `${isDowngrade ? 'Downgraded' : 'Switched'} to ${after}.`;
 }
 
-/** Undefined for a row without a sentence of its own. */
+/** Returns undefined for a row that has no sentence of its own. */
 function describeRow({ id, before, after }: ChangedRow): string | undefined {
   if (id === 'chart') return `The chart is now ${after}.`;
   if (id === 'api-key') return 'The API key now comes from another Secret.';
@@ -82,10 +82,10 @@ function describePipeline({ live, manifest, secrets }: InstallPlan): string | un
     : 'Deployed another pipeline.';
 }
 
-/** For a change that no choice describes. */
+/** Names the changed values, for an upgrade that the review's summary does not describe. */
 function describeValues({ live, values }: InstallPlan): string[] {
-  const [first, ...others] = diffTrees((live?.values ?? {}) as Tree, values);
-  if (!first) return [];
-  const more = others.length > 0 ? ` and ${counted(others.length, 'other value')}` : '';
-  return [`Changed ${printPath(first.path)}${more}.`];
+  const [firstChange, ...moreChanges] = diffTrees((live?.values ?? {}) as Tree, values);
+  if (!firstChange) return [];
+  const more = moreChanges.length > 0 ? ` and ${counted(moreChanges.length, 'other value')}` : '';
+  return [`Changed ${printPath(firstChange.path)}${more}.`];
 }

@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult } from '../cluster/types.ts';
 
-/** Our field manager name. */
+/** The name under which the API server records the fields that this program sets. */
 export const fieldManager = 'create-xerv-deploy';
 
 /**
@@ -12,11 +12,11 @@ export const fieldManager = 'create-xerv-deploy';
 export const isController = (manager: string): boolean =>
   /controller|operator|autoscaler|^(?:argocd|flux|istio|keda|linkerd|vpa)/i.test(manager);
 
-/** Path for a change under our field manager name. */
+/** Adds our field manager's name to the path of a write. */
 export const ownFields = (path: string): string => `${path}?fieldManager=${fieldManager}`;
 
-/** Retries after conflicts with controllers that write the status. */
-const attempts = 5;
+/** A write needs several attempts, because it conflicts with controllers that write the status. */
+const maxAttempts = 5;
 
 const fields = z.record(z.string(), z.unknown());
 
@@ -36,10 +36,13 @@ export function freeReplicas(api: Api, path: string): Promise<ApiResult<unknown>
   return changeEntries(api, path, (entry) => {
     const spec = z.safeParse(fields, entry.fieldsV1?.['f:spec']).data;
     if (!spec || !('f:replicas' in spec)) return [entry];
-    const { 'f:replicas': _, ...others } = spec;
-    const { 'f:spec': __, ...beside } = entry.fieldsV1 ?? {};
-    const left = Object.keys(others).length > 0 ? { ...beside, 'f:spec': others } : beside;
-    return Object.keys(left).length > 0 ? [{ ...entry, fieldsV1: left }] : [];
+    const { 'f:replicas': _, ...otherSpecFields } = spec;
+    const { 'f:spec': __, ...outsideSpec } = entry.fieldsV1 ?? {};
+    const remaining =
+      Object.keys(otherSpecFields).length > 0
+        ? { ...outsideSpec, 'f:spec': otherSpecFields }
+        : outsideSpec;
+    return Object.keys(remaining).length > 0 ? [{ ...entry, fieldsV1: remaining }] : [];
   });
 }
 
@@ -54,6 +57,7 @@ async function changeEntries(
     const { managedFields, resourceVersion } = read.value.metadata;
     const body = { metadata: { resourceVersion, managedFields: managedFields.flatMap(change) } };
     const changed = await api.patch(ownFields(path), body, anyObject);
-    if (changed.ok || changed.failure.kind !== 'conflict' || attempt === attempts) return changed;
+    if (changed.ok || changed.failure.kind !== 'conflict' || attempt === maxAttempts)
+      return changed;
   }
 }

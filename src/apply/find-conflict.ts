@@ -7,7 +7,7 @@ import { isInstalled } from '../release/record/release-state.ts';
 import type { ChangePlan, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import type { Step } from './steps/step.ts';
 
-/** Why a change must not start. */
+/** The reason why a change must not start. */
 export interface Conflict {
   /** The end of a sentence: "The upgrade was not started: …". */
   readonly why: string;
@@ -34,8 +34,8 @@ export async function findConflict(
   { allowMissing = false } = {},
 ): Promise<Conflict | undefined> {
   const { namespace, release: name } = target;
-  const before = live ?? copy;
-  const read = await releases.history({ namespace, name, expected: before?.revision });
+  const reviewed = live ?? copy;
+  const read = await releases.history({ namespace, name, expected: reviewed?.revision });
   if (!read.ok)
     return connectionFailures.includes(read.failure.kind)
       ? {
@@ -43,25 +43,27 @@ export async function findConflict(
           problem: describeApiFailure(read.failure, { doing: 'ask the cluster', access }),
         }
       : undefined;
-  const now = isInstalled(read.value) ? read.value.newest : undefined;
-  if (allowMissing && now === undefined) return undefined;
-  if (now?.revision === before?.revision && now?.updated === before?.updated) return undefined;
+  const current = isInstalled(read.value) ? read.value.newest : undefined;
+  if (allowMissing && current === undefined) return undefined;
+  if (current?.revision === reviewed?.revision && current?.updated === reviewed?.updated)
+    return undefined;
   return {
     why: 'it changed after you reviewed it',
     problem: {
-      message: `Release ${target.release} was changed in the meantime: it was ${describe(before)}, now it is ${describe(now)}.`,
+      message: `Release ${target.release} was changed in the meantime: it was ${describeRelease(reviewed)}, now it is ${describeRelease(current)}.`,
       next: advise('See the state, then run this again', ownCommand(target, 'status')),
     },
   };
 }
 
-/** The same, or else the first precondition of a step that no longer holds. */
+/** Works like {@link findConflict}, and also reports the first step whose precondition no longer holds. */
 export async function findConflictWithSteps(
   deps: ReleaseWriter,
   plan: ChangePlan,
   steps: readonly Step[],
 ): Promise<Conflict | undefined> {
-  // Both run in parallel, but a conflict is reported without waiting for pods that may never answer.
+  // The two checks run in parallel. A changed release is reported at once, because the preconditions
+  // ask pods that may never answer.
   const outdated = findOutdatedStep(deps, steps);
   return (await findConflict(deps, plan)) ?? (await outdated);
 }
@@ -70,7 +72,7 @@ async function findOutdatedStep(
   deps: ReleaseWriter,
   steps: readonly Step[],
 ): Promise<Conflict | undefined> {
-  for (const precondition of new Set(steps.map((one) => one.precondition))) {
+  for (const precondition of new Set(steps.map((step) => step.precondition))) {
     const problem = await precondition?.(deps);
     if (problem) return { why: 'it changed after you reviewed it', problem };
   }
@@ -80,7 +82,7 @@ async function findOutdatedStep(
 /**
  * Ends a change that must not start.
  * @param message such as `The upgrade was not started`
- * @param untouched the state, if nothing was written before
+ * @param untouched the state to report if the command has written nothing
  */
 export const concludeConflict = (
   { writes }: Pick<ReleaseWriter, 'writes'>,
@@ -94,6 +96,6 @@ export const concludeConflict = (
     problems: [problem],
   });
 
-function describe(release: Release | undefined): string {
+function describeRelease(release: Release | undefined): string {
   return release ? `${release.status} at revision ${release.revision}` : 'not installed';
 }

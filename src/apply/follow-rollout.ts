@@ -25,7 +25,7 @@ import {
 
 /**
  * Watches the rollout until all pods are ready. It never rolls back.
- * @param isLast false if another watch follows: a rollback does not stop there
+ * @param isLast false if another watch follows. Only the last watch marks the revision as one that ran.
  */
 export async function* watchPods(
   change: StepContext,
@@ -50,10 +50,10 @@ export async function* watchPods(
     },
     signal,
   );
-  const isEnd = watched.kind === 'ready' && isLast;
-  // Starts in parallel with the volume probe, because a pod that does not answer costs seconds.
-  const answers = isEnd ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
-  const result = isEnd ? yield* tryReady(deps, target, watched, signal) : watched;
+  const isComplete = watched.kind === 'ready' && isLast;
+  // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
+  const answers = isComplete ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
+  const result = isComplete ? yield* failIfUnwritable(deps, target, watched, signal) : watched;
   if (result.kind !== 'unwatchable') replacement ??= await findReplacement(change);
   if (replacement) return concluded(yield* concludeReplaced(change, replacement));
   if (result.kind !== 'ready') {
@@ -96,18 +96,18 @@ async function* concludeUnready(
         message: failureMessage(result, plan),
         state: `${describeServing(result.state)}${noRollback(plan)}`,
         diagnoses: result.diagnoses,
-        next: [status, ...rollbackSteps(change)],
+        next: [status, ...rollbackAdvice(change)],
       });
   }
 }
 
-/** The record to mark. Undefined for a command that changes nothing: it has no consent to write. */
+/** Returns the record that this change may mark. A command that changes nothing has no consent to write. */
 export function writableRecord(change: StepContext): RevisionName | undefined {
-  const own = ownRevision(change);
-  if (!own || !(helmMayHaveChangedRelease(change.progress) || change.deps.writes.any()))
+  const changeRevision = ownRevision(change);
+  if (!changeRevision || !(helmMayHaveChangedRelease(change.progress) || change.deps.writes.any()))
     return undefined;
   const { namespace, release: name } = change.plan.target;
-  return { namespace, name, revision: own.revision };
+  return { namespace, name, revision: changeRevision.revision };
 }
 
 async function markRevision(change: StepContext, mark: RevisionMark): Promise<void> {
@@ -116,22 +116,22 @@ async function markRevision(change: StepContext, mark: RevisionMark): Promise<vo
   if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
 }
 
-/** XERV becomes ready even if it cannot write its data. */
-async function* tryReady(
+/** Probes the volume of a ready rollout, because XERV becomes ready even if it cannot write its data. */
+async function* failIfUnwritable(
   deps: StepContext['deps'],
   target: ChangePlan['target'],
   ready: Extract<WatchResult, { kind: 'ready' }>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
-  const data = await probeVolume(deps, target, ready.pods, signal);
-  if (data.kind === 'unwritable')
-    return { kind: 'failing', state: ready.state, diagnoses: [data.diagnosis] };
-  if (data.kind === 'unknown' && !signal.aborted)
-    yield notice(`Could not check whether XERV can write its data: ${data.why}`);
+  const probe = await probeVolume(deps, target, ready.pods, signal);
+  if (probe.kind === 'unwritable')
+    return { kind: 'failing', state: ready.state, diagnoses: [probe.diagnosis] };
+  if (probe.kind === 'unknown' && !signal.aborted)
+    yield notice(`Could not check whether XERV can write its data: ${probe.why}`);
   return ready;
 }
 
-/** Whether XERV still serves. Earlier events have the exact numbers. */
+/** Says whether XERV still serves. The earlier events have already shown the state of each pod. */
 function describeServing(state: RolloutState | undefined): string {
   if (!state) return '';
   const { earlierReady, wanted } = state;
@@ -144,15 +144,15 @@ function failureMessage(
   result: Extract<WatchResult, { kind: 'failing' | 'timeout' }>,
   { timeoutSeconds }: ChangePlan,
 ): string {
-  const first = result.diagnoses[0];
-  if (result.kind === 'failing') return `The rollout failed: ${first?.message ?? 'see below'}`;
+  const [diagnosis] = result.diagnoses;
+  if (result.kind === 'failing') return `The rollout failed: ${diagnosis?.message ?? 'see below'}`;
   const waiting = result.state.waitingFor.join('; ');
   return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
 }
 
-function rollbackSteps(change: StepContext): string[] {
+function rollbackAdvice(change: StepContext): string[] {
   const { action, target, live, ranBefore } = change.plan;
-  // Without a new revision, the one that ran may be the one that fails now.
+  // If the change made no new revision, the revision that ran before is the one that fails now.
   if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
   if (action === 'rollback' || action === 'restart') return [];
   if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];

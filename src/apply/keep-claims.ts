@@ -50,9 +50,9 @@ export async function keepOnUninstall(
   if (!annotated.ok) return annotated;
   const changed = await releases.change(release, { manifest: keepClaimsOf(claims) });
   if (!changed.ok) return changed;
-  const again = await releases.revision(release, signal);
-  if (!again.ok) return again;
-  const stored = again.value?.manifest.objects ?? [];
+  const reread = await releases.revision(release, signal);
+  if (!reread.ok) return reread;
+  const stored = reread.value?.manifest.objects ?? [];
   return claims.every((name) => isProtected(stored, name)) ? success : notUnderstood;
 }
 
@@ -67,7 +67,7 @@ function isProtected(objects: readonly ManifestObject[], claim: string): boolean
     .every(({ metadata }) => isKeptByHelm(metadata.annotations));
 }
 
-/** How long the StatefulSet controller may take to release its PVCs, in milliseconds. */
+/** How long the StatefulSet controller may take to release its PVCs. */
 const orphanTimeoutMilliseconds = 15_000;
 
 /**
@@ -92,18 +92,18 @@ export async function keepWithStatefulSet(
   return success;
 }
 
-/** Waits until no PVC has the StatefulSet as its owner: it would be deleted with it. */
+/** Waits until no PVC has the StatefulSet as its owner. Kubernetes would delete such a PVC with its owner. */
 export async function untilUnowned(
   api: ReadApi,
   namespace: string,
-  set: string,
+  statefulSet: string,
   sleep: Sleep,
 ): Promise<ApiResult<void>> {
   for (let waited = 0; waited < orphanTimeoutMilliseconds; waited += 300) {
     const claims = await api.listMetadata(paths.claims(namespace));
     if (!claims.ok) return claims;
     const isOwned = claims.value.some(({ ownerReferences }) =>
-      ownerReferences?.some(({ kind, name }) => kind === 'StatefulSet' && name === set),
+      ownerReferences?.some(({ kind, name }) => kind === 'StatefulSet' && name === statefulSet),
     );
     if (!isOwned) return success;
     await sleep(300);

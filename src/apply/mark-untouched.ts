@@ -23,7 +23,7 @@ export async function markUntouched(
   if (plan.action !== 'upgrade' || ended.exitCode !== exitCodes.applyFailed || hasTouched)
     return ended;
   const release = { namespace: plan.target.namespace, name: plan.target.release };
-  // After a conflict the newest revision is a colleague's, which a rollback must not undo either.
+  // After a conflict, someone else has made the newest revision. A rollback must not undo that either.
   const read = await releases.history(release);
   const newest = read.ok ? read.value?.newest : plan.live;
   if (newest) await releases.mark({ ...release, revision: newest.revision }, 'untouched');

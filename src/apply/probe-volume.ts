@@ -6,7 +6,7 @@ import { isPodReady } from '../release/rollout/snapshot.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 
-/** Whether XERV can write its data; `unknown` if that could not be tried. */
+/** Whether XERV can write its data. The kind is `unknown` if the test could not run. */
 export type VolumeProbe =
   | { readonly kind: 'writable' }
   | { readonly kind: 'unwritable'; readonly diagnosis: Diagnosis }
@@ -25,23 +25,23 @@ export async function probeVolume(
   // The last member has the newest volume.
   const newest = pods
     .filter(isPodReady)
-    .map(findData)
+    .map(findDataVolume)
     .filter((data) => data !== undefined)
-    .sort((one, other) => compareNames(one.pod, other.pod))
+    .sort((a, b) => compareNames(a.pod, b.pod))
     .at(-1);
   if (!newest) return { kind: 'writable' };
   const { pod, container, path, claim } = newest;
   const command = ['test', '-w', path];
-  const tried = await runInPod(
+  const result = await runInPod(
     { namespace: target.namespace, pod, container, command, readOnly: true },
     signal,
   );
-  if (!tried.ran) return { kind: 'unknown', why: tried.why };
-  if (tried.exitCode === 0) return { kind: 'writable' };
-  if (tried.exitCode !== 1)
+  if (!result.ran) return { kind: 'unknown', why: result.why };
+  if (result.exitCode === 0) return { kind: 'writable' };
+  if (result.exitCode !== 1)
     return {
       kind: 'unknown',
-      why: `“${command.join(' ')}” ended with exit code ${tried.exitCode}`,
+      why: `“${command.join(' ')}” ended with exit code ${result.exitCode}`,
     };
   return {
     kind: 'unwritable',
@@ -55,12 +55,12 @@ export async function probeVolume(
   };
 }
 
-/** Where a pod writes its data, if that is on a PVC. */
-function findData({ metadata, spec }: Pod) {
+/** Returns where a pod writes its data, if that is on a PVC. */
+function findDataVolume({ metadata, spec }: Pod) {
   for (const { name, env, volumeMounts } of spec.containers) {
     const path = env.find((variable) => variable.name === 'XERV_DATA_DIR')?.value;
     const mount = volumeMounts.find(({ mountPath }) => mountPath === path);
-    const volume = spec.volumes.find((one) => one.name === mount?.name);
+    const volume = spec.volumes.find((candidate) => candidate.name === mount?.name);
     const claim = volume?.persistentVolumeClaim?.claimName;
     if (path && claim) return { pod: metadata.name, container: name, path, claim };
   }

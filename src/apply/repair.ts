@@ -22,13 +22,13 @@ export interface Damage {
   readonly unserved: readonly ManifestObject[];
 }
 
-/** Finds objects whose kind the cluster does not serve. If in doubt, it leaves them out. */
+/** Finds objects whose kind the cluster does not serve. A kind that cannot be read counts as served. */
 async function findUnserved(
   api: ReadApi,
   objects: readonly ManifestObject[],
   signal?: AbortSignal,
 ): Promise<ManifestObject[]> {
-  const kinds = new Map<string, KindReference>(objects.map((one) => [kindKey(one), one]));
+  const kinds = new Map<string, KindReference>(objects.map((object) => [kindKey(object), object]));
   const states = await Promise.all(
     [...kinds].map(
       async ([key, kind]) => [key, (await readKind(api, kind, signal)).state] as const,
@@ -38,7 +38,7 @@ async function findUnserved(
   return objects.filter((object) => gone.has(kindKey(object)));
 }
 
-/** Finds the damage in helm's record that we can repair; undefined if there is none. */
+/** Finds the damage in helm's record that this program can repair, if there is any. */
 export async function findDamage(
   api: ReadApi,
   history: ReleaseHistory | undefined,
@@ -54,7 +54,7 @@ export async function findDamage(
 
 const nameOf = ({ kind, metadata }: ManifestObject) => `${kind} ${metadata.name}`;
 
-/** Explains that helm cannot continue because a CRD was deleted; empty if none was. */
+/** Explains that helm cannot continue because a CRD was deleted, if one was. */
 export function unservedProblems(
   { unserved }: Pick<Damage, 'unserved'>,
   target: CommandTarget,
@@ -73,7 +73,7 @@ export function unservedProblems(
   ];
 }
 
-/** How long a helm process that is still running elsewhere gets to finish, in milliseconds. */
+/** How long a helm process that is still running elsewhere gets to finish. */
 const watchMilliseconds = 60_000;
 
 /** Describes the repair in one sentence. */
@@ -99,7 +99,7 @@ export async function* repairRecord(
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Problem | undefined> {
   const { namespace, release: name } = target;
-  const { revision, status } = history.newest;
+  const { revision: newest, status } = history.newest;
   if (damage.isLocked && isPending(status)) {
     yield notice(
       `Release ${name} is ${status}: checking for a minute whether helm is still running.`,
@@ -107,16 +107,16 @@ export async function* repairRecord(
     if (await isHelmRunning(deps, target, history, signal)) return undefined;
   }
   if (signal.aborted) return undefined;
-  // helm reads both: it compares with the deployed revision, and removes objects of the newest.
-  const revisions = new Set([revision, history.deployedRevision ?? revision]);
+  // helm reads two records: it compares with the deployed revision, and removes objects of the newest.
+  const revisions = new Set([newest, history.deployedRevision ?? newest]);
   const kinds = new Set(damage.unserved.map(kindKey));
   const manifest = withoutObjects((object) => kinds.has(kindKey(object)));
-  for (const one of revisions) {
-    const isLocked = damage.isLocked && one === revision;
+  for (const revision of revisions) {
+    const isLocked = damage.isLocked && revision === newest;
     if (!isLocked && kinds.size === 0) continue;
-    const backup = `${name}-record-v${one}-${randomBytes(3).toString('hex')}`;
+    const backup = `${name}-record-v${revision}-${randomBytes(3).toString('hex')}`;
     const changed = await deps.releases.change(
-      { name, namespace, revision: one },
+      { name, namespace, revision },
       { ...(kinds.size > 0 && { manifest }), ...(isLocked && { status: 'failed' }) },
       { backup },
     );
@@ -126,7 +126,7 @@ export async function* repairRecord(
         access: deps.access,
       });
     yield step(
-      `helm’s record of revision ${one} repaired; the old one is in Secret ${backup}`,
+      `helm’s record of revision ${revision} repaired; the old one is in Secret ${backup}`,
       'done',
     );
   }
@@ -140,8 +140,8 @@ async function isHelmRunning(
   { newest }: ReleaseHistory,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const end = now() + watchMilliseconds;
-  while (now() < end && !signal.aborted) {
+  const deadline = now() + watchMilliseconds;
+  while (now() < deadline && !signal.aborted) {
     await sleep(2_000, signal);
     const read = await releases.history({ namespace, name }, signal);
     if (!read.ok) continue;

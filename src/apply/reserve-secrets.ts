@@ -1,5 +1,5 @@
-// helm's record names a Secret only once helm has started. Until its command ends, an annotation on
-// the Secret therefore tells other commands not to delete it.
+// helm's record names a Secret only once helm has started. A command therefore annotates the Secrets
+// that it needs until it ends, so that other commands do not delete them.
 
 import { randomBytes } from 'node:crypto';
 import type { Problem } from '../base/errors.ts';
@@ -17,14 +17,14 @@ const prefix = 'create-xerv-deploy/reserved-by-';
  */
 const revisionsUntilExpiry = 3;
 
-/** The annotation key of one command. Its value is the revision that the command started from. */
+/** Returns a new annotation key for a command. The annotation holds the revision that it started from. */
 export const newReservation = (): string => `${prefix}${randomBytes(4).toString('hex')}`;
 
 export const reservationAnnotation = ({ reservation, plan }: StepContext) => ({
   [reservation]: String(plan.live?.revision ?? 0),
 });
 
-/** @param revision the newest revision; without it, expired reservations count, too */
+/** @param revision the release's newest revision. Without it, expired reservations count, too. */
 export function reservationsOf({ annotations }: ObjectMetadata, revision?: number): string[] {
   // The numbers start again after a reinstall, so the newest revision can be the smaller one.
   const hasExpired = (start: string) =>

@@ -41,26 +41,26 @@ export async function planSecrets(
   signal?: AbortSignal,
 ): Promise<PlannedSecret[]> {
   return Promise.all(
-    pending.map(async (one) => {
+    pending.map(async (given) => {
       const [path, stem] =
-        one.backend === 'pipeline'
-          ? [pipelineSecretPath, pipelineSecretStem(one.pipeline)]
-          : [connectionPaths(one.backend).existingSecret, one.backend];
-      const live = getNode(liveValues, path);
+        given.backend === 'pipeline'
+          ? [pipelineSecretPath, pipelineSecretStem(given.pipeline)]
+          : [connectionPaths(given.backend).existingSecret, given.backend];
+      const liveName = getNode(liveValues, path);
       const reusable =
-        typeof live === 'string' &&
-        live !== '' &&
-        (await holdsSame(api, target, live, one, signal));
+        typeof liveName === 'string' &&
+        liveName !== '' &&
+        (await hasSameContent(api, target, liveName, given, signal));
       return {
-        name: reusable ? live : newSecretName(target.release, stem),
-        pending: one,
+        name: reusable ? liveName : newSecretName(target.release, stem),
+        pending: given,
         exists: reusable,
       };
     }),
   );
 }
 
-async function holdsSame(
+async function hasSameContent(
   api: ReadApi,
   { namespace, release }: ReleaseName,
   name: string,
@@ -78,8 +78,8 @@ export function isOurs({ labels }: Pick<ObjectMetadata, 'labels'>, release: stri
 }
 
 /**
- * Creates a planned Secret, reserved for this change. Its content is only in the request body. A
- * random name always means the same content, so that Secret is immutable. One with a fixed name is not:
+ * Creates a planned Secret and reserves it for this change. Its content is only in the request body.
+ * A Secret with a random name never changes, so it is immutable. A Secret with a fixed name is mutable:
  * a node caches an immutable Secret even after its deletion, and would give new pods the old password.
  */
 export async function createSecret(
@@ -102,7 +102,7 @@ export async function createSecret(
   return retry(() => change.deps.api.post(paths.secrets(namespace), body, anyObject), isBusy);
 }
 
-/** The URL, and its parts for KEDA, which does not accept a URL. */
+/** The Secret of a URL also holds the URL's parts, because KEDA does not accept a URL. */
 function contentOf({ backend, key, material, isGenerated }: PendingSecret, namespace: string) {
   if (isGenerated || backend === 'pipeline' || backend === 'api-key')
     return { [key]: material.reveal() };
@@ -110,7 +110,7 @@ function contentOf({ backend, key, material, isGenerated }: PendingSecret, names
   return { ...kedaParameters(backend, url, namespace), [key]: url };
 }
 
-/** The Secrets that this program created for a release, without their content. */
+/** Lists the Secrets that this program created for a release, without their content. */
 export function listOurSecrets(
   api: ReadApi,
   { namespace, release }: ReleaseName,

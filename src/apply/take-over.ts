@@ -9,7 +9,7 @@ import type { ReleaseName } from '../release/target.ts';
 const namespaceAnnotation = 'meta.helm.sh/release-namespace';
 
 /**
- * Makes objects that no helm release manages part of this one. Sets helm's labels and
+ * Makes objects that no helm release manages part of this release. Sets helm's labels and
  * annotations, and makes helm the owner of the fields that kubectl set; otherwise helm 4 would
  * report a conflict for each field.
  */
@@ -22,8 +22,8 @@ export async function takeOver(
   for (const object of objects) {
     const resource = resources.get(kindKey(object));
     if (!resource) continue;
-    const { name, namespace: own = namespace } = object.metadata;
-    const path = resourcePath(object.apiVersion, resource, own, name);
+    const { name, namespace: objectNamespace = namespace } = object.metadata;
+    const path = resourcePath(object.apiVersion, resource, objectNamespace, name);
     const found = await optional(api.get(path, managedObject));
     if (!found.ok) return found;
     if (!found.value || !mayTakeOver(found.value.metadata, { namespace, release })) continue;
@@ -45,8 +45,8 @@ export async function takeOver(
 }
 
 /**
- * Merges the fields of kubectl, helm and a tool that copied the object into one entry that helm owns;
- * controllers keep theirs.
+ * Merges the fields of kubectl, helm and a tool that copied the object into one entry that helm owns.
+ * Controllers keep their own entries.
  */
 function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
   const isTransferable = ({ manager = '', subresource, fieldsV1 }: ManagedField) =>
@@ -54,21 +54,24 @@ function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
     (/^(?:kubectl|helm|before-first-apply)/.test(manager) ||
       // Only a copy of the whole object brings helm's annotations.
       JSON.stringify(fieldsV1 ?? {}).includes('f:meta.helm.sh/release-name'));
-  const theirs = entries.filter(isTransferable);
-  const [first] = theirs;
-  if (!first) return [...entries];
-  const fields = theirs.reduce<Fields>((all, { fieldsV1 = {} }) => union(all, fieldsV1), {});
+  const transferable = entries.filter(isTransferable);
+  const [firstEntry] = transferable;
+  if (!firstEntry) return [...entries];
+  const fields = transferable.reduce<Fields>(
+    (merged, { fieldsV1 = {} }) => union(merged, fieldsV1),
+    {},
+  );
   return [
-    { ...first, manager: 'helm', operation: 'Apply', fieldsV1: fields },
+    { ...firstEntry, manager: 'helm', operation: 'Apply', fieldsV1: fields },
     ...entries.filter((entry) => !isTransferable(entry)),
   ];
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function union(one: Fields, other: Fields): Fields {
-  const result: Record<string, unknown> = { ...one };
-  for (const [key, value] of Object.entries(other))
-    result[key] = union((one[key] ?? {}) as Fields, value as Fields);
+function union(a: Fields, b: Fields): Fields {
+  const result: Record<string, unknown> = { ...a };
+  for (const [key, value] of Object.entries(b))
+    result[key] = union((a[key] ?? {}) as Fields, value as Fields);
   return result;
 }

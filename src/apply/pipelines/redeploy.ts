@@ -5,16 +5,16 @@ import { placePipelines } from '../../release/pipelines/place.ts';
 import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import { requestXerv, type XervAccess, type XervReply } from '../../release/pods/request-xerv.ts';
 
-/** A pipeline that is not back. */
+/** A saved pipeline that could not be deployed again. */
 export interface Undeployed {
   readonly saved: SavedPipeline;
-  /** Why it failed; undefined if every pod has another pipeline. */
+  /** The reason for the failure. It is undefined if every pod already has another pipeline. */
   readonly failure: string | undefined;
 }
 
 /**
  * Deploys saved pipelines to the pods that are free.
- * @param pods the ready pods; those that have not restarted keep what they have
+ * @param pods the ready pods. A pod that has not restarted keeps its pipeline.
  */
 export async function redeploy(
   access: XervWriter,
@@ -24,14 +24,18 @@ export async function redeploy(
 ): Promise<Undeployed[]> {
   const { held, asked, unreachable } = await readHeld(access, namespace, pods);
   const candidates = pods
-    .map((pod) => ({ pod, name: pod.metadata.name, holds: held.filter((one) => one.pod === pod) }))
+    .map((pod) => ({
+      pod,
+      name: pod.metadata.name,
+      holds: held.filter((entry) => entry.pod === pod),
+    }))
     .filter(({ name }) => asked.includes(name));
   const { placed, left } = placePipelines(pipelines, candidates);
   const [unreached] = unreachable.map(({ pod, why }) => `${pod}: ${why}`);
   const undeployed = left.map((saved) => ({ saved, failure: unreached }));
   for (const [saved, { pod, name }] of placed) {
     const reply = await postToXerv(access, namespace, pod, '/pipelines', saved.definition);
-    // 409: it has this id already, because an answer got lost or another command was faster.
+    // 409 means that XERV already has this id, because an answer got lost or another command was faster.
     if (!reply.ok && reply.status !== 409)
       undeployed.push({ saved, failure: `${name}: ${reply.why}` });
   }
@@ -48,7 +52,7 @@ export function postToXerv(
   path: string,
   input: string,
 ): Promise<XervReply> {
-  return requestXerv(access, (url, ...rest) => access.api.postYaml(url, input, ...rest), {
+  return requestXerv(access, (url, ...options) => access.api.postYaml(url, input, ...options), {
     namespace,
     pod,
     path,

@@ -22,7 +22,7 @@ import type { ReleaseName } from '../../release/target.ts';
 
 const lostOnStop = 'It is lost when the pod stops.';
 
-/** Reads the reviewed pipelines again, as XERV has them now. @returns all of them, or why one is missing */
+/** Reads the reviewed pipelines again, as XERV has them now. Returns all of them, or a problem. */
 export async function fetchPipelines(
   access: XervAccess,
   namespace: string,
@@ -64,11 +64,11 @@ function unreadProblem(pipeline: string, why: string, status: number | undefined
  */
 export async function writeDefinition(
   cleanup: Cleanup,
-  usual: string,
+  defaultFile: string,
   definition: string,
 ): Promise<{ readonly file: string } | { readonly file?: undefined; readonly why: string }> {
   for (let number = 1; ; number += 1) {
-    const file = number === 1 ? usual : usual.replace(/\.yaml$/, `-${number}.yaml`);
+    const file = number === 1 ? defaultFile : defaultFile.replace(/\.yaml$/, `-${number}.yaml`);
     const existing = await readFile(file, 'utf8').catch(() => undefined);
     if (existing !== undefined && isSameText(existing, definition)) return { file };
     if (existing !== undefined) continue;
@@ -82,26 +82,27 @@ export async function writeDefinition(
   }
 }
 
-/** Writes each pipeline to a file. @returns the files so far, and why the next one failed */
+/** Writes each pipeline to a file. After a failure, it returns the files so far and the problem. */
 export async function writeFiles(
   cleanup: Cleanup,
   pipelines: readonly SavedPipeline[],
 ): Promise<{ readonly files: ReadonlyMap<SavedPipeline, string>; readonly problem?: Problem }> {
   const files = new Map<SavedPipeline, string>();
-  for (const one of pipelines) {
-    const written = await writeDefinition(cleanup, fileOf(one), one.definition);
+  for (const saved of pipelines) {
+    const written = await writeDefinition(cleanup, fileOf(saved), saved.definition);
     if (written.file === undefined) {
-      const message = `Pipeline ${one.pipeline} of ${one.pod} could not be saved to a file. ${written.why}`;
+      const message = `Pipeline ${saved.pipeline} of ${saved.pod} could not be saved to a file. ${written.why}`;
       return { files, problem: { message, next: 'Run the command in a writable directory.' } };
     }
-    files.set(one, written.file);
+    files.set(saved, written.file);
   }
   return { files };
 }
 
 /**
- * Call it only after `readStash` has succeeded: it replaces what the Secret holds.
- * @returns whether the Secret holds exactly these pipelines now; without any it is deleted
+ * Replaces the pipelines in the Secret, so call it only after `readStash` has succeeded.
+ * Without pipelines, it deletes the Secret.
+ * @returns whether the Secret now holds exactly these pipelines
  */
 export async function writeStash(
   api: Api,
@@ -120,11 +121,11 @@ export async function writeStash(
     labels: { 'app.kubernetes.io/instance': target.release },
   };
   const body = { apiVersion: 'v1', kind: 'Secret', metadata, ...content };
-  const made = await api.post(paths.secrets(target.namespace), body, anyObject);
-  return made.ok || (await api.patch(path, content, anyObject)).ok;
+  const created = await api.post(paths.secrets(target.namespace), body, anyObject);
+  return created.ok || (await api.patch(path, content, anyObject)).ok;
 }
 
-/** Replaces the saved pipelines of these XERV processes. Those that another command has added stay. */
+/** Replaces the saved pipelines of these XERV processes. Pipelines that another command has added stay. */
 export async function replaceInStash(
   api: Api,
   target: ReleaseName,
@@ -133,6 +134,6 @@ export async function replaceInStash(
 ): Promise<void> {
   const stash = await readStash(api, target);
   if (stash.unreadable) return;
-  const others = stash.pipelines.filter(({ process }) => !processes.includes(process));
-  await writeStash(api, target, [...others, ...pipelines]);
+  const kept = stash.pipelines.filter(({ process }) => !processes.includes(process));
+  await writeStash(api, target, [...kept, ...pipelines]);
 }

@@ -21,22 +21,24 @@ interface GrowthInput {
  * @returns the number of running pods; undefined if helm can change and add pods at once
  */
 export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number | undefined {
-  const wanted = plan.manifest.objects;
-  const [main] = workloadsOf(wanted);
+  const plannedObjects = plan.manifest.objects;
+  const [main] = workloadsOf(plannedObjects);
   if (plan.action !== 'upgrade' || !plan.chart.bundled || !main) return undefined;
   const name = `${main.kind}/${main.name}`;
   const planned = objects.find(({ object }) => object === name);
   const running = live(name);
-  const [before, after] = [running, main.object].map((one) => one?.spec.replicas ?? 0);
+  const [before, after] = [running, main.object].map((workload) => workload?.spec.replicas ?? 0);
   if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
   // Pods that were scaled down by hand need no extra step: a revision without them would change
   // more than the review says.
   const [recorded] = workloadsOf(plan.live?.manifest.objects ?? []);
   if (before < (recorded?.object.spec.replicas ?? 0)) return undefined;
-  return backendOf(wanted) === 'raft' || keepsOthersAway(running) ? before : undefined;
+  return backendOf(plannedObjects) === 'raft' || hasRequiredAntiAffinity(running)
+    ? before
+    : undefined;
 }
 
-function keepsOthersAway(running: Workload | undefined): boolean {
+function hasRequiredAntiAffinity(running: Workload | undefined): boolean {
   const rules = getNode(running?.spec.template?.spec, [
     'affinity',
     'podAntiAffinity',
@@ -45,7 +47,7 @@ function keepsOthersAway(running: Workload | undefined): boolean {
   return Array.isArray(rules) && rules.length > 0;
 }
 
-/** Runs helm with everything that changes but the number of pods. */
+/** Runs helm with every change except the new number of pods. */
 export async function changePodsFirst(
   change: StepContext,
   replicas: number,
@@ -54,15 +56,15 @@ export async function changePodsFirst(
   if (plan.action !== 'upgrade' || !plan.live) return undefined;
   const revision = plan.live.revision + 1;
   progress.startedHelm = true;
-  const wanted = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;
-  // helm keeps the note, unless a step has removed the StatefulSet.
-  await noteChange(change, { replicas: wanted }, revision);
+  const finalReplicas = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;
+  // The note is written before and after helm, because an earlier step may have removed the StatefulSet.
+  await noteChange(change, { replicas: finalReplicas }, revision);
   const values = setNode(plan.values, ['replicaCount'], replicas);
-  const failed = await applyWithHelm({ ...change, plan: { ...plan, values } });
-  await noteChange(change, { replicas: wanted }, revision);
-  if (failed) {
+  const end = await applyWithHelm({ ...change, plan: { ...plan, values } });
+  await noteChange(change, { replicas: finalReplicas }, revision);
+  if (end) {
     await dropStaleNote(change);
-    return failed;
+    return end;
   }
   progress.halfwayRevision = revision;
   const record = writableRecord(change);

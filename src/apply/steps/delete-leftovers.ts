@@ -6,13 +6,13 @@ import { notice } from '../../release/outcome.ts';
 import type { Step, StepContext } from './step.ts';
 
 /**
- * A Deployment that recreates its pods misses that the last one has stopped while an ended pod is
- * listed. It then runs none until its progress deadline: kubernetes/kubernetes#128798.
+ * While an ended pod is still listed, a Deployment with the strategy Recreate does not notice that its
+ * last pod has stopped. It then runs no pod until its progress deadline: kubernetes/kubernetes#128798.
  */
 export const isStalledByLeftovers = (workload: Workload | undefined): boolean =>
   workload?.spec.strategy?.type === 'Recreate';
 
-/** The step that deletes these ended pods, if there are any. */
+/** Returns the step that deletes these ended pods, if there are any. */
 export function deleteLeftovers(pods: readonly Pod[]): Step[] {
   if (pods.length === 0) return [];
   const names = pods.map(({ metadata }) => metadata.name);
@@ -30,7 +30,7 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
   ];
 }
 
-/** Never fails the change: Kubernetes eventually continues on its own. */
+/** A failed deletion only warns, because Kubernetes eventually continues on its own. */
 async function* deletePods(
   { deps, plan }: StepContext,
   pods: readonly Pod[],

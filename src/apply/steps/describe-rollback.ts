@@ -2,7 +2,7 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { describeRollback } from '../../release/record/description.ts';
 import type { StepContext } from './step.ts';
 
-/** `helm rollback` takes no description, so we add it to the record. The rollback continues without it. */
+/** Adds the description to helm's record, because `helm rollback` takes none. A failure only warns. */
 export async function* recordDescription(
   { deps, plan: { target }, progress }: StepContext,
   text: string,

@@ -17,21 +17,27 @@ export type HandOver = ManifestWorkload & { readonly to: 'autoscaler' | 'helm' }
 /** A manifest without `replicas` leaves the number to an autoscaler. */
 export function findHandOvers(
   former: readonly ManifestObject[],
-  wanted: readonly ManifestObject[],
+  planned: readonly ManifestObject[],
 ): HandOver[] {
   const before = workloadsOf(former);
-  return workloadsOf(wanted).flatMap((one): HandOver[] => {
-    const old = before.find(({ kind, name }) => kind === one.kind && name === one.name);
-    if (!old) return [];
-    const [had, has] = [old, one].map(({ object }) => typeof object.spec.replicas === 'number');
-    return had === has ? [] : [{ ...one, to: has ? 'helm' : 'autoscaler' }];
+  return workloadsOf(planned).flatMap((current): HandOver[] => {
+    const previous = before.find(
+      ({ kind, name }) => kind === current.kind && name === current.name,
+    );
+    if (!previous) return [];
+    const [hadReplicas, hasReplicas] = [previous, current].map(
+      ({ object }) => typeof object.spec.replicas === 'number',
+    );
+    return hadReplicas === hasReplicas
+      ? []
+      : [{ ...current, to: hasReplicas ? 'helm' : 'autoscaler' }];
   });
 }
 
 /**
  * Hands `replicas` from helm to an autoscaler or back, without changing the number. If a field is
  * in helm's last manifest and not in the new one, helm removes it, and Kubernetes then sets
- * replicas to 1. So we first remove the field from helm's record, and its field manager.
+ * replicas to 1. This step therefore takes the field from its field managers and out of helm's record.
  */
 export async function handOverReplicas(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
@@ -46,7 +52,7 @@ export async function handOverReplicas(change: StepContext): Promise<StepEnd | u
     if (!freed.ok && freed.failure.kind !== 'not-found')
       return stepFailure(change, freed.failure, `hand over the number of pods of ${name}`);
     if (to === 'helm') continue;
-    const leave = editObjects({
+    const removeReplicas = editObjects({
       kind,
       names: [name],
       edit: (object) => void object.deleteIn(['spec', 'replicas']),
@@ -55,14 +61,14 @@ export async function handOverReplicas(change: StepContext): Promise<StepEnd | u
     // there is one (pkg/action/rollback.go and upgrade.go).
     const deployed = plan.action === 'rollback' ? undefined : read.value?.deployedRevision;
     const revision = deployed ?? live.revision;
-    const changed = await deps.releases.change({ ...live, revision }, { manifest: leave });
+    const changed = await deps.releases.change({ ...live, revision }, { manifest: removeReplicas });
     if (!changed.ok) return stepFailure(change, changed.failure, 'change helm’s record');
   }
   return undefined;
 }
 
 /**
- * The manifest of a revision with its number of pods, which {@link handOverReplicas} may have taken
+ * Returns the manifest of a revision with its number of pods, which {@link handOverReplicas} may have taken
  * out of helm's record.
  */
 export function withReplicas(manifest: Manifest, count: number): Manifest {
@@ -96,19 +102,19 @@ export async function recordReplicas(change: StepContext): Promise<StepEnd | und
 /** KEDA refuses workloads with a HorizontalPodAutoscaler, unless it has this annotation. */
 const allowKedaAnnotation = { 'validations.keda.sh/hpa-ownership': 'false' };
 
-/** HorizontalPodAutoscalers of the release that a ScaledObject replaces. */
+/** Returns the HorizontalPodAutoscalers of the release that a ScaledObject replaces. */
 export function autoscalersForKeda(
   former: readonly ManifestObject[],
-  wanted: readonly ManifestObject[],
+  planned: readonly ManifestObject[],
 ): string[] {
-  if (!wanted.some(({ kind }) => kind === 'ScaledObject')) return [];
+  if (!planned.some(({ kind }) => kind === 'ScaledObject')) return [];
   return former
     .filter(({ kind }) => kind === 'HorizontalPodAutoscaler')
     .map(({ metadata }) => metadata.name);
 }
 
 /**
- * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes that last.
+ * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes old objects last.
  */
 export async function allowKeda(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;

@@ -19,29 +19,29 @@ import { fetchPipelines, replaceInStash, writeFiles, writeStash } from '../pipel
 import { type Step, type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 export interface PipelineInput {
-  /** The pipelines for which a pod will be free, also those that an unfinished change has saved. */
+  /** The pipelines for which a pod will be free, including any that an unfinished change has saved. */
   readonly returning: readonly SavedPipeline[];
-  /** Those that will end in a file. */
+  /** The pipelines for which no pod will be free. They are written to files. */
   readonly leftOut: readonly SavedPipeline[];
-  /** Whether an unfinished change has left the Secret. */
+  /** Whether an unfinished change has left the Secret with its saved pipelines. */
   readonly hasStash: boolean;
-  /** The XERV processes that answered. Their answers replace what the Secret holds of them. */
+  /** The XERV processes that answered. Their answers replace their pipelines in the Secret. */
   readonly answered: readonly string[];
 }
 
-/** The steps that carry pipelines over a restart: one before pods stop, one when the new ones are ready. */
+/** Returns the steps that save the pipelines before pods stop, and deploy them when the new pods are ready. */
 export function pipelineSteps(
   target: Target,
   { returning, leftOut, hasStash, answered }: PipelineInput,
 ): { readonly before: readonly Step[]; readonly after: readonly Step[] } {
-  const all = [...returning, ...leftOut];
-  if (all.length === 0 && !hasStash) return { before: [], after: [] };
+  const pipelines = [...returning, ...leftOut];
+  if (pipelines.length === 0 && !hasStash) return { before: [], after: [] };
   const secret = `Secret ${stashName(target)}`;
   const save: Step = {
-    step: `save ${listIds(all)} in ${secret}`,
+    step: `save ${listIds(pipelines)} in ${secret}`,
     why: 'pods lose their pipelines when they stop',
     writes: true,
-    run: (change) => saveAll(change, answered),
+    run: (change) => savePipelines(change, answered),
   };
   const parts = [
     ...(returning.length > 0 ? [`deploy ${listIds(returning)} again`] : []),
@@ -53,10 +53,10 @@ export function pipelineSteps(
     writes: true,
     run: (change) => deployAgain(change, answered),
   };
-  return { before: all.length > 0 ? [save] : [], after: [restore] };
+  return { before: pipelines.length > 0 ? [save] : [], after: [restore] };
 }
 
-async function* saveAll(
+async function* savePipelines(
   { deps, plan: { target, atRisk }, progress }: StepContext,
   answered: readonly string[],
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
@@ -88,22 +88,24 @@ async function deployAgain(
 ): Promise<StepEnd | undefined> {
   const { target } = plan;
   const { namespace } = target;
-  // Without the step before, the Secret held nothing at the review that is still wanted.
+  // The plan has no step that saves pipelines if the Secret held only outdated ones at the review.
   const { saved, isStashed } = progress.savedPipelines ?? { saved: [], isStashed: true };
   const running = await Promise.all(
-    workloadsOf(plan.manifest.objects).map((one) => readRunningPods(deps.api, namespace, one)),
+    workloadsOf(plan.manifest.objects).map((workload) =>
+      readRunningPods(deps.api, namespace, workload),
+    ),
   );
-  if (!running.every((one) => one !== undefined))
+  if (!running.every((pods) => pods !== undefined))
     return stepFailed({ message: 'The pods could not be read to deploy the pipelines again.' });
   const pods = running.flat().filter(isPodReady);
   const lost = await findLost(deps.api, namespace, saved);
   const undeployed = await redeploy(deps, namespace, lost, pods);
-  const left = undeployed.map((one) => one.saved);
+  const left = undeployed.map((pipeline) => pipeline.saved);
   const failures = undeployed.flatMap(({ failure }) => failure ?? []);
   // Pipelines without a free pod go to files instead of the Secret, since a retry would not help.
   const { files } = await writeFiles(deps.cleanup, left);
-  const waiting = undeployed.flatMap((one) =>
-    one.failure || !files.has(one.saved) ? one.saved : [],
+  const waiting = undeployed.flatMap((pipeline) =>
+    pipeline.failure || !files.has(pipeline.saved) ? pipeline.saved : [],
   );
   const processes = [...answered, ...saved.map(({ process }) => process)];
   if (isStashed) await replaceInStash(deps.api, target, processes, waiting);
@@ -125,31 +127,34 @@ export async function withSavedPipelines(
   if (event.type !== 'outcome' || !progress.savedPipelines) return event;
   const { target, atRisk } = plan;
   const { saved, isStashed } = progress.savedPipelines;
-  // After a failed rollout, the old pods still have theirs. After Ctrl+C, they are about to stop.
+  // After a failed rollout, old pods may still have their pipelines. After Ctrl+C, those pods are about to stop.
   const left =
     event.outcome === 'failed' && isStashed
       ? await findLost(deps.api, target.namespace, saved)
       : saved;
   const { files, problem } = await writeFiles(deps.cleanup, left);
-  const [first] = files.values();
+  const [firstFile] = files.values();
   const why =
     event.outcome === 'done'
       ? 'Not deployed again, because each pod holds only one pipeline'
       : 'Saved pipelines';
-  const waits = `Secret ${stashName(target)} holds ${listIds(left)}. The next upgrade, rollback or restart continues from there.`;
+  const stashNote = `Secret ${stashName(target)} holds ${listIds(left)}. The next upgrade, rollback or restart continues from there.`;
   const advice = [
-    ...(first ? [`${why}: ${[...new Set(files.values())].join(', ')}`] : []),
+    ...(firstFile ? [`${why}: ${[...new Set(files.values())].join(', ')}`] : []),
     ...(problem ? [problem.message] : []),
-    ...(isStashed && left.length > 0 ? [waits] : []),
-    ...(first
-      ? [`To make it the release’s pipeline: ${ownCommand(target, 'upgrade', '--pipeline', first)}`]
+    ...(isStashed && left.length > 0 ? [stashNote] : []),
+    ...(firstFile
+      ? [
+          `To make it the release’s pipeline: ${ownCommand(target, 'upgrade', '--pipeline', firstFile)}`,
+        ]
       : []),
   ];
-  const shown = (atRisk?.pipelines ?? []).map((one) => {
-    const [, file = one.file] =
-      [...files].findLast(([{ pod, pipeline }]) => pod === one.pod && pipeline === one.pipeline) ??
-      [];
-    return { ...one, file };
+  const shown = (atRisk?.pipelines ?? []).map((reviewed) => {
+    const [, file = reviewed.file] =
+      [...files].findLast(
+        ([{ pod, pipeline }]) => pod === reviewed.pod && pipeline === reviewed.pipeline,
+      ) ?? [];
+    return { ...reviewed, file };
   });
   const brief = event.brief?.next && { ...event.brief, next: [...event.brief.next, ...advice] };
   return { ...event, saved: shown, next: [...event.next, ...advice], ...(brief && { brief }) };

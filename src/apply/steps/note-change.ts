@@ -10,21 +10,24 @@ import {
 import { disownFields, ownFields } from '../field-manager.ts';
 import type { StepContext } from './step.ts';
 
-/** Notes an unfinished change. Without the note, the same command still finishes it. */
+/**
+ * Notes the goal of an unfinished change on the workload. A failed write is ignored, because the same
+ * command finishes the change even without the note.
+ */
 export async function noteChange(
   { deps: { api }, plan }: Pick<StepContext, 'deps' | 'plan'>,
-  wanted: UnfinishedChange,
+  goal: UnfinishedChange,
   revision = plan.live?.revision,
 ): Promise<void> {
   const [main] = workloadsOf(plan.manifest.objects);
   if (!main) return;
   const path = `${collectionOf(main.kind, plan.target.namespace)}/${main.name}`;
-  const body = { metadata: { annotations: changeNote(wanted, revision) } };
+  const body = { metadata: { annotations: changeNote(goal, revision) } };
   const noted = await api.patch(ownFields(path), body, anyObject);
   if (noted.ok) await disownFields(api, path);
 }
 
-/** Removes the note for a revision that helm never made: the next one of that number would inherit it. */
+/** Removes the note for a revision that helm never made: a later revision with that number would inherit it. */
 export async function dropStaleNote({ deps, plan, progress }: StepContext): Promise<void> {
   const [main] = workloadsOf(plan.manifest.objects);
   if (!main || !plan.live || progress.halfwayRevision) return;
@@ -32,7 +35,8 @@ export async function dropStaleNote({ deps, plan, progress }: StepContext): Prom
   const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
   const live = await deps.api.get(path, workload);
   if (!live.ok || unfinishedChange(live.value, revision + 1).replicas === undefined) return;
-  const made = await deps.releases.revision({ namespace, name, revision: revision + 1 });
+  const nextRevision = await deps.releases.revision({ namespace, name, revision: revision + 1 });
   const body = { metadata: { annotations: { [noteKeys.replicas]: null } } };
-  if (made.ok && !made.value) await deps.api.patch(ownFields(path), body, anyObject);
+  if (nextRevision.ok && !nextRevision.value)
+    await deps.api.patch(ownFields(path), body, anyObject);
 }

@@ -13,7 +13,7 @@ import { createSecret } from '../secrets.ts';
 import { takeOver } from '../take-over.ts';
 import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 
-type Ended = Promise<StepEnd | undefined>;
+type StepResult = Promise<StepEnd | undefined>;
 
 /** Ends the change with the API server's error. */
 export function stepFailure(
@@ -28,27 +28,27 @@ export function stepFailure(
  * Creates the namespace ourselves: `helm --create-namespace` fails without permission to create
  * namespaces, even if the namespace exists.
  */
-export async function createNamespace(change: StepContext): Ended {
+export async function createNamespace(change: StepContext): StepResult {
   const { deps, plan, progress } = change;
   const name = plan.target.namespace;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-  const made = await deps.api.post('/api/v1/namespaces', body, anyObject);
+  const created = await deps.api.post('/api/v1/namespaces', body, anyObject);
   // Someone else may have created it meanwhile.
-  if (!made.ok && made.failure.reason !== 'AlreadyExists')
-    return stepFailure(change, made.failure, `create namespace ${name}`);
-  progress.createdNamespace = made.ok;
+  if (!created.ok && created.failure.reason !== 'AlreadyExists')
+    return stepFailure(change, created.failure, `create namespace ${name}`);
+  progress.createdNamespace = created.ok;
   return undefined;
 }
 
-/** Makes objects that no helm release manages part of this one. */
-export async function takeOverObjects(change: StepContext): Ended {
+/** Makes objects that no helm release manages part of this release. */
+export async function takeOverObjects(change: StepContext): StepResult {
   const { deps, plan } = change;
   const taken = await takeOver(deps.api, plan.target, plan.manifest.objects);
   if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
   return undefined;
 }
 
-export async function removeCopiedRecord(change: StepContext): Ended {
+export async function removeCopiedRecord(change: StepContext): StepResult {
   const { release: name, namespace } = change.plan.target;
   const removed = await change.deps.releases.forget({ name, namespace });
   return removed.ok
@@ -57,7 +57,7 @@ export async function removeCopiedRecord(change: StepContext): Ended {
 }
 
 /** Annotates PVCs that helm would otherwise delete. */
-export async function keepClaims(change: StepContext): Ended {
+export async function keepClaims(change: StepContext): StepResult {
   const { deps, plan } = change;
   const { claimsToKeep = [] } = plan;
   const claims = claimsToKeep.join(', ');
@@ -71,7 +71,7 @@ export async function keepClaims(change: StepContext): Ended {
  * `rollingUpdate` settings that no field manager owns. A server-side apply (helm 4) keeps them, and
  * the server refuses them together with Recreate. This change alone replaces no pod.
  */
-export async function allowRecreate(change: StepContext): Ended {
+export async function allowRecreate(change: StepContext): StepResult {
   const { deps, plan } = change;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
@@ -87,25 +87,28 @@ export async function allowRecreate(change: StepContext): Ended {
   return undefined;
 }
 
-export const makeSecrets = (change: StepContext): Ended =>
+export const makeSecrets = (change: StepContext): StepResult =>
   createSecrets(change, change.plan.secrets);
 
-/** Creates those of the Secrets that do not exist, and that no earlier step has created. */
-export async function createSecrets(change: StepContext, secrets: readonly PlannedSecret[]): Ended {
+/** Creates each Secret that does not exist, unless an earlier step has created it. */
+export async function createSecrets(
+  change: StepContext,
+  secrets: readonly PlannedSecret[],
+): StepResult {
   const { progress } = change;
   const missing = secrets.filter(
     ({ exists, name }) => !exists && !progress.createdSecrets.includes(name),
   );
   for (const secret of missing) {
-    const made = await createSecret(change, secret);
+    const created = await createSecret(change, secret);
     // If the answer was lost, the Secret may exist.
-    if (made.ok || made.failure.status === undefined) {
+    if (created.ok || created.failure.status === undefined) {
       progress.createdSecrets = [...progress.createdSecrets, secret.name];
       progress.reservedSecrets.add(secret.name);
     }
-    if (made.ok) continue;
-    if (made.failure.reason !== 'AlreadyExists')
-      return stepFailure(change, made.failure, 'create the Secret that the pods need');
+    if (created.ok) continue;
+    if (created.failure.reason !== 'AlreadyExists')
+      return stepFailure(change, created.failure, 'create the Secret that the pods need');
     return stepFailed({
       message: `Another command created Secret ${secret.name} after you reviewed this.`,
       next: 'Wait until that command has ended, then run this one again.',
@@ -114,7 +117,7 @@ export async function createSecrets(change: StepContext, secrets: readonly Plann
   return undefined;
 }
 
-/** Objects of an earlier revision that still exist but are not in the live revision: kept PVCs. */
+/** Returns the objects of an earlier revision that still exist outside the live revision, such as kept PVCs. */
 export function keptObjects(
   live: Release | undefined,
   objects: readonly PlannedObject[],
@@ -126,9 +129,8 @@ export function keptObjects(
 }
 
 /**
- * Adds them to helm's record of the live revision. `helm rollback` fails if an object of the
- * earlier revision exists but is missing in the record (pkg/kube/client.go, Update, in helm 3 and
- * 4).
+ * Adds the kept objects to helm's record of the live revision. `helm rollback` fails if an object of
+ * the earlier revision exists but is missing in the record (pkg/kube/client.go, Update, in helm 3 and 4).
  */
 export async function recordKeptObjects(
   change: StepContext,
@@ -137,8 +139,8 @@ export async function recordKeptObjects(
   const { deps, plan } = change;
   if (!plan.live) return undefined;
   const objects = plan.manifest.objects.filter((object) => kept.includes(keyOf(object)));
-  const entered = await deps.releases.change(plan.live, { manifest: addObjects(objects) });
-  if (!entered.ok)
-    return stepFailure(change, entered.failure, 'change helm’s record of the release');
+  const recorded = await deps.releases.change(plan.live, { manifest: addObjects(objects) });
+  if (!recorded.ok)
+    return stepFailure(change, recorded.failure, 'change helm’s record of the release');
   return undefined;
 }

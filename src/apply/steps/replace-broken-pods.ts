@@ -13,14 +13,14 @@ import { watchPods } from '../follow-rollout.ts';
 import { evict } from './restart-pods.ts';
 import type { Step, StepContext } from './step.ts';
 
-/** Those of the pods to replace that their StatefulSet may wait for instead. */
+/** Returns the outdated StatefulSet pods that are not ready. A StatefulSet may wait for them forever. */
 export const brokenMembers = (outdated: readonly Pod[]): Pod[] =>
   outdated.filter((pod) => 'controller-revision-hash' in pod.metadata.labels && !isPodReady(pod));
 
 /**
- * The step that deletes broken members, if there are any. A StatefulSet waits for them forever with
- * OrderedReady, and on Kubernetes 1.35.0 to 1.35.3 also with Parallel.
- * @param stops the pods that may stop, if the rollout that then continues is no other step's
+ * Returns the step that deletes broken members, if there are any. A StatefulSet waits for them forever
+ * with OrderedReady, and on Kubernetes 1.35.0 to 1.35.3 also with Parallel.
+ * @param stops the pods that may stop. It includes those of the unblocked rollout if no other step lists them.
  */
 export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[] {
   if (broken.length === 0) return [];
@@ -40,16 +40,17 @@ export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[
   ];
 }
 
-/** After this pause between two pods, we assume that the StatefulSet waits for the broken one. */
+/** If the StatefulSet replaces no pod for this long, it is assumed to wait for the broken pod. */
 const idleMilliseconds = 2000;
 
 /**
- * Leaves the order to a StatefulSet that makes progress: the new revision may be broken, too,
- * and the old pod may still recover.
+ * Deletes a broken pod only while its StatefulSet makes no progress, because the new revision may be
+ * broken, too, and the old pod may still recover.
  * @returns what the watch does with each snapshot, until no reviewed pod is in the way
  */
 function deleteWhenBlocking(change: StepContext, reviewed: readonly Pod[]): WatchOptions['act'] {
-  const isReviewed = (pod: Pod) => reviewed.some((one) => one.metadata.uid === pod.metadata.uid);
+  const isReviewed = (pod: Pod) =>
+    reviewed.some(({ metadata }) => metadata.uid === pod.metadata.uid);
   let idleSince: number | undefined;
   return async function* ({ workloads }) {
     const blocking = workloads.flatMap(blockingPods).filter(isReviewed);
@@ -64,7 +65,7 @@ function deleteWhenBlocking(change: StepContext, reviewed: readonly Pod[]): Watc
   };
 }
 
-/** It never fails the change: the next watch names a pod that still blocks. */
+/** A failed deletion only warns, because the next watch names a pod that still blocks. */
 async function* deletePod(change: StepContext, { metadata }: Pod): AsyncGenerator<ReleaseEvent> {
   const { name, uid = '' } = metadata;
   const path = `${paths.pods(change.plan.target.namespace)}/${name}`;

@@ -10,12 +10,12 @@ import { untilUnowned } from '../keep-claims.ts';
 import { stepFailure } from './prepare.ts';
 import type { StepContext, StepEnd } from './step.ts';
 
-/** Without a schema: its defaults would change the pod template, and so restart the pods. */
+/** Reads an object unchanged. A schema's defaults would change the pod template, and so restart the pods. */
 const anyTree = z.record(z.string(), z.unknown());
 
-/** How long Kubernetes' garbage collector may take to orphan the pods, in milliseconds. */
+/** How long Kubernetes' garbage collector may take to orphan the pods. */
 const orphanMilliseconds = 60_000;
-/** Retries for when the controller updates the status and so changes the resourceVersion. */
+/** A deletion needs several attempts, because each status update changes the resourceVersion. */
 const deleteAttempts = 5;
 
 /**
@@ -33,7 +33,7 @@ export async function replaceStatefulSets(change: StepContext): Promise<StepEnd 
     if (!found.value) continue;
     const live = z.parse(workload, found.value);
     if (!workloadDifferences(kind, live, object).some(isReplaceable)) continue;
-    const kept = await keepItsClaims(change, path, live);
+    const kept = await retainClaims(change, path, live);
     if (!kept.ok) return stepFailure(change, kept.failure, `keep the PVCs of StatefulSet ${name}`);
     // Save the original, to create it again if helm fails.
     progress.removedStatefulSets = [...progress.removedStatefulSets, found.value];
@@ -44,7 +44,7 @@ export async function replaceStatefulSets(change: StepContext): Promise<StepEnd 
 }
 
 /** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
-async function keepItsClaims(
+async function retainClaims(
   { deps: { api, sleep }, plan }: StepContext,
   path: string,
   { metadata, spec }: Workload,
@@ -60,7 +60,7 @@ async function keepItsClaims(
   return untilUnowned(api, plan.target.namespace, metadata.name, sleep);
 }
 
-/** @param uid deletes only this StatefulSet, not a new one of the same name */
+/** @param uid identifies the StatefulSet, so that a new one with the same name is not deleted */
 async function removeWithoutPods(
   { deps: { api, sleep } }: StepContext,
   path: string,
@@ -91,7 +91,7 @@ const notGone: ApiFailure = {
 
 /**
  * Restores the removed StatefulSets after a failed change.
- * @returns what happened to each, one sentence each
+ * @returns one sentence for each StatefulSet that was missing, which says whether it is back
  */
 export async function restoreStatefulSets({
   deps,
@@ -101,18 +101,18 @@ export async function restoreStatefulSets({
   const { api } = deps;
   const collection = paths.statefulSets(plan.target.namespace);
   const results = await Promise.all(
-    progress.removedStatefulSets.map(async (set) => {
-      const { metadata } = z.parse(workload, set);
+    progress.removedStatefulSets.map(async (original) => {
+      const { metadata } = z.parse(workload, original);
       const { name, labels, annotations, managedFields } = metadata;
       const found = await optional(api.get(`${collection}/${name}`, anyObject));
       if (found.ok && found.value) return [];
       // Keep managedFields, so that helm 4 can change the object later.
       const kept = { name, labels, annotations, managedFields };
-      const body = { ...set, metadata: kept, status: undefined };
-      const made = await api.post(`${collection}?fieldManager=${fieldManager}`, body, anyObject);
-      if (!made.ok)
+      const body = { ...original, metadata: kept, status: undefined };
+      const created = await api.post(`${collection}?fieldManager=${fieldManager}`, body, anyObject);
+      if (!created.ok)
         return [
-          `StatefulSet ${name} is missing (${made.failure.message}). Its pods still run, but nothing replaces them: run the same command again.`,
+          `StatefulSet ${name} is missing (${created.failure.message}). Its pods still run, but nothing replaces them: run the same command again.`,
         ];
       await disownFields(api, `${collection}/${name}`);
       return [`StatefulSet ${name} was created again as it was; its pods kept running.`];

@@ -44,8 +44,8 @@ export async function restartWorkload(
   const { kind, name, pods } = workload;
   if (!rollsByItself(workload)) {
     for (const pod of inEvictionOrder(pods)) {
-      const stuck = await restartPod(change, pod);
-      if (stuck) return stuck;
+      const end = await restartPod(change, pod);
+      if (end) return end;
     }
     return undefined;
   }
@@ -78,35 +78,40 @@ export async function restartPod(
   const { deps, plan, signal, progress } = change;
   const { name, uid } = metadata;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
-  const end = deps.now() + plan.timeoutSeconds * 1000;
+  const deadline = deps.now() + plan.timeoutSeconds * 1000;
   let isEvicted = false;
   let causes: readonly PossibleCause[] = [];
   const sightings = new Map<string, Sighting>();
-  while (deps.now() < end && !signal.aborted) {
+  while (deps.now() < deadline && !signal.aborted) {
     if (!isEvicted) {
       const evicted = await evict(change, metadata);
       isEvicted = evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind);
-      // The PodDisruptionBudget allows it later, when other pods are ready.
+      // TooManyRequests comes from a PodDisruptionBudget, which allows the eviction once other pods are ready.
       if (!evicted.ok && !isEvicted && evicted.failure.reason !== 'TooManyRequests')
         return stepFailure(change, evicted.failure, `restart pod ${name}`);
     }
-    const next = await optional(deps.api.get(path, podSchema));
-    if (next.ok && next.value && next.value.metadata.uid !== uid && isPodReady(next.value)) {
-      // The restart cleared the pipelines that its earlier answer lists.
-      const answers = await askXerv(deps, plan.target.namespace, [next.value], signal);
-      progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((one) =>
-        one.pod === name ? answers : one,
+    const current = await optional(deps.api.get(path, podSchema));
+    if (
+      current.ok &&
+      current.value &&
+      current.value.metadata.uid !== uid &&
+      isPodReady(current.value)
+    ) {
+      // The pod's earlier answer is outdated, because the restart has cleared its pipelines.
+      const answers = await askXerv(deps, plan.target.namespace, [current.value], signal);
+      progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((answer) =>
+        answer.pod === name ? answers : answer,
       );
       return undefined;
     }
     if (isEvicted) causes = await findCauses(change, name);
-    const final = confirmedCauses(
+    const confirmed = confirmedCauses(
       causes,
       sightings,
       deps.now(),
       deps.gracePeriods ?? defaultGracePeriods,
     );
-    const [diagnosis] = toDiagnoses(final);
+    const [diagnosis] = toDiagnoses(confirmed);
     if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     await deps.sleep(pauseMilliseconds, signal);
   }
@@ -125,7 +130,7 @@ export async function restartPod(
 const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosis): StepEnd =>
   stepFailed({ message: `${summary}: ${message}`, why: evidence.join('\n'), next });
 
-/** What may keep this pod from running. Other pods may be broken until their turn comes. */
+/** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
 async function findCauses({ deps, plan, signal }: StepContext, name: string) {
   const { target, manifest } = plan;
   const read = await readSnapshot(

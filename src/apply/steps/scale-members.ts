@@ -16,14 +16,14 @@ import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 const minMembers = 3;
 
 /**
- * The sizes that a raft cluster passes through, including the last one. Members join and leave one
+ * Returns the sizes that a raft cluster passes through, including the last one. Members join and leave one
  * at a time, except when the whole cluster starts or stops.
  */
 export function memberCounts(before: number, after: number): number[] {
   if (before === after) return [];
   if (before === 0 || after === 0) return [after];
-  const next = after > before ? before + 1 : before - 1;
-  if (next >= minMembers) return [next, ...memberCounts(next, after)];
+  const neighbour = after > before ? before + 1 : before - 1;
+  if (neighbour >= minMembers) return [neighbour, ...memberCounts(neighbour, after)];
   const jump = after > before ? Math.min(after, minMembers) : after;
   return [jump, ...memberCounts(jump, after)];
 }
@@ -37,11 +37,11 @@ export interface MemberChange {
 
 /** @param live reads a live StatefulSet by name */
 export function findMemberChange(
-  wanted: readonly ManifestObject[],
+  planned: readonly ManifestObject[],
   live: (name: string) => Workload | undefined,
 ): MemberChange | undefined {
-  const set = workloadsOf(wanted).find(({ kind }) => kind === 'StatefulSet');
-  if (!set || backendOf(wanted) !== 'raft') return undefined;
+  const set = workloadsOf(planned).find(({ kind }) => kind === 'StatefulSet');
+  if (!set || backendOf(planned) !== 'raft') return undefined;
   const before = live(set.name)?.spec.replicas;
   const after = set.object.spec.replicas;
   if (typeof before !== 'number' || typeof after !== 'number') return undefined;
@@ -54,8 +54,8 @@ export async function* scaleMembers(
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal, progress } = change;
   const { target, live } = plan;
-  const wanted = plan.manifest.objects;
-  const set = workloadsOf(wanted).find(({ kind }) => kind === 'StatefulSet');
+  const planned = plan.manifest.objects;
+  const set = workloadsOf(planned).find(({ kind }) => kind === 'StatefulSet');
   if (!set) return undefined;
   const path = `${paths.statefulSets(target.namespace)}/${set.name}`;
   const read = await optional(deps.api.get(path, workload));
@@ -72,33 +72,52 @@ export async function* scaleMembers(
     await disownFields(deps.api, path);
   }
   for (const replicas of memberCounts(before, after)) {
-    const staying = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
-    // The first pass only waits: all that stay must be ready before another one joins or leaves.
-    for (const count of [undefined, replicas]) {
-      if (signal.aborted) return undefined;
-      if (count !== undefined) {
-        const body = { metadata: { annotations: note }, spec: { replicas: count } };
-        const scaled = await deps.api.patch(ownFields(path), body, anyObject);
-        if (!scaled.ok)
-          return stepFailure(change, scaled.failure, `scale StatefulSet ${set.name} to ${count}`);
-        await freeReplicas(deps.api, path);
-      }
-      const stuck = yield* awaitMembers(change, after < before ? staying : [], count === undefined);
-      if (stuck) return stuck;
-    }
+    const members = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
+    const staying = after < before ? members : [];
+    const end = yield* scaleOnce(change, { name: set.name, replicas, staying, note });
+    if (end || signal.aborted) return end;
   }
   return undefined;
+}
+
+/** One of the sizes that the raft cluster passes through. */
+interface Scaling {
+  /** The name of the StatefulSet. */
+  readonly name: string;
+  readonly replicas: number;
+  /** The members that stay while others leave. It is empty while members join. */
+  readonly staying: readonly string[];
+  /** The annotations that record the final number of members. */
+  readonly note: ReturnType<typeof changeNote>;
+}
+
+/** Waits before and after it scales, because no member may join or leave while others are not ready. */
+async function* scaleOnce(
+  change: StepContext,
+  { name, replicas, staying, note }: Scaling,
+): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { deps, plan, signal } = change;
+  if (signal.aborted) return undefined;
+  const end = yield* awaitMembers(change, staying, haveSettled(staying));
+  if (end || signal.aborted) return end;
+  const path = `${paths.statefulSets(plan.target.namespace)}/${name}`;
+  const body = { metadata: { annotations: note }, spec: { replicas } };
+  const scaled = await deps.api.patch(ownFields(path), body, anyObject);
+  if (!scaled.ok)
+    return stepFailure(change, scaled.failure, `scale StatefulSet ${name} to ${replicas}`);
+  await freeReplicas(deps.api, path);
+  return yield* awaitMembers(change, staying, haveLeft(staying));
 }
 
 /**
  * @param staying the members that stay when others leave. A ready majority of them is enough;
  *   otherwise a rollback could not remove the members that a failed upgrade added.
- * @param isBefore whether none has been told to leave yet, so that those that leave need not be ready
+ * @param isEnough ends the wait before all pods are ready. It applies only while members leave.
  */
 async function* awaitMembers(
   { deps, plan, signal }: StepContext,
   staying: readonly string[],
-  isBefore: boolean,
+  isEnough: (state: Pick<RolloutState, 'pods'>) => boolean,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { target, timeoutSeconds } = plan;
   const result = yield* watchRollout(
@@ -107,7 +126,7 @@ async function* awaitMembers(
       target,
       shape: releaseShape(plan.live?.manifest.objects ?? []),
       timeoutSeconds,
-      ...(staying.length > 0 && { isEnough: isBefore ? haveSettled(staying) : haveLeft(staying) }),
+      ...(staying.length > 0 && { isEnough }),
     },
     signal,
   );
@@ -116,15 +135,15 @@ async function* awaitMembers(
     result.kind === 'unwatchable' ? [] : result.state.pods.filter(({ state }) => state === 'ready');
   if (ready.filter(({ name }) => staying.includes(name)).length * 2 > staying.length)
     return undefined;
-  const [first] = result.kind === 'unwatchable' ? [] : result.diagnoses;
-  const again = advise(
+  const [diagnosis] = result.kind === 'unwatchable' ? [] : result.diagnoses;
+  const retryAdvice = advise(
     'Then run the same command again: it continues with the existing members. See the state',
     ownCommand(target, 'status'),
   );
   return stepFailed({
-    message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (first?.message ?? result.state.waitingFor.join('; '))}`,
-    ...(first ? { why: first.evidence.join('\n') } : {}),
-    next: [first?.next, again].filter(Boolean).join('\n'),
+    message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (diagnosis?.message ?? result.state.waitingFor.join('; '))}`,
+    ...(diagnosis ? { why: diagnosis.evidence.join('\n') } : {}),
+    next: [diagnosis?.next, retryAdvice].filter(Boolean).join('\n'),
   });
 }
 

@@ -76,7 +76,7 @@ export interface StepContext {
   readonly deps: ReleaseWriter;
   readonly plan: InstallPlan | RollbackPlan | RestartPlan;
   readonly signal: AbortSignal;
-  /** The key with which this change reserves Secrets. */
+  /** The annotation key with which this change reserves Secrets. */
   readonly reservation: string;
   readonly progress: Progress;
 }
@@ -108,18 +108,18 @@ export type MemberEffect =
  * change needs no journal: the next attempt runs the same steps.
  */
 export interface Step extends PlanStep {
-  /** Set for steps besides helm. They need a release that no other tool manages. */
+  /** Set for a step that changes the release without helm. No other tool may manage that release. */
   readonly isGuided?: true;
   /** Set for the trial. It takes time, so the check for a conflict runs again after it. */
   readonly isTrial?: true;
   readonly members?: MemberEffect | undefined;
   /** Our existing Secrets that the change needs. They are reserved before this step starts. */
   readonly reserves?: readonly string[];
-  /** Set if the review’s row of the pods that stop does not say what it does. */
+  /** Set if the review must list this step, because its row of stopping pods does not explain it. */
   readonly isAlwaysShown?: true;
-  /** The text shown once it is done, if its name would then mislead. */
+  /** The text for the finished step, if the step's name would then mislead. */
   readonly result?: string;
-  /** Checked before any step runs. @returns why the review of this one no longer holds */
+  /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */
   readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
   /** @returns undefined to continue with the next step */
   readonly run: (
@@ -127,7 +127,7 @@ export interface Step extends PlanStep {
   ) => AsyncGenerator<ReleaseEvent, StepEnd | undefined> | Promise<StepEnd | undefined>;
 }
 
-/** The steps as data, for the review and for JSON. */
+/** Returns the steps as plain data, for the review and for JSON. */
 export const shownSteps = (steps: readonly Step[]): PlanStep[] =>
   steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
     step,

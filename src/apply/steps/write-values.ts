@@ -11,9 +11,9 @@ import type { Target } from '../../release/target.ts';
 import type { HelmFields, PlannedFile, ReleaseWriter } from '../../release/types.ts';
 import { concluded, type Progress, type StepContext, type StepEnd } from './step.ts';
 
-const howToWrite = { mode: 0o600, keepsEncoding: true };
+const writeOptions = { mode: 0o600, keepsEncoding: true };
 
-/** The first step, so that the user can repeat the change whatever happens next. */
+/** This step comes first, so that the user can repeat the change whatever happens next. */
 export async function* writeValues({
   deps,
   plan,
@@ -27,7 +27,7 @@ export async function* writeValues({
         state: deps.writes.describe('Nothing was changed in the cluster.'),
         problems: problems.map((problem) => ({
           ...problem,
-          next: `Choose another path with --values-out, or run it without the file, as in CI:\n${withoutFile(plan.target)}`,
+          next: `Choose another path with --values-out, or run it without the file, as in CI:\n${commandWithoutFile(plan.target)}`,
         })),
       }),
     );
@@ -35,10 +35,10 @@ export async function* writeValues({
   return undefined;
 }
 
-const withoutFile = (target: Target) =>
+const commandWithoutFile = (target: Target) =>
   typedCommand({ ...target, flags: { ...target.flags, 'values-out': ['/dev/null'] } });
 
-/** @returns the problems if it could not be written */
+/** @returns the problems if the file could not be written */
 export async function* writeValuesFile(
   { cleanup }: Pick<ReleaseWriter, 'cleanup'>,
   { valuesFile }: Partial<Pick<HelmFields, 'valuesFile'>>,
@@ -48,7 +48,7 @@ export async function* writeValuesFile(
   const { text, keepsOld = true } = await withLateEdits(valuesFile);
   try {
     const written = await writeFileAtomically(path, text, {
-      ...howToWrite,
+      ...writeOptions,
       keepsMode,
       backup: keepsOld,
       cleanup,
@@ -86,12 +86,12 @@ export async function markValuesAsRunning({
   const current = await readCurrent(valuesFile.path);
   if (current === undefined) return;
   const text = valuesFile.markAsRunning(current, createdRevision.revision);
-  const options = { ...howToWrite, keepsMode: true, backup: false, cleanup };
-  // No reason to stop a rollout: the next change renews the header.
+  const options = { ...writeOptions, keepsMode: true, backup: false, cleanup };
+  // A failed write is no reason to stop a rollout: the next change renews the header.
   await writeFileAtomically(valuesFile.path, text, options).catch(() => undefined);
 }
 
-/** Undefined unless it is a readable file: reading a pipe would block. */
+/** Returns undefined unless the path is a readable, regular file: reading a pipe would block. */
 async function readCurrent(path: string): Promise<string | undefined> {
   const found = await stat(path).catch(() => undefined);
   if (!found?.isFile()) return undefined;

@@ -45,7 +45,7 @@ const resources = {
   limits: { cpu: '200m', memory: '64Mi' },
 };
 
-/** The rules that choose a pod's node, apart from those about other pods. */
+/** Returns the rules that choose a pod's node, apart from those about other pods. */
 export function placementOf(spec: PodSpec): Readonly<Record<string, unknown>> {
   const nodeAffinity = getNode(spec, ['affinity', 'nodeAffinity']);
   return {
@@ -71,7 +71,7 @@ export function makeTrialPod(release: string, trial: Trial) {
       annotations: { 'linkerd.io/inject': 'disabled' },
     },
     spec: {
-      // A node refuses even a pod with its name if the pod does not tolerate a NoExecute taint.
+      // Even a pod with a nodeName needs tolerations: the node refuses it over a NoExecute taint.
       ...(nodeName ? { nodeName, tolerations: spec.tolerations } : placementOf(spec)),
       restartPolicy: 'Never',
       // The deadline ends the pod if the command is killed.

@@ -1,4 +1,4 @@
-// A trial lets a node pull a new image, and XERV judge a new pipeline, while the old pods still serve.
+// In a trial, a node pulls the new image and XERV validates the new pipeline while the old pods still serve.
 
 import { cut } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -13,13 +13,13 @@ import { type TrialResult, watchTrial } from './watch-trial.ts';
 
 export function trialStep(trial: Trial): Step {
   const { hasNewImage, hasNewProxyImage, hasNewPipeline } = trial;
-  const things = [
+  const subjects = [
     ...(hasNewImage ? ['image'] : []),
     ...(hasNewProxyImage ? ['proxy image'] : []),
     ...(hasNewPipeline ? ['pipeline'] : []),
   ];
   return {
-    step: `try the new ${new Intl.ListFormat('en-GB').format(things)} in a short-lived pod`,
+    step: `try the new ${new Intl.ListFormat('en-GB').format(subjects)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
     result: 'the trial is over',
@@ -37,8 +37,8 @@ async function* runTrial(
   const { namespace, release } = plan.target;
   // The pod reads the pipeline from the Secret that the upgraded pods will read.
   const secrets = plan.secrets.filter(({ pending }) => pending.backend === 'pipeline');
-  const refused = await createSecrets(change, trial.hasNewPipeline ? secrets : []);
-  if (refused) return refused;
+  const end = await createSecrets(change, trial.hasNewPipeline ? secrets : []);
+  if (end) return end;
 
   const pod = makeTrialPod(release, trial);
   const { name } = pod.metadata;
@@ -56,7 +56,7 @@ async function* runTrial(
   return undefined;
 }
 
-/** The step that deletes the trial pods of killed commands, if there are any. */
+/** Returns the step that deletes the trial pods of killed commands, if there are any. */
 export function deleteEndedTrials(pods: readonly Pod[]): Step[] {
   const names = pods.map(({ metadata }) => metadata.name);
   if (names.length === 0) return [];
@@ -70,7 +70,7 @@ export function deleteEndedTrials(pods: readonly Pod[]): Step[] {
   ];
 }
 
-/** Never fails a change: a trial pod ends by itself, and harms nothing. */
+/** A failed deletion only warns, because a trial pod ends by itself and harms nothing. */
 export async function* deleteTrialPods(
   { api }: ReleaseWriter,
   namespace: string,

@@ -27,8 +27,8 @@ export type TrialResult =
   | { readonly kind: 'unknown'; readonly why: string }
   | { readonly kind: 'cancelled' };
 
-/** How long to wait between two reads of the pod, in milliseconds. */
-const pause = 250;
+/** The time between two reads of the pod. */
+const pauseMilliseconds = 250;
 
 /** Waits for the answer of a trial pod. */
 export async function watchTrial(
@@ -43,7 +43,7 @@ export async function watchTrial(
   const sightings = new Map<string, Sighting>();
   let lastSeen = 'the cluster did not answer';
   while (now() < deadline) {
-    await sleep(pause, signal).catch(() => {});
+    await sleep(pauseMilliseconds, signal).catch(() => {});
     const read = await api.get(path, podSchema, signal);
     if (signal.aborted) return { kind: 'cancelled' };
     if (!read.ok && isTransient(read.failure)) continue;
@@ -103,13 +103,13 @@ function judgeTrial(
   return blocked && { kind: 'unknown', why: blocked.message };
 }
 
-const endOf = ({ status }: Pod, container: string) =>
+const terminationOf = ({ status }: Pod, container: string) =>
   status.containerStatuses.find(({ name }) => name === container)?.state.terminated;
 
-/** A program that fails even with `--version` has not judged the pipeline, whatever its exit code. */
+/** The validation counts only if `xerv --version` works: a broken program also exits with 1. */
 function findRejection(pod: Pod, { redact }: CauseContext): Diagnosis[] {
-  const validation = endOf(pod, validateContainer);
-  if (validation?.exitCode !== 1 || endOf(pod, xervContainer)?.exitCode !== 0) return [];
+  const validation = terminationOf(pod, validateContainer);
+  if (validation?.exitCode !== 1 || terminationOf(pod, xervContainer)?.exitCode !== 0) return [];
   const output = withoutColours(validation.message ?? '')
     .split('\n')
     .map((line) => oneLine(redact(line)))

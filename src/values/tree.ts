@@ -80,7 +80,7 @@ function deleteBelow(node: TreeNode, path: Path): TreeNode {
   if (isList(node)) {
     return node.flatMap((item, index) => {
       if (index !== step) return [item];
-      return newChild === undefined ? [] : newChild;
+      return newChild === undefined ? [] : [newChild];
     });
   }
   return Object.fromEntries(

@@ -32,6 +32,10 @@ describe('a tree of values', () => {
     expect(tree).toEqual({ a: { b: [{ c: 1 }, null] }, empty: {}, none: null });
   });
 
+  it('keeps a list inside a list when it deletes an item', () => {
+    expect(deleteNode({ a: [[1, 2]] }, ['a', 0, 0])).toEqual({ a: [[2]] });
+  });
+
   it('creates maps and lists in place of missing or null values', () => {
     expect(setNode({ none: null }, ['none', 'list', 0], 'x')).toEqual({ none: { list: ['x'] } });
   });

@@ -131,65 +131,94 @@ describe('whatever the user wrote, and whichever command follows', () => {
   const changed = (tree: Tree, { path, value }: { path: string[]; value: TreeNode | undefined }) =>
     value === undefined ? deleteNode(tree, path) : setNode(tree, path, value);
 
+  type Move = typeof move extends fc.Arbitrary<infer Value> ? Value : never;
+  type CommandKind = Exclude<Move['kind'], 'edit' | 'comment' | 'uninstall' | 'elsewhere'>;
+
+  /** A site, and what the test remembers about it. */
+  interface Model {
+    readonly site: ReturnType<typeof openSite>;
+    readonly comments: string[];
+    /** The file's value at each path when it last agreed with the release. */
+    readonly ran: Map<string[], TreeNode | undefined>;
+  }
+
+  /** A command that has run: the file and the release before it, its values, and its warnings. */
+  interface Run {
+    readonly kind: CommandKind;
+    readonly isGiven: boolean;
+    readonly file: Tree;
+    readonly live: Tree | undefined;
+    readonly values: Tree;
+    readonly warnings: string;
+  }
+
+  async function play(model: Model, move: Move): Promise<void> {
+    const { site, comments } = model;
+    const { kind, change, pick } = move;
+    if (kind === 'edit') site.edit({ ...changed(site.values(), change), last: 0 });
+    else if (kind === 'comment') {
+      comments.push(`# ${pick}: redis://cache:6379, ask ops@example.com or nats://u:pw@n`);
+      site.save(`${site.text()}\n${comments.at(-1)}\n\n`);
+    } else if (kind === 'uninstall') site.revisions.length = 0;
+    else if (kind === 'elsewhere')
+      site.revisions.push(changed(site.revisions.at(-1) ?? { last: 0 }, change));
+    else await runCommand(model, kind, move);
+  }
+
+  async function runCommand(model: Model, kind: CommandKind, { change, fails, pick }: Move) {
+    const { site, comments } = model;
+    const file = site.values();
+    const text = site.text();
+    const live = site.revisions.at(-1);
+    const { edits = [] } = (await site.compare()) ?? {};
+    const base = live ?? { last: 0 };
+    const values = {
+      upgrade: changed(base, change),
+      'upgrade -f': mergeTrees(base, file),
+      install: changed({ last: 0 }, change),
+      'install -f': file,
+      rollback: site.revisions[pick % site.revisions.length] ?? base,
+      nothing: base,
+      'apply my edits': live ? withEdits(live, edits) : file,
+    }[kind];
+    const isGiven = kind.endsWith('-f') || kind === 'apply my edits';
+    const warnings = await site.run(values, { isGiven, fails });
+    for (const path of paths)
+      expectPath(model, { kind, isGiven, file, live, values, warnings }, path);
+    for (const comment of comments) expect(site.text()).toContain(comment);
+    if (areEqual(live, values)) return expect(site.text()).toBe(text);
+    if (live) noteAgreement(model, file, live);
+    if (!fails || (!live && !isGiven)) noteAgreement(model, site.values(), values);
+  }
+
+  function expectPath({ site, ran }: Model, run: Run, path: string[]): void {
+    const { kind, isGiven, file, live, values, warnings } = run;
+    const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
+    const isEdited = !areEqual(wrote, ran.get(path));
+    // Without a release, an install replaces the values that an earlier release had.
+    const unedited = isEdited ? undefined : wrote;
+    const before = live ? was : unedited;
+    expect(getNode(site.values(), path)).toEqual(areEqual(before, wanted) ? wrote : wanted);
+    if (!live || areEqual(wrote, was)) return;
+    const isNewer = !areEqual(was, ran.get(path));
+    if (kind === 'apply my edits') expect(wanted).toEqual(isEdited ? wrote : was);
+    if (isGiven && isNewer && areEqual(wanted, wrote)) expect(warnings).toContain('It undoes');
+    if (isEdited && areEqual(wanted, was)) expect(warnings).toContain('not run yet');
+  }
+
+  function noteAgreement({ ran }: Model, file: Tree, release: Tree): void {
+    for (const path of paths)
+      if (areEqual(getNode(file, path), getNode(release, path))) ran.set(path, getNode(file, path));
+  }
+
   it('stays in the file unless the command changes that value', async () => {
     const history = fc.array(move, { minLength: 4, maxLength: 12 });
     const property = fc.asyncProperty(history, async (moves) => {
       const site = openSite();
       await site.run({ a: 1, m: { x: 1 }, last: 0 });
-      const comments: string[] = [];
-      /** The file's value at each path when it last agreed with the release. */
       const ran = new Map(paths.map((path) => [path, getNode(site.values(), path)]));
-      for (const { kind, change, fails, pick } of moves) {
-        const file = site.values();
-        const text = site.text();
-        const live = site.revisions.at(-1);
-        const isEdited = (path: string[]) => !areEqual(getNode(file, path), ran.get(path));
-        if (kind === 'edit') site.edit({ ...changed(file, change), last: 0 });
-        else if (kind === 'comment') {
-          comments.push(`# ${pick}: redis://cache:6379, ask ops@example.com or nats://u:pw@n`);
-          site.save(`${text}\n${comments.at(-1)}\n\n`);
-        } else if (kind === 'uninstall') site.revisions.length = 0;
-        else if (kind === 'elsewhere') site.revisions.push(changed(live ?? { last: 0 }, change));
-        else {
-          const { edits = [] } = (await site.compare()) ?? {};
-          const base = live ?? { last: 0 };
-          const values = {
-            upgrade: changed(base, change),
-            'upgrade -f': mergeTrees(base, file),
-            install: changed({ last: 0 }, change),
-            'install -f': file,
-            rollback: site.revisions[pick % site.revisions.length] ?? base,
-            nothing: base,
-            'apply my edits': live ? withEdits(live, edits) : file,
-          }[kind];
-          const isGiven = kind.endsWith('-f') || kind === 'apply my edits';
-          const warnings = await site.run(values, { isGiven, fails });
-          const after = site.values();
-          for (const path of paths) {
-            const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
-            // Without a release, an install replaces the values that an earlier one had.
-            const unedited = isEdited(path) ? undefined : wrote;
-            const before = live ? was : unedited;
-            expect(getNode(after, path)).toEqual(areEqual(before, wanted) ? wrote : wanted);
-            if (!live || areEqual(wrote, was)) continue;
-            const isNewer = !areEqual(was, ran.get(path));
-            if (kind === 'apply my edits') expect(wanted).toEqual(isEdited(path) ? wrote : was);
-            if (isGiven && isNewer && areEqual(wanted, wrote))
-              expect(warnings).toContain('It undoes');
-            if (isEdited(path) && areEqual(wanted, was)) expect(warnings).toContain('not run yet');
-          }
-          for (const comment of comments) expect(site.text()).toContain(comment);
-          const isIdle = areEqual(live, values);
-          if (isIdle) expect(site.text()).toBe(text);
-          const agree = (a: Tree, b: Tree) => {
-            for (const path of paths)
-              if (areEqual(getNode(a, path), getNode(b, path))) ran.set(path, getNode(a, path));
-          };
-          if (live && !isIdle) agree(file, live);
-          if (!isIdle && !fails) agree(after, values);
-          if (!live && fails && !isGiven) agree(after, values);
-        }
-      }
+      const model: Model = { site, comments: [], ran };
+      for (const next of moves) await play(model, next);
     });
     await fc.assert(property, { numRuns: Number(process.env.XERV_DEPLOY_FUZZ_RUNS ?? 25) });
   });

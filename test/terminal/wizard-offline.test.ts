@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -32,4 +32,23 @@ it('without a cluster, the wizard keeps an existing file and says how to pass th
   const left = wizard.raw().split('No cluster was changed').at(-1);
   expect(left).toContain('kubectl -n xerv create secret generic xerv-redis --from-file=url=');
   expect(left).toContain('kubectl create namespace xerv');
+});
+
+it('without a cluster, "Try again" after a failed write returns to the review', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'xerv-offline-'));
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const file = join(directory, 'xerv-values.yaml');
+  const wizard = runWizard({ env: { HOME: directory }, directory });
+  await wizard.on(/There is no kubeconfig/, 'down', 'enter');
+  await wizard.on(/❯ Evaluation/, 'enter');
+  await wizard.on(/\by write/);
+  // A folder in the file's place stops even root.
+  await mkdir(file);
+  await wizard.on(/\by write/, 'y');
+  await wizard.on(/Writing the values file failed/, 'down');
+  await rm(file, { recursive: true });
+  await wizard.on(/❯ Try again/, 'enter');
+  await wizard.on(/\by write/, 'y');
+  expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
+  expect(await readFile(file, 'utf8')).toContain('replicaCount: 1');
 });

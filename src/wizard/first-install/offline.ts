@@ -76,5 +76,5 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   const result = await follow(state, savingTitle, saveValues(state, file, release, secrets));
   if (result.kind === 'ended') return result;
   const recovery = await recover(state, result);
-  return recovery.kind === 'ended' ? recovery : { kind: 'back', state: recovery.state };
+  return recovery.kind === 'ended' ? recovery : reviewOffline(recovery.state);
 }

@@ -143,7 +143,7 @@ async function download({ title, megabytes, minutes, packages }, folder, { log }
     log(`It takes seconds with micromamba. Install it and start again: ${MICROMAMBA}`);
     return packages;
   }
-  log(`Downloading ${title} from conda-forge (${megabytes} MB, once)`);
+  log(`Downloading ${title} from conda-forge (${megabytes} MB)`);
   const files = (/** @type {Package} */ one) => programFiles(Object.keys(one.programs));
   const wanted = packages.map((one) => ({ ...one, files: files(one) }));
   const { missing, reason } = await installFromCondaForge(client, wanted, folder);

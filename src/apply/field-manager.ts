@@ -46,16 +46,29 @@ export function freeReplicas(api: Api, path: string): Promise<ApiResult<unknown>
   });
 }
 
-async function changeEntries(
+function changeEntries(
   api: Api,
   path: string,
   change: (entry: ManagedField) => readonly ManagedField[],
 ): Promise<ApiResult<unknown>> {
+  return changeMetadata(api, path, ({ managedFields }) => ({
+    managedFields: managedFields.flatMap(change),
+  }));
+}
+
+export type ManagedMetadata = z.infer<typeof managedObject>['metadata'];
+
+/** Patches the metadata as it is now. If someone else writes in between, it reads the object again. */
+export async function changeMetadata(
+  api: Api,
+  path: string,
+  patchFor: (metadata: ManagedMetadata) => object,
+): Promise<ApiResult<unknown>> {
   for (let attempt = 1; ; attempt += 1) {
     const read = await api.get(path, managedObject);
     if (!read.ok) return read;
-    const { managedFields, resourceVersion } = read.value.metadata;
-    const body = { metadata: { resourceVersion, managedFields: managedFields.flatMap(change) } };
+    const { metadata } = read.value;
+    const body = { metadata: { ...patchFor(metadata), resourceVersion: metadata.resourceVersion } };
     const changed = await api.patch(ownFields(path), body, anyObject);
     if (changed.ok || changed.failure.kind !== 'conflict' || attempt === maxAttempts)
       return changed;

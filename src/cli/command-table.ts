@@ -136,6 +136,15 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'create-xerv-deploy uninstall --delete-data --confirm=xerv',
     ],
   },
+  'hand-over': {
+    name: 'hand-over',
+    summary: 'make helm let go of a release that Flux or Argo CD has applied; stops no pod',
+    groups: ['target', 'apply', 'structured', 'screen'],
+    examples: [
+      'create-xerv-deploy hand-over -n prod --dry-run',
+      'create-xerv-deploy hand-over -n prod --yes -o json',
+    ],
+  },
   check: {
     name: 'check',
     summary: 'report what will not work with these values on this cluster, and how to fix it',

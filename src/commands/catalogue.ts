@@ -7,6 +7,7 @@ import { completion } from './completion.ts';
 import { dockerfile } from './dockerfile.ts';
 import { explain } from './explain.ts';
 import { get } from './get.ts';
+import { handOver } from './hand-over.ts';
 import { history } from './history.ts';
 import { install, upgrade } from './install.ts';
 import { list } from './list.ts';
@@ -29,6 +30,7 @@ export const commands: Readonly<Record<CommandName, CommandHandler>> = {
   rollback,
   restart,
   uninstall,
+  'hand-over': handOver,
   check,
   plan,
   explain,

@@ -128,4 +128,4 @@ export type ReleaseEvent =
       readonly saved?: AtRiskPipelines['pipelines'];
     };
 
-export type Action = 'install' | 'upgrade' | 'rollback' | 'restart' | 'uninstall';
+export type Action = 'install' | 'upgrade' | 'rollback' | 'restart' | 'uninstall' | 'hand-over';

@@ -120,7 +120,7 @@ export const writesToCluster = (steps: readonly PlanStep[]): boolean =>
 
 /** Everything that a change will do. */
 export interface Preview {
-  readonly action: 'install' | 'upgrade' | 'rollback' | 'restart';
+  readonly action: 'install' | 'upgrade' | 'rollback' | 'restart' | 'hand-over';
   readonly target: Target;
   /** Absent if Raft keeps its majority. */
   readonly lostMajority?: LostMajority;

@@ -65,7 +65,7 @@ export interface ReleaseWriter extends ReleaseReader {
 
 /** What a change will do. The user confirms exactly this. */
 export interface ChangePlan {
-  readonly action: Exclude<Action, 'uninstall'>;
+  readonly action: Exclude<Action, 'uninstall' | 'hand-over'>;
   readonly target: Target;
   readonly secrets: readonly PlannedSecret[];
   /** The live release; undefined if there is none. */

@@ -6,7 +6,7 @@ import type { Plan } from '../plan/plan.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { conclude } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
-import { askToChange } from './consent.ts';
+import { askToChange, declined } from './consent.ts';
 import { describeIdleRun } from './nothing-to-do.ts';
 import { createReporter, reportAll } from './report.ts';
 import { rollBackOnFailure } from './roll-back-on-failure.ts';
@@ -62,12 +62,5 @@ function dryRun(plan: Plan) {
         ? [`Without a terminal this requires --confirm=${target.release}: ${typed.why}`]
         : []),
     ],
-  });
-}
-
-function declined({ writes }: CommandContext) {
-  return conclude('cancelled', exitCodes.cancelled, {
-    message: `Not confirmed. ${writes.describe()}`,
-    state: '',
   });
 }

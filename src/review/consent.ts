@@ -9,6 +9,7 @@ import { readTargetFlags } from '../plan/input/target-flags.ts';
 import type { Consent } from '../plan/session.ts';
 import { type PlannedEffects, typedNameFor } from '../plan/typed-name.ts';
 import type { Action } from '../release/events.ts';
+import { concludeCancelled } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';
 
 /**
@@ -47,10 +48,16 @@ export async function askToChange(
       next: `Preview it with --dry-run, then add --yes${flagPosition}.`,
       where: '--yes',
     });
+  const verb = action.replace('-', ' ');
   const isAgreed = typed
-    ? await ask.typed(`${typed.why} To ${action}, type ${typed.what} (${typed.word}):`, typed.word)
-    : await ask.confirm(`${capitalise(action)} ${describeTarget(target)}?`);
+    ? await ask.typed(`${typed.why} To ${verb}, type ${typed.what} (${typed.word}):`, typed.word)
+    : await ask.confirm(`${capitalise(verb)} ${describeTarget(target)}?`);
   return isAgreed ? consentGiven : undefined;
+}
+
+/** Ends a change to which the user has said no. */
+export function declined({ writes }: CommandContext) {
+  return concludeCancelled({ message: `Not confirmed. ${writes.describe()}`, state: '' });
 }
 
 /** Returns a problem if `--confirm` names another release. */

@@ -4,6 +4,7 @@ export const commandNames = [
   'rollback',
   'restart',
   'uninstall',
+  'hand-over',
   'check',
   'plan',
   'explain',

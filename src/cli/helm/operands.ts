@@ -25,6 +25,7 @@ const withName: readonly CommandName[] = [
   'rollback',
   'restart',
   'uninstall',
+  'hand-over',
   'status',
   'history',
   'api-key',

@@ -9,6 +9,8 @@ export interface Owner {
   readonly gitTool?: string;
   /** The command that pauses the tool, if it has one. */
   readonly pause?: Command;
+  /** The command that makes the tool apply its objects now. */
+  readonly sync?: Command;
   /** The commands that remove the tool's own object, and keep what it manages. */
   readonly release?: Command;
 }
@@ -30,6 +32,7 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
       name: `Argo CD (Application ${name})`,
       gitTool: 'Argo CD',
       pause: cmd`argocd app set ${name} --sync-policy none`,
+      sync: cmd`argocd app sync ${name}`,
       release: cmd`argocd app delete ${name} --cascade=false`,
     };
   },
@@ -65,6 +68,7 @@ function fluxOwner(
     name: `Flux (${kind} ${namespace}/${name})`,
     gitTool: 'Flux',
     pause: cmd`flux suspend ${object}`,
+    sync: cmd`flux reconcile ${object}`,
     // Flux leaves the objects of a suspended resource in the cluster when that resource is deleted.
     // A Kustomization often keeps the whole cluster.
     ...(controller === 'helm' && {

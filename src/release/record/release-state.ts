@@ -37,7 +37,7 @@ export function releaseStateProblems(input: ReleaseStateInput): Problem[] {
   if (!isInstalled(history)) return [];
   const { newest } = history;
   if (newest.chartName !== chartName) return [foreignChart(newest, input)];
-  if (action === 'uninstall') return [];
+  if (action === 'uninstall' || action === 'hand-over') return [];
   if (isPending(newest.status))
     return [action === 'rollback' ? unfinished(newest, input) : pendingRelease(history, input)];
   if (newest.status === 'uninstalling')
@@ -123,6 +123,6 @@ export function nothingInstalled(
       why: 'XERV is installed elsewhere on this cluster.',
       next: commands.join('\n'),
     };
-  if (action === 'uninstall') return { message };
+  if (action === 'uninstall' || action === 'hand-over') return { message };
   return { message, next: `To install it: ${typedCommand(target, {}, 'install')}` };
 }

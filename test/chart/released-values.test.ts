@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { distinct, releasedFiles, releases } from '../support/released.ts';
-import { render, renderError } from '../support/render.ts';
+import { Rendering, render, renderError } from '../support/render.ts';
 
 const recorded = await Promise.all(
   releases.map(async (version) => ({
@@ -74,4 +74,12 @@ test.each(cases)('the chart accepts and uses every value of $version', async ({ 
 
 test('a value that the chart does not know would be refused', async () => {
   expect(await renderError(`${cases[0]?.values}\nnoSuchValue: 1\n`)).toContain('noSuchValue');
+});
+
+test('an upgrade from 0.6.0 with the same values changes no pod and no PVC template', async () => {
+  const record = parse(await readFile(`${releasedFiles('0.6.0')}/release.yaml`, 'utf8'));
+  const contents = ({ objects }: Rendering) => objects.map(({ metadata: _, ...rest }) => rest);
+  const upgraded = await render(record.config, { namespace: 'flows', args: ['--no-hooks'] });
+  expect(upgraded.names).toContain('StatefulSet/xerv');
+  expect(contents(upgraded)).toEqual(contents(new Rendering(record.manifest)));
 });

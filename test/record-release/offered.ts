@@ -17,19 +17,10 @@ import {
 } from '../support/released.ts';
 
 /** A valid value for each flag with free text that the previous release did not have. */
-const newExamples: Flags = {
-  '--api-key-secret': 'team-key/token',
-  '--description': 'more memory',
-  '--history-max': '5',
-  '--known-addresses': '203.0.113.0/24',
-  '--revision': '1',
-  '--xerv-version': '1.2.3',
-};
+const newExamples: Flags = { '--set-literal': 'podAnnotations.owners=ann,bob' };
 
 /** The operands of each command that needs one, and that the previous release did not have. */
-const newOperands: Readonly<Record<string, readonly string[]>> = {
-  get: ['values', 'manifest', 'pipeline'],
-};
+const newOperands: Readonly<Record<string, readonly string[]>> = {};
 
 /** These do not fit into one line with all other flags. They have tests of their own. */
 const testedApart = ['help', 'version', 'kubeconfig', 'plan', 'facts', 'resume', 'fresh'];

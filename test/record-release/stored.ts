@@ -5,7 +5,13 @@ import { expect } from 'vitest';
 import { stringify } from 'yaml';
 import { eventually } from '../support/cluster.ts';
 import type { Workplace } from '../support/on-cluster.ts';
+import type { ReleasedRevision } from '../support/released.ts';
 import { runWizard, type WizardRun } from '../support/wizard.ts';
+
+interface HelmSecret {
+  readonly metadata: Pick<ReleasedRevision, 'labels'>;
+  readonly data: { readonly release: string } & Readonly<Record<string, string>>;
+}
 
 const ownValues = `# Ours
 monitoring:
@@ -22,10 +28,7 @@ export async function recordStored(
   place: Workplace,
   program: string,
 ): Promise<Record<string, unknown>> {
-  const run = async (args: readonly string[], env = {}) => {
-    const { code, stdout, stderr } = await place.run(args, { env });
-    expect(code, stdout + stderr).toBe(0);
-  };
+  const run = (args: readonly string[], env = {}) => runExpecting(0, place, args, env);
   const read = (name: string) => readFile(join(place.directory, name), 'utf8');
   const file = 'written-values.yaml';
   await writeFile(join(place.directory, file), ownValues);
@@ -46,14 +49,45 @@ export async function recordStored(
     'plan.json': plan,
     'release.yaml': await readRecord(place),
     ...(await recordSessions(place, program, file)),
+    'revisions.json': await recordRevisions(place),
   };
 }
 
+async function runExpecting(exitCode: number, place: Workplace, args: readonly string[], env = {}) {
+  const { code, stdout, stderr } = await place.run(args, { env });
+  expect(code, stdout + stderr).toBe(exitCode);
+}
+
+const unpack = (data: string) =>
+  JSON.parse(gunzipSync(Buffer.from(atob(data), 'base64')).toString());
+
+/** helm's Secrets of the release, oldest first. */
+async function readSecrets({ kubectl }: Workplace): Promise<HelmSecret[]> {
+  const { stdout } = await kubectl('get', 'secrets', '--selector=owner=helm', '--output=json');
+  return JSON.parse(stdout).items;
+}
+
+/** Changes the release so that it gets marks and notes, and returns those of each revision. */
+async function recordRevisions(place: Workplace): Promise<ReleasedRevision[]> {
+  const unpullable = ['upgrade', '--image', 'registry.example/unpullable/xerv:1', '--yes'];
+  // With a command of its own the upgrade gets no trial, so the rollout fails.
+  await runExpecting(4, place, [...unpullable, '--set', 'command[0]=xerv', '--timeout', '20s']);
+  await runExpecting(0, place, ['rollback', '--yes']);
+  // New pods and more members take two revisions.
+  const more = ['--replicas', '5', '--set', 'podAntiAffinity.type=preferred'];
+  await runExpecting(0, place, ['upgrade', ...more, '--log-level', 'warn', '--confirm=xerv']);
+  // A failed trial leaves the release untouched.
+  await runExpecting(4, place, unpullable);
+  return (await readSecrets(place)).map(({ metadata, data: { release, ...notes } }) => ({
+    labels: metadata.labels,
+    notes: Object.fromEntries(Object.entries(notes).map(([key, text]) => [key, atob(text)])),
+    values: unpack(release).config,
+  }));
+}
+
 /** helm's record, without the chart's files. */
-async function readRecord({ kubectl }: Workplace): Promise<string> {
-  const template = '--template={{.data.release | base64decode}}';
-  const { stdout } = await kubectl('get', 'secret', 'sh.helm.release.v1.xerv.v1', template);
-  const record = JSON.parse(gunzipSync(Buffer.from(stdout, 'base64')).toString());
+async function readRecord(place: Workplace): Promise<string> {
+  const [record] = (await readSecrets(place)).map(({ data }) => unpack(data.release));
   for (const key of ['templates', 'files', 'schema']) delete record.chart[key];
   delete record.info.notes;
   return stringify(record, { lineWidth: 0 });

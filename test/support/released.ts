@@ -36,6 +36,15 @@ export interface FlagCase {
   readonly values: object;
 }
 
+/** What the program added to helm's Secret of a revision. */
+export interface ReleasedRevision {
+  /** helm's labels and our marks. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** The Secret's keys beside helm's own. */
+  readonly notes: Readonly<Record<string, string>>;
+  readonly values: object;
+}
+
 /** The recorded versions, oldest first; see test/fixtures/releases.md. */
 export const releases: readonly string[] = readdirSync(`${packageRoot}test/fixtures`)
   .flatMap((name) => /^release-(.+)/.exec(name)?.[1] ?? [])

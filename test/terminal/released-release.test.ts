@@ -1,31 +1,50 @@
-import { readFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { copyFile, readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
-import { releasedFiles, releases } from '../support/released.ts';
+import {
+  type ReleasedRevision,
+  readReleased,
+  releasedFiles,
+  releases,
+} from '../support/released.ts';
 
 interface KubernetesObject {
   readonly metadata: { readonly name: string; readonly uid: string };
 }
 
 describeCluster('a release that an earlier version installed', (cluster) => {
-  /** Brings helm's record and its objects into a namespace, as that version left them in `flows`. */
-  async function restore(version: string, namespace: string): Promise<void> {
+  /**
+   * Brings helm's record and its objects into a namespace, as that version left them in `flows`.
+   * @param revisions by default only the first one, without marks or notes
+   */
+  async function restore(
+    version: string,
+    namespace: string,
+    revisions?: readonly ReleasedRevision[],
+  ): Promise<void> {
     const text = await readFile(`${releasedFiles(version)}/release.yaml`, 'utf8');
     const record = parse(text.replaceAll(/\bflows\b/g, namespace));
-    const packed = gzipSync(JSON.stringify(record)).toString('base64');
-    const secret = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      type: 'helm.sh/release.v1',
-      metadata: {
-        name: 'sh.helm.release.v1.xerv.v1',
-        labels: { name: 'xerv', owner: 'helm', status: 'deployed', version: '1' },
-      },
-      stringData: { release: packed },
+    const first = {
+      labels: { name: 'xerv', owner: 'helm', status: 'deployed', version: '1' },
+      notes: {},
+      values: record.config,
     };
+    const secrets = (revisions ?? [first]).map(({ labels, notes, values }, index) => {
+      const info = { ...record.info, status: labels.status };
+      const revision = { ...record, version: index + 1, info, config: values };
+      return {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        type: 'helm.sh/release.v1',
+        metadata: { name: `sh.helm.release.v1.xerv.v${revision.version}`, labels },
+        stringData: { ...notes, release: gzipSync(JSON.stringify(revision)).toString('base64') },
+      };
+    });
     const annotations = {
       'meta.helm.sh/release-name': 'xerv',
       'meta.helm.sh/release-namespace': namespace,
@@ -34,7 +53,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       const object = document.toJS();
       return object ? [{ ...object, metadata: { ...object.metadata, annotations } }] : [];
     });
-    const list = { apiVersion: 'v1', kind: 'List', items: [secret, ...objects] };
+    const list = { apiVersion: 'v1', kind: 'List', items: [...secrets, ...objects] };
     const apply = ['apply', '-n', namespace, '--server-side', '--field-manager=helm', '-f', '-'];
     const { code, stderr } = await kubectl(cluster, apply, { input: JSON.stringify(list) });
     expect(code, stderr).toBe(0);
@@ -84,4 +103,37 @@ describeCluster('a release that an earlier version installed', (cluster) => {
     expect(volumes).toHaveLength(3);
     expect(await identities()).toEqual(volumes);
   });
+
+  const noted = releases.filter((one) => existsSync(`${releasedFiles(one)}/revisions.json`));
+
+  test.each(noted)(
+    '%s: its marks and its note of the values files still count',
+    async (version) => {
+      const namespace = await makeNamespace(cluster);
+      await restore(version, namespace, await readReleased(version, 'revisions.json'));
+      const { run, directory } = await openWorkplace(cluster, namespace);
+
+      const history = await run(['history', '-o', 'json']);
+      const revisions: HistoryEntry[] = JSON.parse(history.stdout).revisions;
+      expect(revisions.toSorted((a, b) => a.revision - b.revision)).toMatchObject([
+        { state: 'ran' },
+        { state: 'failed' },
+        { state: 'ran' },
+        { halfway: true },
+        { state: 'ran', halfway: false },
+      ]);
+
+      const file = 'written-values.yaml';
+      await copyFile(`${releasedFiles(version)}/${file}`, `${directory}/${file}`);
+      const plan = await run(['plan', '-f', file]);
+      expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
+        /changed without written-values\.yaml\. This command undoes .*monitoring\.logging\.level/,
+      );
+
+      // The last upgrade failed before it touched XERV, so there is nothing to undo.
+      const back = await run(['rollback', '--yes']);
+      expect(back.code, back.stderr).toBe(0);
+      expect(JSON.parse((await run(['history', '-o', 'json'])).stdout).revisions).toHaveLength(5);
+    },
+  );
 });

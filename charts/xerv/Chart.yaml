@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.7.0
+version: 0.8.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,12 +32,6 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart takes a digest in image.tag and in the canary's tag."
+      description: "The chart's PVC opts out of pruning by Flux and Argo CD, unless you set those annotations yourself."
     - kind: changed
-      description: "The chart gives the pod of helm test a CPU limit, which a quota may require: 100m, or its request if that is larger."
-    - kind: changed
-      description: "The chart renders the same objects from a checkout with CRLF."
-    - kind: changed
-      description: "The chart gives the only TLS entry with a Secret and no hosts those hosts that no other entry covers. cert-manager may now replace that Secret."
-    - kind: changed
-      description: "The chart's notes give each host its own scheme, port and path."
+      description: "The chart's objects with a ${…} of its own, and none of yours, opt out of Flux's variable substitution. Pods whose script Flux had altered restart once. No other pod restarts."

@@ -60,7 +60,8 @@ export async function planSecrets(
   );
 }
 
-async function hasSameContent(
+/** Whether the named Secret is ours, and holds exactly what is pending. */
+export async function hasSameContent(
   api: ReadApi,
   { namespace, release }: ReleaseName,
   name: string,

@@ -20,7 +20,7 @@ import { misnamedConsent } from '../review/consent.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
 import { plannedPipeline } from './plan-pipeline.ts';
-import { plannedSecrets } from './plan-secrets.ts';
+import { plannedSecrets, reuseLeftSecrets } from './plan-secrets.ts';
 import { programVersion } from './program-version.ts';
 import { bindPlan } from './save-plan.ts';
 
@@ -64,10 +64,10 @@ async function applySaved(
         warnings: [],
       },
       saved,
-      secrets: [
+      secrets: await reuseLeftSecrets(context, session, [
         ...(await plannedSecrets(context, session, saved)),
         ...(await plannedPipeline(context, saved)),
-      ],
+      ]),
       newApiKey: saved.newApiKey === true,
       // The plan has shown them, and nothing has changed since: see findPlanDrift.
       manualChanges: 'overwrite',

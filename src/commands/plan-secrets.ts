@@ -1,9 +1,13 @@
+import { hasSameContent } from '../apply/secrets.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
 import { maskUrl } from '../base/url-credentials.ts';
+import { paths } from '../cluster/api/paths.ts';
+import { anyObject } from '../cluster/objects/objects.ts';
 import type { CommandContext } from '../command-context.ts';
+import { newPlanAdvice } from '../plan/plan-file/drift.ts';
 import type { PlanFile } from '../plan/plan-file/schema.ts';
 import type { Session } from '../plan/session.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
@@ -42,6 +46,34 @@ export async function plannedSecrets(
   });
   refuseProblems(exitCodes.usage, problems);
   return planned;
+}
+
+/**
+ * Uses the Secrets that a killed run of the same plan has left.
+ * @throws DeployError (3) if a Secret has a planned name, but other content
+ */
+export async function reuseLeftSecrets(
+  { signal }: CommandContext,
+  { api, target }: Session,
+  planned: readonly PlannedSecret[],
+): Promise<PlannedSecret[]> {
+  const problems: Problem[] = [];
+  const secrets = await Promise.all(
+    planned.map(async (secret) => {
+      const { name, pending, exists } = secret;
+      if (exists) return secret;
+      const found = await api.get(`${paths.secrets(target.namespace)}/${name}`, anyObject, signal);
+      if (!found.ok) return secret;
+      if (!(await hasSameContent(api, target, name, pending, signal)))
+        problems.push({
+          message: `Secret/${name} did not exist; now it does, with other content.`,
+          next: newPlanAdvice(target),
+        });
+      return { ...secret, exists: true };
+    }),
+  );
+  refuseProblems(exitCodes.unfit, problems);
+  return secrets;
 }
 
 function findUrl(

@@ -74,7 +74,7 @@ export interface DraftInput {
   readonly kept?: Tree;
   /** Layers stronger than --set, such as the wizard's answers and fixes. Their passwords move to Secrets. */
   readonly above?: readonly Layer[];
-  /** The Secrets of a saved plan, which the values already name but which do not exist yet. */
+  /** The Secrets of a saved plan, which the values already name. */
   readonly secrets?: readonly PlannedSecret[];
   /** Whether to replace the generated API key. */
   readonly newApiKey?: boolean;

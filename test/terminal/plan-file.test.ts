@@ -118,6 +118,24 @@ describeCluster('a saved plan', (cluster) => {
     expectNoSecret(refused.stderr, password);
   });
 
+  test('continues after a run that was killed once it had created the Secret', async () => {
+    const { run, kubectl, directory } = await place();
+    const secret = { env: { XERV_DEPLOY_REDIS_URL: url } };
+    await run(['plan', '--backend', 'redis', '--out', 'plan.json'], secret);
+    const saved = JSON.parse(await readFile(join(directory, 'plan.json'), 'utf8'));
+    const { name, key } = saved.secrets[0];
+    await kubectl('create', 'secret', 'generic', name, `--from-literal=${key}=${url}`);
+    const ours = ['managed-by=create-xerv-deploy', 'instance=xerv'];
+    await kubectl('label', 'secret', name, ...ours.map((label) => `app.kubernetes.io/${label}`));
+
+    const install = ['install', '--plan', 'plan.json', ...apply];
+    const other = await run(install, {
+      env: { XERV_DEPLOY_REDIS_URL: url.replace(password, 'another') },
+    });
+    expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('Make a new plan') });
+    expect(outcomeOf(await run(install, secret))).toMatchObject({ outcome: 'done' });
+  });
+
   test('is not saved if a check fails', async () => {
     const { run, directory } = await place();
     const wrong = ['--preset', 'production-raft', '--set', 'storage.class=gold'];

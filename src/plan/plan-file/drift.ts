@@ -93,10 +93,11 @@ export function findPlanDrift(
     if (!planned.generates?.includes(name)) drifted(`Secret/${name} existed; it is gone now.`);
   const last = problems.at(-1);
   if (!last) return [];
-  const planCommand = ownCommand(target, 'plan', '--out', 'FILE');
-  const next = `Make a new plan, with the flags that this one had: ${planCommand}`;
-  return [...problems.slice(0, -1), { ...last, next }];
+  return [...problems.slice(0, -1), { ...last, next: newPlanAdvice(target) }];
 }
+
+export const newPlanAdvice = (target: CommandTarget): string =>
+  `Make a new plan, with the flags that this one had: ${ownCommand(target, 'plan', '--out', 'FILE')}`;
 
 function releaseDrift(planned: PlanBinding, current: PlanBinding): Problem[] {
   const name = planned.target.release;

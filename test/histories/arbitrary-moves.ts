@@ -1,7 +1,8 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { questions } from '../../src/questions/catalogue.ts';
 import { flagOf, type Question, yesNo } from '../../src/questions/question.ts';
-import type { Move } from './moves.ts';
+import { tools } from './git-ops.ts';
+import type { Interruption, Move } from './moves.ts';
 import type { Moment } from './program.ts';
 import { password } from './world.ts';
 
@@ -57,6 +58,10 @@ const crateImage = image('0.1.0-crate');
 export const goodImage = weighted([3, image('0.1.1', '0.1.2', '0.1.3')], [1, crateImage]);
 export const failingImage = image('0.1.4-unpullable', '0.1.4-never-ready', '0.1.4-crash-loop');
 const size = flag('storage-size', '20Gi', '40Gi', '60Gi');
+const split = '--set=serviceMesh.linkerd.trafficSplit';
+export const canary = `--mesh=linkerd ${split}.enabled=true`;
+/** Raft gets no canary. Without a tag of its own, the canary runs the release's image. */
+const withCanary = line(canary, oneOf('', `${split}.canary.image.tag=0.1.6`));
 const answer = weighted(
   [6, fc.oneof(...questions.map((question) => oneOf(...flagsFor(question))))],
   // These lead to steps of their own, or restart pods.
@@ -66,6 +71,7 @@ const answer = weighted(
   [2, oneOf('--pipeline=$PIPELINE', '--pipeline=$SAVED', '--no-pipeline')],
   [2, oneOf('--require-api-key', '--no-require-api-key')],
   [1, flag('log-level', 'debug', 'warn')],
+  [2, fc.oneof(withCanary, constant(`${split}.enabled=false`))],
   [1, oneOf('--backend=raft', ...urls('redis', 6379))],
 );
 const consent = oneOf('--yes', '--confirm=xerv');
@@ -78,6 +84,7 @@ export const install = line(
     [3, constant('--backend=raft --replicas=3')],
     [1, constant('--backend=raft')],
     [3, oneOf('', '--persistence', ...urls('redis', 6379))],
+    [2, withCanary],
   ),
   oneOf('', '--pipeline=$PIPELINE'),
   weighted([2, constant('')], [1, crateImage]),
@@ -114,7 +121,7 @@ const change = weighted(
   [1, install],
 );
 const harmless = fc.oneof(
-  oneOf('status', 'check', 'upgrade', 'rollback', 'restart', 'uninstall'),
+  oneOf('status', 'check', 'upgrade', 'rollback', 'restart', 'uninstall', 'hand-over'),
   line(oneOf('upgrade', 'plan --reuse-values'), answer),
   line(change, '--dry-run'),
 );
@@ -125,11 +132,12 @@ export const moment = weighted<Moment>(
   [4, oneOf('the watch', 'the last step')],
 );
 export const run = (command: Arbitrary<string>) => tuple(constant('run'), command);
+const signal = oneOf<Interruption[0]>('Ctrl+C', 'SIGKILL');
 const interrupt = (command: Arbitrary<string>) =>
   tuple(
     constant('interrupt'),
     command,
-    oneOf('Ctrl+C', 'SIGKILL'),
+    signal,
     moment,
     oneOf('', 'again', 'upgrade', useSavedFile),
   );
@@ -165,6 +173,29 @@ const changeOfMembers = fc.oneof(
   line('upgrade', goodImage, consent),
   line('restart', consent),
   change,
+);
+
+/** Both a saved plan and a hand-over do their own work in their first few writes. */
+const early = tuple(signal, fc.integer({ min: 1, max: 4 }));
+const savedPlan = tuple(
+  constant('savedPlan'),
+  weighted(
+    [3, answer],
+    [3, oneOf('--pipeline=$PIPELINE', ...urls('redis', 6379))],
+    [1, failingImage],
+  ),
+  weighted<string | Interruption>(
+    [2, constant('')],
+    [1, change],
+    [2, early],
+    [1, tuple(signal, moment)],
+  ),
+);
+const handOver = tuple(
+  constant('handOver'),
+  oneOf(...tools),
+  weighted([3, change], [1, oneOf('install --yes', 'hand-over')]),
+  fc.option(early, { freq: 2 }),
 );
 
 /** Moves for an installed release, each with its weight. */
@@ -214,6 +245,8 @@ export const anyMove = weighted<Move>(
       line('upgrade', oneOf('--pipeline=$PIPELINE', '--pipeline=$PIPELINE', ''), consent),
     ),
   ],
+  [4, savedPlan],
+  [3, handOver],
   [1, constant(['recover'])],
 );
 

@@ -2,7 +2,9 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { cacheDirectory } from '../../scripts/cache.mjs';
 import { createClient } from '../../scripts/control-plane/api.mjs';
+import { ensureCrds } from '../../scripts/control-plane/collect-crds.mjs';
 import { formatKubeconfig, readKubeconfig } from '../../scripts/control-plane/kubeconfig.mjs';
 import { LAYOUT } from '../../scripts/control-plane/roles.mjs';
 import { startControlPlane } from '../../scripts/control-plane/start.mjs';
@@ -36,6 +38,9 @@ export async function startAuditedCluster(programs: string) {
   const directory = await mkdtemp(join(tmpdir(), 'xerv-histories-'));
   const plane = await startControlPlane({
     programs,
+    // A canary needs these kinds, but no controller.
+    crds: ['gateway-api', 'linkerd'],
+    crdsDirectory: await ensureCrds({ cacheDirectory: cacheDirectory(), log: console.log }),
     directory,
     auditPolicy: join(import.meta.dirname, 'audit-policy.yaml'),
     // Histories that run side by side must not compete for room.

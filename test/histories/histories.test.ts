@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { cacheDirectory } from '../../scripts/cache.mjs';
 import { ensureControlPlane } from '../../scripts/control-plane/programs.mjs';
-import { growOnRestart } from './arbitrary-moves.ts';
+import { canary, growOnRestart } from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import {
   describeResult,
@@ -118,6 +118,14 @@ const known: Readonly<Record<string, History>> = {
       ['helm', '--reuse-values --set=podLabels.team=a'],
       ['kubectl', 'set resources WORKLOAD --limits=memory=3Gi'],
       ['run', 'upgrade --manual-changes=overwrite --dry-run'],
+    ],
+  },
+  'a canary, a saved plan that is killed, and a hand-over that is killed': {
+    helm: 'helm4',
+    moves: [
+      ['run', `install ${canary} --yes`],
+      ['savedPlan', '--pipeline=$PIPELINE', ['SIGKILL', 1]],
+      ['handOver', 'Argo CD', 'install --yes', ['SIGKILL', 2]],
     ],
   },
   'a team with secrets in its files, whose commands overlap': {

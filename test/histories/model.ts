@@ -44,7 +44,10 @@ export const madeRevisions = ({ before, after }: Evidence): Revision[] =>
 
 /** Whether the run claims that its change runs. */
 export const hasDeployed = (run: Run): boolean =>
-  run.code === 0 && !onlyReads(run) && run.command !== 'uninstall' && !isIdleRollback(run);
+  run.code === 0 &&
+  !onlyReads(run) &&
+  !['uninstall', 'hand-over'].includes(run.command) &&
+  !isIdleRollback(run);
 
 export function runningRevision({ isRunning, revisions: [newest] }: State): Revision | undefined {
   return isRunning && newest?.status === 'deployed' ? newest : undefined;

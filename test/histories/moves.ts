@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { prune, sync, type Tool } from './git-ops.ts';
 import { advance, type Model, onlyReads, runningRevision } from './model.ts';
 import {
   isFailingImage,
@@ -23,6 +24,7 @@ import {
   adviceOf,
   asCommand,
   describeMoment,
+  isVariable,
   type Moment,
   type Run,
   runProgram,
@@ -42,18 +44,44 @@ const moves = {
     if ((await run(scene, line)).code !== 0) await run(scene, next);
   },
 
-  async interrupt(
-    scene: Scene,
-    line: string,
-    signal: 'Ctrl+C' | 'SIGKILL',
-    at: Moment,
-    next: string,
-  ) {
-    const started = await startProgram(scene.world, withTimeout(scene, line));
-    await started.reach(at);
-    started.send(signal);
-    await judge(scene, [await started.ended], `${signal} ${describeMoment(at)}`);
-    if (next) await run(scene, next === 'again' ? line : next);
+  interrupt,
+
+  /**
+   * Saves a plan and applies it.
+   * @param trouble a command that runs in between, or an interruption after which the job starts again
+   */
+  async savedPlan(scene: Scene, flags: string, trouble: string | Interruption = '') {
+    const plan = `plan --reuse-values ${flags} --manual-changes=overwrite --out=plan.json`;
+    if ((await run(scene, plan)).code !== 0) return;
+    const isFailing = isFailingImage(imageAfter(scene, plan));
+    const apply = [
+      'install --plan=plan.json --confirm=xerv',
+      // A plan holds no password.
+      ...flags.split(' ').filter(isVariable),
+      ...(isFailing ? ['--timeout=2s'] : []),
+    ].join(' ');
+    if (typeof trouble !== 'string') return interrupt(scene, apply, ...trouble, 'again');
+    if (trouble) await run(scene, trouble);
+    await run(scene, apply);
+  },
+
+  /**
+   * Moves the release to GitOps, and runs an old job's command. Then XERV is removed in Git, because
+   * no other move would get anywhere.
+   */
+  async handOver(scene: Scene, tool: Tool, oldJob: string, trouble?: Interruption | null) {
+    const handOver = 'hand-over --yes';
+    await recover(scene);
+    await run(scene, handOver);
+    await deleteEvicted(scene.world);
+    await sync(scene.world, tool);
+    await judge(scene, []);
+    if (trouble) await interrupt(scene, handOver, ...trouble, 'again');
+    else await run(scene, handOver);
+    await run(scene, oldJob);
+    await prune(scene.world);
+    await judge(scene, []);
+    await run(scene, 'uninstall --delete-data --ignore-not-found --confirm=xerv');
   },
 
   async overlap(scene: Scene, line: string, at: Moment, otherLine: string) {
@@ -184,6 +212,8 @@ interface Scene {
   readonly model: Model;
 }
 
+export type Interruption = readonly [signal: 'Ctrl+C' | 'SIGKILL', at: Moment];
+
 type Moves = typeof moves;
 
 /** A move's name and arguments: plain data, so that a history can be printed and replayed. */
@@ -211,6 +241,20 @@ async function run(scene: Scene, line: string): Promise<Run> {
     ended.code === 3 && !onlyReads(ended) && ended.output.includes('--manual-changes');
   if (!isAsked || line.includes(answer)) return ended;
   return run(scene, `${line.replace(/ --manual-changes[ =]\w+/, '')} ${answer}`);
+}
+
+async function interrupt(
+  scene: Scene,
+  line: string,
+  signal: Interruption[0],
+  at: Moment,
+  next: string,
+): Promise<void> {
+  const started = await startProgram(scene.world, withTimeout(scene, line));
+  await started.reach(at);
+  started.send(signal);
+  await judge(scene, [await started.ended], `${signal} ${describeMoment(at)}`);
+  if (next) await run(scene, next === 'again' ? line : next);
 }
 
 /** Waits for runs whose rollout may never finish: they time out once the pods have settled. */
@@ -248,13 +292,18 @@ async function recover(scene: Scene): Promise<void> {
 }
 
 /** Only a change that cannot succeed gets a short timeout, so a slow machine fails no other. */
-function withTimeout({ model: { state } }: Scene, line: string): string {
+function withTimeout(scene: Scene, line: string): string {
+  const waits = !line.startsWith('plan');
+  return waits && isFailingImage(imageAfter(scene, line)) ? `${line} --timeout=2s` : line;
+}
+
+/** The image that a command would deploy; empty for the default. */
+function imageAfter({ model: { state } }: Scene, line: string): string {
   const number = Number(/^rollback (\d+)/.exec(line)?.[1]);
-  const source = /^(upgrade|restart)/.test(line)
+  const source = /^(upgrade|restart|plan)/.test(line)
     ? state.revisions[0]
     : state.revisions.find((one) => one.number === number);
-  const image = /--image[= ](\S+)/.exec(line)?.[1] ?? source?.image ?? '';
-  return isFailingImage(image) ? `${line} --timeout=2s` : line;
+  return /--image[= ](\S+)/.exec(line)?.[1] ?? source?.image ?? '';
 }
 
 /** helm and kubectl promise nothing, and may refuse. */

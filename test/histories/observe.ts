@@ -74,6 +74,12 @@ const bundledServerOf = ({ metadata }: LiveObject): string | undefined =>
 
 export const isXerv = (object: LiveObject): boolean => !bundledServerOf(object);
 
+const isCanary = ({ metadata }: LiveObject): boolean =>
+  metadata.labels?.['xerv.io/track'] === 'canary';
+
+/** Whether it runs the release's image, with the release's number of replicas. */
+export const isStable = (object: LiveObject): boolean => isXerv(object) && !isCanary(object);
+
 export const hasCondition = ({ status }: LiveObject, type: string): boolean =>
   (status.conditions ?? []).some((one: Fields) => one.type === type && one.status === 'True');
 
@@ -166,7 +172,9 @@ function isAtRest(objects: readonly LiveObject[]): boolean {
   const podsOf = (workload: LiveObject) =>
     pods.filter(
       (pod) =>
-        ownerKind(pod) === workload.kind && bundledServerOf(pod) === bundledServerOf(workload),
+        ownerKind(pod) === workload.kind &&
+        bundledServerOf(pod) === bundledServerOf(workload) &&
+        isCanary(pod) === isCanary(workload),
     );
   // A stuck pod blocks a StatefulSet even after its template is repaired.
   const isBlocked = (workload: LiveObject) =>
@@ -233,12 +241,16 @@ function decode({ uid, data, metadata }: LiveObject): Revision {
   const { version, info, config, manifest } = JSON.parse(
     gunzipSync(Buffer.from(atob(data.release), 'base64')).toString(),
   );
+  const stable = manifest
+    .split(/^---/m)
+    .filter((text: string) => !/xerv\.io\/track"?: "?canary/.test(text))
+    .join('');
   return {
     uid,
     number: version,
     status: info.status,
     description: info.description,
-    image: /^ +image: "?(?!"?docker\.io\/library)([^"\s]+)/m.exec(manifest)?.[1] ?? '',
+    image: /^ +image: "?(?!"?docker\.io\/library)([^"\s]+)/m.exec(stable)?.[1] ?? '',
     isUntouched: metadata.labels['create-xerv-deploy/untouched-revision'] === String(version),
     text: JSON.stringify([config, manifest, info]),
   };

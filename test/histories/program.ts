@@ -120,8 +120,8 @@ export async function startProgram(
       XERV_DEPLOY_NAMESPACE: namespace,
       // Neither a slow machine nor a skipped minute may end a request.
       XERV_DEPLOY_REQUEST_TIMEOUT: '10m',
-      // Lets an autoscaler in, which keeps its bounds even without metrics.
-      XERV_DEPLOY_SKIP_CHECK: 'XV-410=simulated',
+      // Lets an autoscaler in, which keeps its bounds even without metrics, and a canary without Linkerd.
+      XERV_DEPLOY_SKIP_CHECK: 'XV-410=simulated\nXV-520=simulated',
       ...Object.fromEntries(words.filter(isVariable).map((word) => word.split('='))),
     },
   });
@@ -188,7 +188,7 @@ export function adviceOf({ output }: Run): string[] {
 export const withoutConsent = (line: string): string =>
   line.replace(/ (--yes|--confirm[ =]xerv)/g, '');
 
-function isVariable(word: string): boolean {
+export function isVariable(word: string): boolean {
   return /^[A-Z_]+=/.test(word);
 }
 

@@ -4,10 +4,11 @@ import { basename, join, relative } from 'node:path';
 import { wrongApiKeys } from './api-key.ts';
 import type { Write } from './audited-cluster.ts';
 import { deletedSecrets } from './deleted-secrets.ts';
+import { wrongHandOvers } from './git-ops.ts';
 import { lostPipelines } from './lost-pipelines.ts';
 import { misjudgedMajority } from './majority.ts';
 import { type Evidence, hasDeployed, onlyReads, runningRevision } from './model.ts';
-import { imageOf, isFailingImage, isXerv, ofKind, servingPods, workloadsOf } from './observe.ts';
+import { imageOf, isFailingImage, isStable, ofKind, servingPods, workloadsOf } from './observe.ts';
 import { editionsIn, sourceFile } from './pipelines.ts';
 import { type Run, runProgram, withoutConsent } from './program.ts';
 import { wrongRollbacks } from './rollback-on-failure.ts';
@@ -75,16 +76,17 @@ const promises: Readonly<Record<number, Rule>> = {
         return;
       }
       if (!runningRevision(after)) yield 'The newest revision does not run.';
-      for (const pod of ofKind(after.objects, 'Pod').filter(isXerv))
+      for (const pod of ofKind(after.objects, 'Pod').filter(isStable))
         if (imageOf(pod) !== (image ?? after.revisions[0]?.image))
           yield `${pod.name} runs ${imageOf(pod)}.`;
       const isScaled = ofKind(after.objects, 'HorizontalPodAutoscaler').length > 0;
       const replicas = !isScaled && /--replicas[= ](\d+)/.exec(run.line)?.[1];
-      for (const { spec } of workloadsOf(after.objects).filter(isXerv))
+      for (const { spec } of workloadsOf(after.objects).filter(isStable))
         if (replicas && spec.replicas !== Number(replicas)) yield `${spec.replicas} replicas run.`;
-      // A second rollback would go further back, and --new-api-key makes a key each time.
+      // A second rollback would go further back, a saved plan applies once, and --new-api-key makes
+      // a key each time.
       const repeat =
-        run.command === 'rollback'
+        run.command === 'rollback' || run.line.includes('--plan')
           ? 'plan --reuse-values --detailed-exitcode'
           : withoutConsent(run.line).replace(' --new-api-key', '');
       const [status, again] = await Promise.all([
@@ -137,6 +139,8 @@ const promises: Readonly<Record<number, Rule>> = {
       // Node ends an uncaught error with its version, and with the exit code of a refusal.
       if (run.code === 70 || /^Node\.js v\d/m.test(run.output)) yield 'The program crashed.';
       if (run.code === 143) yield 'The program hung.';
+      if (rivals.length === 0 && run.output.includes('Wait until that command has ended'))
+        yield 'It says to wait for a command that does not run.';
       if (run.command !== 'uninstall' || onlyReads(run) || rivals.length > 0) return;
       if (run.code === 4) yield 'The uninstall failed.';
       if (run.code === 2 && run.line === 'uninstall --yes' && runningRevision(before))
@@ -213,6 +217,11 @@ const promises: Readonly<Record<number, Rule>> = {
     promise:
       'An image that cannot be pulled stops no ready pod where a trial is due. The trial leaves nothing behind.',
     breaches: wrongTrials,
+  },
+  16: {
+    promise:
+      'After a first sync, hand-over makes helm let go, and deletes no object. No later command undoes that.',
+    breaches: wrongHandOvers,
   },
 };
 

@@ -6,7 +6,7 @@ import {
   madeRevisions,
   runningRevision,
 } from './model.ts';
-import { isXerv, type State, servingPods, workloadsOf } from './observe.ts';
+import { isStable, type State, servingPods, workloadsOf } from './observe.ts';
 import { stoppedPods } from './unannounced.ts';
 import { readValuesFile } from './world.ts';
 
@@ -18,7 +18,7 @@ export async function* wrongTrials(evidence: Evidence): AsyncIterable<string> {
   if (hasFailedTrial(evidence.run)) yield* wrongFailure(evidence);
 }
 
-const workloadOf = ({ objects }: State) => workloadsOf(objects).find(isXerv);
+const workloadOf = ({ objects }: State) => workloadsOf(objects).find(isStable);
 
 /** Does not ask the review whether a trial is due, because the review may be wrong. */
 function* stopsWithoutImage(evidence: Evidence): Iterable<string> {
@@ -30,8 +30,10 @@ function* stopsWithoutImage(evidence: Evidence): Iterable<string> {
   // The rollback of an untried rollout, or of an earlier failure, may stop pods.
   if (hasBegunUndo(run) && (rolls || !runningRevision(before))) return;
   // A Deployment that shrinks stops pods that get no successor.
-  const surplus = rolls ? servingPods(before).length - (workloadOf(after)?.spec.replicas ?? 0) : 0;
-  const stopped = stoppedPods(run, before, after).filter(isXerv);
+  const surplus = rolls
+    ? servingPods(before).filter(isStable).length - (workloadOf(after)?.spec.replicas ?? 0)
+    : 0;
+  const stopped = stoppedPods(run, before, after).filter(isStable);
   if (stopped.length > surplus)
     for (const { name } of stopped) yield `${name} stopped for ${image}.`;
 }

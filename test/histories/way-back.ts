@@ -34,7 +34,7 @@ function* wrongTargets({ model, run, rivals, before, after }: Evidence): Iterabl
 }
 
 function* prunedRevisions({ model, run, before, after }: Evidence): Iterable<string> {
-  if (run.command === 'uninstall') return;
+  if (['uninstall', 'hand-over'].includes(run.command)) return;
   for (const line of adviceOf(run)) {
     const offered = Number(/^rollback (\d+)/.exec(line)?.[1]);
     if (offered && !after.revisions.some(({ number }) => number === offered))

@@ -34,4 +34,4 @@ annotations:
     - kind: changed
       description: "The chart's PVC opts out of pruning by Flux and Argo CD, unless you set those annotations yourself."
     - kind: changed
-      description: "The chart's objects with a ${…} of its own, and none of yours, opt out of Flux's variable substitution. Pods whose script Flux had altered restart once. No other pod restarts."
+      description: "The chart's objects with a ${…} of its own, and none of yours, opt out of Flux's variable substitution. Pods whose script Flux had altered restart once. If you patch a ${…} into them, see the chart's README."

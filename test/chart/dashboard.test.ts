@@ -58,7 +58,7 @@ test('two releases have two dashboards in one folder of files', async () => {
 test('labels, folder and namespace can be set for the sidecar', async () => {
   const { metadata } = await provisioned();
   expect(metadata).toMatchObject({ namespace: 'team', labels: { grafana_dashboard: '1' } });
-  expect(metadata).not.toHaveProperty('annotations');
+  expect(metadata).not.toHaveProperty('annotations.grafana_folder');
   const chosen = await provisioned({
     folder: 'XERV',
     namespace: 'monitoring',
@@ -71,5 +71,6 @@ test('labels, folder and namespace can be set for the sidecar', async () => {
   });
   const folderAnnotation = 'k8s-sidecar-target-directory';
   const other = await provisioned({ folder: '/tmp/x', folderAnnotation });
-  expect(other.metadata?.annotations).toEqual({ [folderAnnotation]: '/tmp/x' });
+  expect(other.metadata?.annotations).toMatchObject({ [folderAnnotation]: '/tmp/x' });
+  expect(other.metadata).not.toHaveProperty('annotations.grafana_folder');
 });

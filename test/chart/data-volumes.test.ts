@@ -62,7 +62,7 @@ describe.each(queues)('volumes with %s', (backend, server) => {
 test.concurrent('an uninstall keeps the PVC', async () => {
   const persistence = { ...claimed, annotations: { 'helm.sh/resource-policy': 'x', team: 'a' } };
   const { metadata } = (await render({ persistence })).get('PersistentVolumeClaim', 'xerv-data');
-  expect(metadata.annotations).toEqual({ 'helm.sh/resource-policy': 'keep', team: 'a' });
+  expect(metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep', team: 'a' });
 });
 
 test.concurrent('PVCs of raft are retained', async () => {

@@ -71,7 +71,7 @@ describe('the pod of `helm test`', () => {
     });
     const { ports } = rendering.get('Service', 'xerv').spec as { ports: { port: number }[] };
     expect(ports[0]?.port).toBe(9000);
-    expect(pod.metadata.annotations).toEqual({
+    expect(pod.metadata.annotations).toMatchObject({
       'helm.sh/hook': 'test',
       'helm.sh/hook-delete-policy': 'before-hook-creation,hook-succeeded',
       'helm.sh/hook-output-log-policy': 'hook-succeeded,hook-failed',

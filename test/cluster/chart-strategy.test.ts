@@ -22,7 +22,7 @@ async function makeOldChart(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'xerv-chart-'));
   onTestFinished(() => rm(directory, { recursive: true }));
   await cp(bundledChart, directory, { recursive: true });
-  const file = join(directory, 'templates', 'deployment.yaml');
+  const file = join(directory, 'templates', '_workloads.tpl');
   const template = await readFile(file, 'utf8');
   const old = template.replace(/\{\{- include "xerv.strategy".*/, 'type: RollingUpdate');
   expect(old).not.toBe(template);

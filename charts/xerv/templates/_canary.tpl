@@ -38,6 +38,17 @@ workload do not select its pods. It shares other objects, such as Secrets, with 
 {{- include "xerv.metadata" (dict "root" . "name" (include "xerv.canaryName" .) "labels" (dict "xerv.io/track" "canary")) -}}
 {{- end -}}
 
+{{- define "xerv.canarySpec" -}}
+{{- $replicas := ((.Values.serviceMesh.linkerd).trafficSplit.canary).replicas }}
+replicas: {{ kindIs "invalid" $replicas | ternary 1 $replicas | int64 }}
+{{- include "xerv.rollout" . | trim | nindent 0 }}
+selector:
+  matchLabels:
+    {{- include "xerv.canary" (list . "xerv.selectorLabels") | nindent 4 }}
+template:
+  {{- include "xerv.canary" (list . "xerv.pod") | nindent 2 }}
+{{- end -}}
+
 {{/* Selects the pods or Services of this release, including its canary. */}}
 {{- define "xerv.everySelector" -}}
 {{- $labels := include "xerv.selectorLabels" . | fromYaml -}}

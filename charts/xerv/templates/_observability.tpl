@@ -80,7 +80,7 @@ prometheus.io/path: {{ include "xerv.metrics.path" . | quote }}
 {{/* files/dashboard.json, adapted to this release. A uid has at most 40 characters. */}}
 {{- define "xerv.dashboard" -}}
 {{- $uid := printf "xerv-%s" (printf "%s/%s" .Release.Namespace (include "xerv.fullname" .) | sha256sum | trunc 16) -}}
-{{- .Files.Get "files/dashboard.json" | replace "RELEASE_UID" $uid | replace "RELEASE_NAMESPACE" .Release.Namespace | replace "RELEASE_JOB" (include "xerv.fullname" .) | trim -}}
+{{- include "xerv.script" (list . "dashboard.json") | replace "RELEASE_UID" $uid | replace "RELEASE_NAMESPACE" .Release.Namespace | replace "RELEASE_JOB" (include "xerv.fullname" .) | trim -}}
 {{- end -}}
 
 {{- define "xerv.requirements.observability" -}}

@@ -22,6 +22,32 @@ mesh it joins like XERV's pods, or STRICT would refuse it.
 {{- toYaml $all -}}
 {{- end -}}
 
+{{- define "xerv.test.spec" -}}
+restartPolicy: Never
+activeDeadlineSeconds: 120
+serviceAccountName: {{ include "xerv.serviceAccountName" . | quote }}
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- with include "xerv.imagePullSecrets" . }}
+imagePullSecrets:
+  {{- . | nindent 2 }}
+{{- end }}
+{{- with include "xerv.podSecurityContext" . }}
+securityContext:
+  {{- . | nindent 2 }}
+{{- end }}
+{{- with include "xerv.stringMap" (list .Values.nodeSelector) }}
+nodeSelector:
+  {{- . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+containers:
+  - {{ include "xerv.test.container" . | indent 4 | trim }}
+{{- end -}}
+
 {{- define "xerv.test.container" -}}
 name: test
 image: {{ include "xerv.mirrored" (list . ((.Values.tests).image | default (include "xerv.image" .))) | quote }}

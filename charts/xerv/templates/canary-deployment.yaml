@@ -1,15 +1,10 @@
 {{- if include "xerv.linkerd.isSplit" . }}
-{{- $replicas := ((.Values.serviceMesh.linkerd).trafficSplit.canary).replicas }}
+{{- $metadata := include "xerv.canary" (list . "xerv.canaryMetadata") }}
+{{- $spec := include "xerv.canarySpec" . | trim }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "xerv.canary" (list . "xerv.canaryMetadata") | nindent 2 }}
+  {{- include "xerv.gitops.metadata" (list . $metadata $spec) | nindent 2 }}
 spec:
-  replicas: {{ kindIs "invalid" $replicas | ternary 1 $replicas | int64 }}
-  {{- include "xerv.rollout" . | trim | nindent 2 }}
-  selector:
-    matchLabels:
-      {{- include "xerv.canary" (list . "xerv.selectorLabels") | nindent 6 }}
-  template:
-    {{- include "xerv.canary" (list . "xerv.pod") | nindent 4 }}
+  {{- $spec | nindent 2 }}
 {{- end }}

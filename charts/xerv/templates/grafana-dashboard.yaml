@@ -3,12 +3,14 @@
 {{- $folder := dict }}
 {{- with $dashboards.folder }}{{ $_ := set $folder ($dashboards.folderAnnotation | default "grafana_folder") . }}{{ end }}
 {{- $annotations := merge (deepCopy ($dashboards.annotations | default dict)) $folder }}
+{{- $metadata := include "xerv.metadataIn" (dict "root" . "name" (printf "%s-dashboard" (include "xerv.cut" (list (include "xerv.fullname" .) 53))) "labels" $dashboards.labels "annotations" $annotations "namespace" $dashboards.namespace) }}
+{{- /* File names in a folder and dashboard uids in Grafana must be unique. */}}
+{{- $file := printf "%s-%s.json" .Release.Namespace (include "xerv.fullname" .) }}
+{{- $data := dict $file (printf "%s\n" (include "xerv.dashboard" .)) | toYaml }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "xerv.metadataIn" (dict "root" . "name" (printf "%s-dashboard" (include "xerv.cut" (list (include "xerv.fullname" .) 53))) "labels" $dashboards.labels "annotations" $annotations "namespace" $dashboards.namespace) | nindent 2 }}
+  {{- include "xerv.gitops.metadata" (list . $metadata $data) | nindent 2 }}
 data:
-  {{- /* File names in a folder and dashboard uids in Grafana must be unique. */}}
-  {{ printf "%s-%s.json" .Release.Namespace (include "xerv.fullname" .) | quote }}: |
-    {{- include "xerv.dashboard" . | nindent 4 }}
+  {{- $data | nindent 2 }}
 {{- end }}

@@ -1,16 +1,7 @@
 import * as z from 'zod/mini';
+import { fieldManager } from '../cluster/objects/field-managers.ts';
 import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult } from '../cluster/types.ts';
-
-/** The name under which the API server records the fields that this program sets. */
-export const fieldManager = 'create-xerv-deploy';
-
-/**
- * Whether a field manager is a controller, which keeps updating objects as its job: an
- * autoscaler, a mesh, Argo CD, Flux.
- */
-export const isController = (manager: string): boolean =>
-  /controller|operator|autoscaler|^(?:argocd|flux|istio|keda|linkerd|vpa)/i.test(manager);
 
 /** Adds our field manager's name to the path of a write. */
 export const ownFields = (path: string): string => `${path}?fieldManager=${fieldManager}`;

@@ -2,6 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { counted } from '../base/text.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import { fieldManager } from '../cluster/objects/field-managers.ts';
 import { helmAnnotations, isHelmEntry } from '../cluster/objects/helm-fields.ts';
 import type { Owner } from '../cluster/objects/object-owner.ts';
 import type { ManagedField } from '../cluster/objects/objects.ts';
@@ -17,7 +18,7 @@ import {
 import type { PlanStep } from '../release/preview.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
-import { changeMetadata, fieldManager, type ManagedMetadata } from './field-manager.ts';
+import { changeMetadata, type ManagedMetadata } from './field-manager.ts';
 import { concludeConflict, findConflict } from './find-conflict.ts';
 
 /** A live object of the release. */

@@ -4,9 +4,9 @@
 import { randomBytes } from 'node:crypto';
 import type { Problem } from '../base/errors.ts';
 import { paths } from '../cluster/api/paths.ts';
+import { fieldManager } from '../cluster/objects/field-managers.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { ObjectMetadata } from '../cluster/types.ts';
-import { fieldManager } from './field-manager.ts';
 import type { StepContext } from './steps/step.ts';
 
 const prefix = 'create-xerv-deploy/reserved-by-';

@@ -1,10 +1,11 @@
 import { optional } from '../cluster/api/api-result.ts';
 import { findResources, kindKey, resourcePath } from '../cluster/api/resources.ts';
+import { isController } from '../cluster/objects/field-managers.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import { toolOfManager } from '../cluster/objects/object-owner.ts';
 import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
-import { mayTakeOver } from '../cluster/objects/owner.ts';
+import { mayTakeOver, type Taker } from '../cluster/objects/owner.ts';
 import type { Api, ApiResult } from '../cluster/types.ts';
-import type { ReleaseName } from '../release/target.ts';
 
 const namespaceAnnotation = 'meta.helm.sh/release-namespace';
 
@@ -15,9 +16,10 @@ const namespaceAnnotation = 'meta.helm.sh/release-namespace';
  */
 export async function takeOver(
   api: Api,
-  { namespace, release }: ReleaseName,
+  taker: Taker,
   objects: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
+  const { namespace, release } = taker;
   const resources = await findResources(api, objects);
   for (const object of objects) {
     const resource = resources.get(kindKey(object));
@@ -26,7 +28,7 @@ export async function takeOver(
     const path = resourcePath(object.apiVersion, resource, objectNamespace, name);
     const found = await optional(api.get(path, managedObject));
     if (!found.ok) return found;
-    if (!found.value || !mayTakeOver(found.value.metadata, { namespace, release })) continue;
+    if (!found.value || !mayTakeOver(found.value.metadata, taker)) continue;
     const body = {
       metadata: {
         resourceVersion: found.value.metadata.resourceVersion,
@@ -45,13 +47,15 @@ export async function takeOver(
 }
 
 /**
- * Merges the fields of kubectl, helm and a tool that copied the object into one entry that helm owns.
- * Controllers keep their own entries.
+ * Merges the fields of kubectl, helm, and a tool that applied or copied the object into one entry that
+ * helm owns. Other controllers keep their own entries.
  */
 function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
-  const isTransferable = ({ manager = '', subresource, fieldsV1 }: ManagedField) =>
+  const isTransferable = ({ manager = '', operation, subresource, fieldsV1 }: ManagedField) =>
     !subresource &&
     (/^(?:kubectl|helm|before-first-apply)/.test(manager) ||
+      toolOfManager(manager) !== undefined ||
+      (operation === 'Apply' && !isController(manager)) ||
       // Only a copy of the whole object brings helm's annotations.
       JSON.stringify(fieldsV1 ?? {}).includes('f:meta.helm.sh/release-name'));
   const transferable = entries.filter(isTransferable);

@@ -11,9 +11,9 @@ import type { InputDigests } from '../cluster/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { openSession, type Session } from '../plan/session.ts';
 import { notFoundError, readError } from '../release/pods/read-errors.ts';
-import { locateRelease } from '../release/record/context-namespace.ts';
+import { adviceFor } from '../release/record/advice-under-tool.ts';
+import { type LocatedRelease, locateRelease } from '../release/record/context-namespace.ts';
 import { isInstalled } from '../release/record/release-state.ts';
-import { adviseChange, type Unrecorded } from '../release/record/unrecorded.ts';
 import { readSnapshot } from '../release/rollout/read-snapshot.ts';
 import { compareInputs } from '../release/start-inputs/compare.ts';
 import { apiKeySecretName, trimApiKey } from '../values/api-key.ts';
@@ -22,8 +22,7 @@ interface Reader extends Pick<Session, 'api' | 'access' | 'target'> {
   /** The objects in helm's record, or else the live workloads. */
   readonly objects: readonly ManifestObject[];
   readonly inputDigests?: InputDigests | undefined;
-  /** Set if the release has no helm record, so that `upgrade` and `restart` cannot help. */
-  readonly unrecorded?: Unrecorded | undefined;
+  readonly found: LocatedRelease;
 }
 
 /** `api-key`: prints the key, and nothing else on standard output. */
@@ -51,16 +50,17 @@ async function findRelease(
   session: Session,
 ): Promise<Reader> {
   const found = await locateRelease(session, session.target, signal);
-  const { target, state, workloads, unrecorded, notice } = found;
+  const { target, state, notice } = found;
+  const { workloads } = state;
   if (notice) showOnStderr(`${notice}\n`);
-  const reader = { ...session, target };
+  const reader = { ...session, target, found };
   if (isInstalled(state.history) && state.history.newest.chartName === 'xerv') {
     const { manifest, inputDigests } = state.history.newest;
     return { ...reader, objects: manifest.objects, inputDigests };
   }
   // A user may be allowed to read the key's Secret, but not helm's.
-  if (workloads.ok && workloads.value.length > 0 && !state.copy)
-    return { ...reader, objects: workloads.value, unrecorded };
+  if (workloads.ok && workloadsOf(workloads.value).length > 0 && !state.copy)
+    return { ...reader, objects: workloads.value };
   refuseProblems(exitCodes.unfit, state.problems);
   if (!workloads.ok) throw readError(reader, 'list the workloads', workloads.failure);
   throw notFoundError(target, 'API key');
@@ -68,7 +68,7 @@ async function findRelease(
 
 /** Asks the live objects: after a failed change, helm's newest revision is not what runs. */
 async function findSource(reader: Reader, signal: AbortSignal) {
-  const { api, target, objects, unrecorded } = reader;
+  const { api, target, objects, found } = reader;
   const shape = { workloads: workloadsOf(objects), namedClaims: [] };
   const read = await readSnapshot(api, target.namespace, shape, signal);
   if (!read.ok) throw readError(reader, 'read the pods', read.failure);
@@ -81,9 +81,7 @@ async function findSource(reader: Reader, signal: AbortSignal) {
   if (source) return { source, pods };
   throw new DeployError(exitCodes.unfit, {
     message: `Release ${target.release} has no API key: its API asks for none.`,
-    next: unrecorded
-      ? `To require one, set auth.enabled in its values.\n${adviseChange(unrecorded, target)}`
-      : `To require one: ${ownCommand(target, 'upgrade', '--require-api-key')}`,
+    next: adviceFor(found)(`To require one: ${ownCommand(target, 'upgrade', '--require-api-key')}`),
   });
 }
 
@@ -95,7 +93,7 @@ async function readKey(reader: Reader, { name, key }: ApiKeySource, signal: Abor
   const text = trimApiKey(Buffer.from(read.value?.data[key] ?? '', 'base64').toString());
   if (text !== '') return text;
   const isGenerated =
-    !read.value && !reader.unrecorded && name === apiKeySecretName(target.release);
+    !read.value && !reader.found.state.unrecorded && name === apiKeySecretName(target.release);
   throw new DeployError(exitCodes.unfit, {
     message: `The API key of release ${target.release} is gone.`,
     why: `Secret ${name} ${read.value ? `has nothing under ${key}` : 'does not exist'}.`,
@@ -106,8 +104,8 @@ async function readKey(reader: Reader, { name, key }: ApiKeySource, signal: Abor
 }
 
 /** Ends a sentence that asks for a restart. */
-const restartCommand = ({ target, unrecorded }: Reader): string =>
-  unrecorded ? '.' : `: ${ownCommand(target, 'restart')}`;
+const restartCommand = ({ target, found }: Reader): string =>
+  found.state.unrecorded ? '.' : `: ${ownCommand(target, 'restart')}`;
 
 /** Warns of pods that would refuse this key, or that ask for none. */
 async function describePods(

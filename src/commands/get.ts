@@ -23,7 +23,10 @@ import { areEqual, type Tree } from '../values/tree.ts';
 import { readYaml } from '../values/yaml.ts';
 
 /** A session on the release's namespace, which may be that of the context. */
-type Reader = Pick<Session, 'api' | 'releases' | 'access'> & { readonly target: Target };
+type Reader = Pick<Session, 'api' | 'releases' | 'access'> & {
+  readonly target: Target;
+  readonly fitAdvice: (text: string) => string;
+};
 
 interface Printed {
   readonly yaml: string;
@@ -59,8 +62,8 @@ export async function get(context: CommandContext): Promise<ExitCode> {
   const revision = readRevisionFlag(context, problems);
   const session = await openSession(context, problems);
   try {
-    const { target, history } = await findHistory(context, session);
-    const reader = { ...session, target };
+    const { target, history, fitAdvice } = await findHistory(context, session);
+    const reader = { ...session, target, fitAdvice };
     const [record, warning] = await Promise.all([
       readRecord(reader, history, revision, signal),
       revision === undefined ? describeNewest(reader, history, signal) : undefined,
@@ -150,7 +153,7 @@ async function readPipeline(
   signal: AbortSignal,
 ): Promise<string> {
   const source = pipelineSourceOf(manifest.objects);
-  const add = ownCommand(reader.target, 'upgrade', '--pipeline', 'FILE');
+  const add = reader.fitAdvice(ownCommand(reader.target, 'upgrade', '--pipeline', 'FILE'));
   if (!source)
     throw new DeployError(exitCodes.unfit, {
       message: `Revision ${revision} of release ${name} has no pipeline of its own.`,

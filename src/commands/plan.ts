@@ -1,5 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
@@ -61,9 +62,13 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
     const values = maskValues(draft.values);
     return `${JSON.stringify({ version: 1, ...preview, values, noEffect, findings })}\n`;
   }
+  const taken = describeTakenSettings(plan.takenSettings);
   const lines = [
     ...formatHeading('plan', { target: session.target, live: draft.live, startsFromLive }, palette),
     ...formatPreview(preview, noEffect, palette),
+    ...(taken.length > 0
+      ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
+      : []),
     ...[...(plan.risks ?? []), ...(plan.outdated ?? []), ...(plan.editedPipeline ?? [])].flatMap(
       (text) => ['', text],
     ),

@@ -7,8 +7,10 @@ import { openSession } from '../plan/session.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
 import { probeAddresses } from '../release/probe/probe.ts';
+import { adviceFor } from '../release/record/advice-under-tool.ts';
+import { locateRelease } from '../release/record/context-namespace.ts';
 import type { Health } from '../release/status/health.ts';
-import { readStatus } from '../release/status/status.ts';
+import { readStatusOf } from '../release/status/status.ts';
 
 /** For scripts: a rollout in progress counts as success, a fault does not. */
 const exitCodeOf: Readonly<Record<Health, ExitCode>> = {
@@ -24,11 +26,15 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   const session = await openSession(context, context.invocation.problems);
   try {
     await warnOfFolderRelease(context, session.target);
-    const found = await readStatus(session, session.target, context.signal);
-    const edits = await describeOwnFile(context, { ...session, target: found.target });
-    const read = { ...found, notices: [...found.notices, ...edits] };
+    const found = await locateRelease(session, session.target, context.signal);
+    const [seen, edits] = await Promise.all([
+      readStatusOf(session, found, context.signal),
+      describeOwnFile(context, { ...session, target: found.target }),
+    ]);
+    const fitAdvice = adviceFor(found);
+    const read = { ...seen, notices: [...seen.notices, ...edits.map(fitAdvice)] };
     const probe = context.flags.isOn('probe')
-      ? await probeAddresses(read.outside, read.target, context.signal)
+      ? await probeAddresses(read.outside, read.target, context.signal, fitAdvice)
       : undefined;
     context.signal.throwIfAborted();
     if (wantsJson(context)) context.print(`${JSON.stringify({ ...read, probe })}\n`);

@@ -13,7 +13,7 @@ import type { CheckInput } from '../facts/check-input.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { readNodePage } from '../facts/reads/node-page.ts';
 import { releaseFact } from '../facts/reads/release.ts';
-import { type Cluster, endingWith, openCluster, ReadError } from '../facts/reads.ts';
+import { type Cluster, endingWith, openCluster, ReadError, unwrap } from '../facts/reads.ts';
 import type { ChangePlan, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
@@ -21,8 +21,10 @@ import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
 import { dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
 import { typedValuesFor } from './input/chart.ts';
+import { isOwnerPaused } from './owned-release.ts';
 import { recordProblems } from './record-problems.ts';
 import { renderValues } from './render.ts';
+import type { Session } from './session.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
 
 /** The results of the checks for a draft, and the cluster that they have read. */
@@ -119,9 +121,16 @@ function releaseOf({ problems, history }: Draft['state']) {
 
 type FactReaders = Readonly<Record<string, () => Promise<unknown>>>;
 
-/** Returns the readers of the facts that come from helm's record. */
-function releaseReaders(
-  { session, api, state, chartName }: Draft,
+/** Returns the readers of the facts that come from the state of the target. */
+export function releaseReaders(
+  {
+    session,
+    api,
+    state,
+    chartName,
+  }: Pick<Draft, 'api' | 'state' | 'chartName'> & {
+    readonly session: Pick<Session, 'target' | 'releases' | 'now' | 'contextNamespace'>;
+  },
   action: ChangePlan['action'],
   objects: readonly ManifestObject[],
   signal: AbortSignal,
@@ -129,6 +138,10 @@ function releaseReaders(
   const { target } = session;
   return {
     release: async () => releaseOf(state),
+    runningXerv: async () => {
+      if (!state.owner) unwrap(state.workloads);
+      return { owner: state.owner, unrecorded: state.unrecorded };
+    },
     releaseRecord: () =>
       recordProblems({ ...session, api }, { target, action, state, chartName, objects }, signal),
   };
@@ -138,14 +151,24 @@ type GetDryRuns = () => Promise<readonly ObjectDryRun[]>;
 
 /** Returns a function that sends the dry run on its first call, and then reuses the answers. */
 function dryRunOnce(
-  { session, api, state, live }: Draft,
+  draft: Draft,
   objects: readonly ManifestObject[],
   serverSide: boolean,
   signal: AbortSignal,
 ): GetDryRuns {
+  const { session, api, state, live } = draft;
   const { namespace, release } = session.target;
   const former = live?.manifest.objects ?? [];
-  const input = { namespace, release, objects, state: state.namespace, serverSide, former };
+  const input = {
+    namespace,
+    release,
+    objects,
+    state: state.namespace,
+    serverSide,
+    former,
+    isUnrecorded: state.unrecorded !== undefined,
+    isOwnerPaused: isOwnerPaused(draft),
+  };
   let answers: ReturnType<GetDryRuns> | undefined;
   return () => {
     answers ??= dryRunObjects(api, input, signal);

@@ -28,6 +28,7 @@ import { deleteNode, type Tree } from '../values/tree.ts';
 import { removeUnknownNulls, validateLayers } from '../values/validate.ts';
 import { findUnusedPipeline } from './input/pipeline-input.ts';
 import { readSets } from './input/sets.ts';
+import type { Skips } from './input/skips.ts';
 import type { ValuesInput } from './input/values-input.ts';
 import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
 import type { Session } from './session.ts';
@@ -41,6 +42,7 @@ export interface Draft {
   /** Reads the cluster as it was when the draft was made. */
   readonly api: ReadApi;
   readonly manualChanges?: ManualChoice | undefined;
+  readonly skips?: Skips | undefined;
   readonly chart: Chart;
   readonly chartName: string;
   readonly chartVersion: string;
@@ -70,6 +72,7 @@ export interface DraftInput {
   readonly input: Pick<ValuesInput, 'layers'>;
   /** The user's choice for manual changes that this would overwrite. Without it, the change is refused. */
   readonly manualChanges?: ManualChoice | undefined;
+  readonly skips?: Skips;
   /** Values that keep manual changes. Flags of this invocation are stronger. */
   readonly kept?: Tree;
   /** Layers stronger than --set, such as the wizard's answers and fixes. Their passwords move to Secrets. */
@@ -150,6 +153,7 @@ export async function makeDraft(
     session,
     api,
     manualChanges: given.manualChanges,
+    skips: given.skips,
     chart,
     chartName: described.name,
     chartVersion: described.version,

@@ -2,30 +2,27 @@ import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import { typedCommand } from '../cli/own-command.ts';
-import type { ReleaseStorage } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
-import { isInstalled } from '../release/record/release-state.ts';
+import { isOccupied, readTargetState, type TargetReader } from '../release/record/target-state.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { explainBadName } from '../values/target-names.ts';
 
-type Reader = Pick<ReleaseStorage, 'history'>;
-
 /**
  * Looks for the release in the target's default namespace and in HELM_NAMESPACE. The user cannot mean
- * a release that they may not read, so it counts as absent. After any other failure, it counts as present.
+ * a release that they may not see, so it counts as absent. After any other failure, it counts as present.
  */
 export async function findInHelmNamespace(
-  releases: Reader,
-  { namespace: defaultNamespace, release: name }: CommandTarget,
+  deps: TargetReader,
+  target: CommandTarget,
   helmNamespace: string,
   signal: AbortSignal,
 ): Promise<'only-there' | 'both' | 'not-there'> {
   const mayHave = async (namespace: string) => {
     if (explainBadName('namespace', namespace)) return false;
-    const read = await releases.history({ namespace, name }, signal);
-    return read.ok ? isInstalled(read.value) : read.failure.kind !== 'forbidden';
+    const state = await readTargetState(deps, { ...target, namespace }, signal);
+    return isOccupied(state) || (state.unread !== undefined && state.unread.kind !== 'forbidden');
   };
-  const [isHere, isThere] = await Promise.all([mayHave(defaultNamespace), mayHave(helmNamespace)]);
+  const [isHere, isThere] = await Promise.all([mayHave(target.namespace), mayHave(helmNamespace)]);
   if (!isThere) return 'not-there';
   return isHere ? 'both' : 'only-there';
 }
@@ -37,13 +34,13 @@ export async function findInHelmNamespace(
  */
 export async function chooseNamespace(
   { invocation, flags, signal, showOnStderr }: CommandContext,
-  releases: Reader,
+  deps: TargetReader,
   target: CommandTarget,
 ): Promise<string> {
   const { helmNamespace } = invocation;
   // The wizard and a saved plan name their namespace later than the arguments.
   if (!helmNamespace || flags.text('namespace') !== undefined) return target.namespace;
-  const location = await findInHelmNamespace(releases, target, helmNamespace, signal);
+  const location = await findInHelmNamespace(deps, target, helmNamespace, signal);
   signal.throwIfAborted();
   if (location === 'only-there') return helmNamespace;
   if (location === 'both' && invocation.command === 'uninstall')

@@ -1,12 +1,17 @@
 import { runHelm } from '../apply/steps/run-helm.ts';
 import type { SteppedPlan } from '../apply/steps/step.ts';
-import type { Problem } from '../base/errors.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
 import { servers } from '../base/servers.ts';
 import { isNewer } from '../base/versions.ts';
 import { limitsNote } from '../base/xerv-features.ts';
-import { takeOverCheck } from '../checks/release/ownership.ts';
+import { releaseRecordCheck } from '../checks/release/release-record.ts';
+import {
+  compareTakenSettings,
+  type TakenSetting,
+  takeOverCheck,
+} from '../checks/release/take-over.ts';
 import type { Finding } from '../checks/types.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
@@ -16,6 +21,7 @@ import { changesPods, type Preview } from '../release/preview.ts';
 import { describeFailure } from '../release/record/describe-state.ts';
 import { toDescription } from '../release/record/description.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
+import { noRecordProblem } from '../release/record/unrecorded.ts';
 import {
   currentRevision,
   lastWorkingRevision,
@@ -83,8 +89,10 @@ export type Plan = SteppedPlan & {
   readonly preview: Preview;
   /** The rows that open the review: the choices of an install, or the revision of a rollback. */
   readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
-  /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for an install. */
+  /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for a first install. */
   readonly summary?: readonly ChangedRow[];
+  /** What an install makes of a XERV that runs without a record. */
+  readonly takenSettings?: readonly TakenSetting[];
   /** The effects that a rollback does not undo. `notices` has them, too. */
   readonly risks?: readonly string[];
   /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
@@ -135,6 +143,12 @@ export async function makePlan(
   const draft = await makeKeepingDraft(context, session, input);
   const { api, live } = draft;
   const { target } = session;
+  // The other checks would judge an install, which is not what the user asked for.
+  if (input.action === 'upgrade' && draft.state.unrecorded)
+    throw new DeployError(exitCodes.unfit, {
+      ...noRecordProblem(draft.state, target),
+      where: releaseRecordCheck.id,
+    });
   const { report, otherInstalls, written, files, undone, former, changes } = await inspectDraft(
     context,
     draft,
@@ -164,7 +178,7 @@ export async function makePlan(
   ]);
   signal.throwIfAborted();
   const { steps, preview } = compared;
-  refuseProblems(exitCodes.unfit, await ownedProblems(api, target, live, steps, signal));
+  refuseProblems(exitCodes.unfit, ownedProblems(draft, steps));
   const keepsPods = live && !preview.objects.some(changesPods) && compared.restarts.length === 0;
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
   const workingRevision = revisions && lastWorkingRevision(revisions);
@@ -241,7 +255,9 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
   const running = base && comparedReleaseOf(session.releases, base, signal);
   const [report, otherInstalls, written, undoneByHeader, files, former] = await Promise.all([
     checkDraft(context, draft, input.action ?? (live ? 'upgrade' : 'install')),
-    live || isTargetTyped(context) ? [] : describeOtherInstalls(api, target, signal),
+    draft.state.kind !== 'nothing' || isTargetTyped(context)
+      ? []
+      : describeOtherInstalls(api, target, signal),
     input.writesValuesFile
       ? planValuesFile(context, target, input.input, values, fileProblems, {
           live: running,
@@ -265,11 +281,14 @@ async function describeFirstInstall(
   plan: InstallPlan,
   preview: Preview,
   { cluster }: CheckReport,
-): Promise<Pick<Plan, 'choices' | 'totals' | 'limits'>> {
+): Promise<Pick<Plan, 'choices' | 'totals' | 'limits' | 'takenSettings'>> {
   const { live, chart, effective } = draft;
   if (live) return { choices: [] };
   return {
     choices: await describeInstall(draft, plan, preview, cluster),
+    ...(plan.unrecorded && {
+      takenSettings: compareTakenSettings(plan.unrecorded, plan.manifest.objects),
+    }),
     totals: await describeTotals(plan.manifest.objects, cluster),
     ...(chart.bundled && { limits: limitsNote(typedValuesFor(chart, effective)) }),
   };
@@ -330,9 +349,10 @@ function toInstallPlan(
     manifest,
     claimsToKeep: claimsToProtect(former, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
-    takesOver: findings.some(
-      ({ check, status }) => check === takeOverCheck.id && status === 'warn',
-    ),
+    unrecorded: state.unrecorded,
+    takesOver:
+      state.unrecorded !== undefined ||
+      findings.some(({ check, status }) => check === takeOverCheck.id && status === 'warn'),
     blockedPaths: Object.fromEntries(
       findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
     ),

@@ -1,10 +1,11 @@
 import { findDamage, unservedProblems } from '../apply/repair.ts';
+import type { Problem } from '../base/errors.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { releaseRecord } from '../facts/reads/change.ts';
 import type { ValueOf } from '../facts/reads.ts';
 import type { Action } from '../release/events.ts';
-import { abandonedProblems } from '../release/record/copied-record.ts';
 import { findOtherReleases } from '../release/record/find-other-releases.ts';
+import { abandonedProblems } from '../release/record/record-elsewhere.ts';
 import {
   isInstalled,
   isPending,
@@ -12,6 +13,7 @@ import {
   releaseStateProblems,
 } from '../release/record/release-state.ts';
 import type { TargetState } from '../release/record/target-state.ts';
+import { noRecordProblem } from '../release/record/unrecorded.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader } from '../release/types.ts';
 
@@ -41,10 +43,18 @@ export async function recordProblems(
     return { warnings: found, failures: unserved };
   found.push(...unserved);
   if (action !== 'upgrade' || isInstalled(history)) return { failures: found };
-  return {
-    failures: [
-      ...found,
-      nothingInstalled(target, action, await findOtherReleases(deps, target, signal)),
-    ],
-  };
+  return { failures: [...found, await notInstalledProblem(deps, target, state, action, signal)] };
+}
+
+/** Explains why a command finds no release to change: XERV has no record here, or is not here at all. */
+export async function notInstalledProblem(
+  deps: Pick<ReleaseReader, 'releases' | 'contextNamespace'>,
+  target: Target,
+  state: TargetState,
+  action: 'upgrade' | 'restart' | 'rollback',
+  signal: AbortSignal,
+): Promise<Problem> {
+  if (state.unrecorded) return noRecordProblem(state, target);
+  if (action === 'rollback') return nothingInstalled(target, 'upgrade', []);
+  return nothingInstalled(target, action, await findOtherReleases(deps, target, signal));
 }

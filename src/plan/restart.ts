@@ -11,12 +11,7 @@ import { ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import type { CommandContext } from '../command-context.ts';
 import { listEndedTrialPods } from '../release/pods/trial-pods.ts';
-import { findOtherReleases } from '../release/record/find-other-releases.ts';
-import {
-  isInstalled,
-  nothingInstalled,
-  releaseStateProblems,
-} from '../release/record/release-state.ts';
+import { isInstalled, releaseStateProblems } from '../release/record/release-state.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import { readSnapshot, releaseShape } from '../release/rollout/read-snapshot.ts';
 import { isCurrentPod, type WorkloadSnapshot } from '../release/rollout/snapshot.ts';
@@ -30,6 +25,7 @@ import { readLiveState } from './live-state.ts';
 import { findLostMajority } from './majority.ts';
 import { planPipelines } from './pipelines.ts';
 import type { Plan } from './plan.ts';
+import { notInstalledProblem } from './record-problems.ts';
 import { checkRestart } from './restart-checks.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
 import { watchStep } from './rollout-steps.ts';
@@ -135,11 +131,12 @@ export async function makeRestartPlan(
 
 async function readRelease(session: Session, signal: AbortSignal) {
   const { api, access, target } = session;
-  const { history, problems } = (await readLiveState(session, signal)).state;
+  const { state } = await readLiveState(session, signal);
+  const { history, problems } = state;
   refuseProblems(exitCodes.unfit, problems);
   if (!isInstalled(history)) {
-    const elsewhere = await findOtherReleases(session, target, signal);
-    throw new DeployError(exitCodes.unfit, nothingInstalled(target, 'restart', elsewhere));
+    const problem = await notInstalledProblem(session, target, state, 'restart', signal);
+    throw new DeployError(exitCodes.unfit, problem);
   }
   const now = session.now();
   refuseProblems(

@@ -79,9 +79,10 @@ export async function openSession(
       readIdentity(api, { namespace, access, target: named, signal }),
     ]);
     signal.throwIfAborted();
+    const reader = { api, access, releases: openReleaseStorage(api, helmDependencies) };
     const target: Target = {
       ...named,
-      namespace: await chooseNamespace(context, openReleaseStorage(api, helmDependencies), named),
+      namespace: await chooseNamespace(context, reader, named),
       server: access.server ?? 'unknown address',
       ...identity,
     };

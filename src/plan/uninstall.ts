@@ -10,7 +10,7 @@ import {
   type ManifestObject,
 } from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
-import { describeOwner, findOwner } from '../cluster/objects/owner.ts';
+import { describeOwner } from '../cluster/objects/owner.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
 import { describeAtRisk, findAtRisk, listIds, readPosted } from '../release/pipelines/forgotten.ts';
 import {
@@ -31,7 +31,6 @@ import {
   releaseStateProblems,
 } from '../release/record/release-state.ts';
 import { readTargetState } from '../release/record/target-state.ts';
-import { findWorkloads } from '../release/record/unrecorded.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader } from '../release/types.ts';
 import {
@@ -41,25 +40,13 @@ import {
   readReleaseClaims,
 } from '../release/volumes/claims.ts';
 import { isPipelineSecret, pipelineKey } from '../values/pipeline.ts';
-
-/** After a hand-over to another tool, the release's leftovers are still in use. */
-async function warnOfRunningXerv(
-  api: ReadApi,
-  target: Target,
-  signal?: AbortSignal,
-): Promise<string[]> {
-  const workloads = await findWorkloads(api, target, signal);
-  if (!workloads.ok || workloads.value.length === 0) return [];
-  return [
-    'XERV still runs here without a helm record, and this does not stop it. Its new pods cannot start without the Secrets that they use.',
-  ];
-}
+import { stillRunsProblem } from './still-running.ts';
 
 /** Reads the release and everything that its removal affects. Writes nothing. */
 export async function planUninstall(
   deps: ReleaseReader,
   target: Target,
-  signal?: AbortSignal,
+  signal = new AbortController().signal,
 ): Promise<UninstallPlan> {
   const { api, access } = deps;
   const state = await readTargetState(deps, target, signal);
@@ -80,6 +67,11 @@ export async function planUninstall(
     problems: state.problems,
   };
   if (state.problems.length > 0) return emptyPlan;
+  if (state.unrecorded)
+    return {
+      ...emptyPlan,
+      problems: [await stillRunsProblem({ api, access, target }, state, signal)],
+    };
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
   const problems = releaseStateProblems({
@@ -93,11 +85,10 @@ export async function planUninstall(
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
   if (problems.length > 0) return { ...emptyPlan, problems };
   const pods = await readPods(api, target, manifest, signal);
-  const [claims, secrets, stash, owner, posted, forbidden, trialPods] = await Promise.all([
-    readReleaseClaims(api, target, release ? manifest : undefined, signal),
+  const [claims, secrets, stash, posted, forbidden, trialPods] = await Promise.all([
+    state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
     readStash(api, target, signal),
-    findOwner(api, target, release?.manifest.objects, signal),
     readPosted(deps, { target, pods }, signal),
     release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
     listTrialPods(api, target, signal),
@@ -125,8 +116,9 @@ export async function planUninstall(
     pods: pods ?? [],
     trialPods: trialPods.map(({ metadata }) => metadata.name),
     warnings: [
-      ...(owner ? Object.values(describeOwner(owner, target.release)) : []),
-      ...(release ? warningsOf(release) : await warnOfRunningXerv(api, target, signal)),
+      ...(state.owner ? Object.values(describeOwner(state.owner, target)) : []),
+      ...(release ? warningsOf(release) : []),
+      ...(release || state.workloads.ok ? [] : [mayStillRun]),
       ...pipelineWarnings({ atRisk, stashed }),
       ...describeUnreadable(target, stash),
       ...(emptyPlan.namespaceEnds ? [namespaceEnding(target, knownClaims)] : []),
@@ -136,6 +128,9 @@ export async function planUninstall(
   if (plan.problems.length > 0 || hasSomethingToRemove(plan)) return plan;
   return withNothingInstalled(deps, plan, signal);
 }
+
+const mayStillRun =
+  'Could not list the workloads, so XERV may still run here without a helm record. Its new pods cannot start without the Secrets that they use.';
 
 function hasSomethingToRemove({
   release,

@@ -1,5 +1,6 @@
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
 import type { Manifest } from '../cluster/objects/manifest.ts';
+import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { RunInPod } from '../cluster/process/run-in-pod.ts';
 import type {
   Api,
@@ -72,6 +73,8 @@ export interface ChangePlan {
   readonly live: Release | undefined;
   /** A record that was copied from another namespace. An install replaces it. */
   readonly copy?: Release | undefined;
+  /** A XERV that runs without a record. An install takes it over. */
+  readonly unrecorded?: Unrecorded | undefined;
   /** The newest revision whose pods were ready: the target of a rollback if this change fails. */
   readonly ranBefore?: number | undefined;
   /** What to deploy again when the pods have restarted. */

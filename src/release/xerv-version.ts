@@ -1,12 +1,8 @@
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
-import type { Metadata, Pod } from '../cluster/objects/objects.ts';
-import { xervContainerOf } from '../cluster/objects/xerv-workloads.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
+import { isCanary, xervContainerOf } from '../cluster/objects/xerv-workloads.ts';
 import { imageVersion } from '../values/image-name.ts';
 import { isPodReady, type Snapshot, xervWorkloads } from './rollout/snapshot.ts';
-
-/** A canary tries another version beside the release's own. */
-const isStable = ({ metadata }: { readonly metadata: Pick<Metadata, 'labels'> }): boolean =>
-  metadata.labels['xerv.io/track'] !== 'canary';
 
 function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
   const image = xervContainerOf(spec)?.image;
@@ -15,13 +11,13 @@ function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
 
 /** The version of XERV that the objects of a revision ask for. The chart's `appVersion` is only the default. */
 export function versionIn(objects: readonly ManifestObject[]): string | undefined {
-  const stable = workloadsOf(objects).find(({ object }) => isStable(object));
+  const stable = workloadsOf(objects).find(({ object }) => !isCanary(object));
   return versionInPod(stable?.object.spec.template?.spec);
 }
 
 /** The version that most ready pods run. Without a ready pod, the one that their workload asks for. */
 export function runningVersion(snapshot: Snapshot): string | undefined {
-  const stable = xervWorkloads(snapshot).find(({ live }) => live && isStable(live));
+  const stable = xervWorkloads(snapshot).find(({ live }) => live && !isCanary(live));
   const ready = stable?.pods.filter(isPodReady).map(({ spec }) => versionInPod(spec)) ?? [];
   const count = (version: string | undefined) => ready.filter((one) => one === version).length;
   const [mostCommon] = ready.toSorted((one, other) => count(other) - count(one));

@@ -1,4 +1,5 @@
 import { counted, cut } from '../base/text.ts';
+import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { blank, maxOnScreen, objectLines, onFailureLines, stepLines, volumeLines } from './rows.ts';
@@ -76,8 +77,10 @@ function choiceLines(
 }
 
 /** An install can take over pods and volumes that are already there. */
-function effectLines({ preview }: Plan): readonly Line[] {
+function effectLines(plan: Plan): readonly Line[] {
+  const { preview } = plan;
   return [
+    ...labelled('Take-over', describeTakenSettings(plan.takenSettings)),
     ...volumeLines(
       'Data loss',
       preview.data.filter(({ fate }) => fate === 'deleted'),

@@ -1,3 +1,4 @@
+import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { describeFindings } from '../plan/finding-problems.ts';
@@ -38,6 +39,7 @@ function reviewEvents(plan: Plan): ReleaseEvent[] {
       : []),
     ...(plan.onFailure ? [notice(`On failure: ${plan.onFailure.text}.`)] : []),
     ...(plan.live && changes.length === 0 ? [notice('The values do not change.')] : []),
+    ...describeTakenSettings(plan.takenSettings).map((line) => notice(line)),
     ...formatChanges(changes).map((line) => notice(`values ${line}`)),
     ...[...notices, ...describeFindings(findings)].map((message) => notice(message, 'warning')),
   ];

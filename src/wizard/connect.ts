@@ -19,7 +19,6 @@ import {
   type LocatedRelease,
   needsContextNamespace,
   readInContextNamespace,
-  readReleaseAt,
 } from '../release/record/context-namespace.ts';
 import { type KeptData, listKeptData } from '../release/volumes/kept-data.ts';
 import { contextFor } from './context-for.ts';
@@ -157,12 +156,7 @@ async function findNamespaceOffer(
   here: LocatedRelease,
 ): Promise<NamespaceOffer | undefined> {
   if (helmNamespace && session.target.namespace === defaultNamespace) {
-    const place = await findInHelmNamespace(
-      session.releases,
-      session.target,
-      helmNamespace,
-      signal,
-    );
+    const place = await findInHelmNamespace(session, session.target, helmNamespace, signal);
     return {
       namespace: helmNamespace,
       hint: `from HELM_NAMESPACE; -n ${helmNamespace} skips this question`,
@@ -172,9 +166,7 @@ async function findNamespaceOffer(
   const found = await readInContextNamespace(session, here, signal);
   if (found) return { namespace: found.target.namespace, hint: 'XERV is installed there' };
   const { contextNamespace } = session;
-  return contextNamespace &&
-    !here.unrecorded &&
-    (await needsContextNamespace(session, here.state, signal))
+  return contextNamespace && (await needsContextNamespace(session, here.state, signal))
     ? { namespace: contextNamespace.namespace, hint: 'the namespace of your context' }
     : undefined;
 }
@@ -188,8 +180,8 @@ async function connectTo(
   const session = await openSession(context, []);
   try {
     const { api, state } = await readLiveState(session, signal);
-    const here = await readReleaseAt(session, session.target, signal, state);
-    const { unrecorded } = here;
+    const here = { target: session.target, state };
+    const { unrecorded } = state;
     const offer = mayOfferNamespace ? await findNamespaceOffer(context, session, here) : undefined;
     if (offer) {
       await session.close();

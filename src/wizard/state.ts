@@ -1,4 +1,5 @@
 import { commandTarget } from '../cli/own-command.ts';
+import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
@@ -8,7 +9,6 @@ import type { Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
 import { addAnswers } from '../questions/image.ts';
 import { isInstalled } from '../release/record/release-state.ts';
-import type { Unrecorded } from '../release/record/unrecorded.ts';
 import type { KeptData } from '../release/volumes/kept-data.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../values/api-key.ts';

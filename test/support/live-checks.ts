@@ -4,7 +4,7 @@ import type { CheckId, Finding } from '../../src/checks/types.ts';
 import type { CheckInput } from '../../src/facts/check-input.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
 import { openCluster } from '../../src/facts/reads.ts';
-import { recordProblems } from '../../src/plan/record-problems.ts';
+import { releaseReaders } from '../../src/plan/check-draft.ts';
 import type { TargetState } from '../../src/release/record/target-state.ts';
 import type { Target } from '../../src/release/target.ts';
 import type { ReleaseReader } from '../../src/release/types.ts';
@@ -41,10 +41,10 @@ export async function runLiveChecks(
   const { api, contextNamespace } = deps;
   const { signal } = new AbortController();
   const { target, objects } = deployment;
-  const record = { target, action: wanted, state, chartName: 'xerv', objects };
+  const draft = { session: { ...deps, target }, api, state, chartName: 'xerv' };
   const cluster = openCluster(
     { api, subject: readScopeOf(deployment), signal },
-    { dryRun: async () => tried, releaseRecord: () => recordProblems(deps, record, signal) },
+    { dryRun: async () => tried, ...releaseReaders(draft, wanted, objects, signal) },
   );
   const found = await runChecks(
     catalogue.filter(({ id }) => liveChecks.includes(id) && (tried || id !== 'XV-102')),

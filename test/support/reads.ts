@@ -1,7 +1,7 @@
 import { apiServices } from '../../src/facts/reads/api-services.ts';
 import { apis } from '../../src/facts/reads/apis.ts';
 import { autoscalers } from '../../src/facts/reads/autoscalers.ts';
-import { dryRun, rollouts } from '../../src/facts/reads/change.ts';
+import { dryRun, rollouts, runningXerv } from '../../src/facts/reads/change.ts';
 import { claims } from '../../src/facts/reads/claims.ts';
 import { domains } from '../../src/facts/reads/domains.ts';
 import { gateways } from '../../src/facts/reads/gateways.ts';
@@ -38,6 +38,7 @@ export const reads = {
   autoscalers,
   dryRun,
   rollouts,
+  runningXerv,
   claims,
   domains,
   gateways,

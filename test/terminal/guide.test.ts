@@ -105,8 +105,5 @@ describeCluster('the guide', (cluster) => {
     expect(output).toContain('Argo CD');
     expect(output.trim().split('\n').at(-1)).toBe(before.key);
     expect(await readdir(directory)).not.toContain('xerv-values.yaml');
-    expect(await run('create-xerv-deploy uninstall -n prod --dry-run')).toContain(
-      'XERV still runs here without a helm record',
-    );
   });
 });

@@ -43,7 +43,8 @@ export async function createNamespace(change: StepContext): StepResult {
 /** Makes objects that no helm release manages part of this release. */
 export async function takeOverObjects(change: StepContext): StepResult {
   const { deps, plan } = change;
-  const taken = await takeOver(deps.api, plan.target, plan.manifest.objects);
+  const taker = { ...plan.target, isUnrecorded: plan.unrecorded !== undefined };
+  const taken = await takeOver(deps.api, taker, plan.manifest.objects);
   if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
   return undefined;
 }

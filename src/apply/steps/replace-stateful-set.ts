@@ -1,11 +1,12 @@
 import * as z from 'zod/mini';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
-import { disownFields, fieldManager, ownFields } from '../field-manager.ts';
+import { disownFields, ownFields } from '../field-manager.ts';
 import { untilUnowned } from '../keep-claims.ts';
 import { stepFailure } from './prepare.ts';
 import type { StepContext, StepEnd } from './step.ts';

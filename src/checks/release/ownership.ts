@@ -1,90 +1,43 @@
 import type { Problem } from '../../base/errors.ts';
-import { optional } from '../../cluster/api/api-result.ts';
-import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
-import { identityLabels, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import { type Owner, ownerOf, whereToEdit } from '../../cluster/objects/object-owner.ts';
-import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
+import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import {
-  describeHandOver,
-  describeOwner,
-  mayTakeOver,
-  readOwner,
-} from '../../cluster/objects/owner.ts';
-import type { ReadApi } from '../../cluster/types.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
-import { type Cluster, unwrap } from '../../facts/reads.ts';
+  markedOwnerOf,
+  type Owner,
+  ownerOf,
+  whereToEdit,
+} from '../../cluster/objects/object-owner.ts';
+import type { Metadata } from '../../cluster/objects/objects.ts';
+import { describeHandOver, describeOwner, type Unrecorded } from '../../cluster/objects/owner.ts';
+import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
+import { runningXerv } from '../../facts/reads/change.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
-import { orPass, pass, report, unanswered } from '../results.ts';
+import { orPass, pass, report } from '../results.ts';
 import { about, type Check, type CheckResult } from '../types.ts';
-
-/** An object that helm would create, but that exists and does not belong to this release. */
-interface ForeignObject {
-  readonly object: ManifestObject;
-  readonly existing: Metadata;
-}
-
-/**
- * Finds objects that helm refuses to take over ("invalid ownership metadata"). helm notices them
- * only after it has recorded a new revision.
- */
-async function findForeignObjects(
-  { target, objects, record }: CheckInput,
-  api: ReadApi,
-): Promise<{ readonly foreign: ForeignObject[]; readonly unseen: CheckResult[] }> {
-  const live = record?.status === 'uninstalled' ? undefined : record;
-  const known = new Set((live?.manifest.objects ?? []).map(keyOf));
-  const created = objects.filter((object) => !known.has(keyOf(object)));
-  const { found: resources, failed } = await discoverResources(api, created);
-  const found = await Promise.all(
-    created.map(async (object) => {
-      const resource = resources.get(kindKey(object));
-      if (!resource) return [];
-      const namespace = object.metadata.namespace ?? target.namespace;
-      const path = resourcePath(object.apiVersion, resource, namespace, object.metadata.name);
-      return [{ object, answer: await optional(api.get(path, anyObject)) }];
-    }),
-  );
-  const answers = found.flat();
-  return {
-    foreign: answers.flatMap(({ object, answer }) => {
-      const existing = answer.ok && answer.value?.metadata;
-      return existing && !isOwn(existing, target) ? [{ object, existing }] : [];
-    }),
-    unseen: unanswered(sameNames, [...failed, ...answers.map(({ answer }) => answer)]),
-  };
-}
-
-const sameNames = 'existing objects of the same names';
-
-/** helm's rule (pkg/action/validate.go). */
-function isOwn({ labels, annotations }: Metadata, { release, namespace }: CommandTarget): boolean {
-  return (
-    labels['app.kubernetes.io/managed-by'] === 'Helm' &&
-    annotations['meta.helm.sh/release-name'] === release &&
-    annotations['meta.helm.sh/release-namespace'] === namespace
-  );
-}
+import { type ExistingObject, findForeignObjects } from './foreign-objects.ts';
+import { takeOverCheck } from './take-over.ts';
 
 /**
  * Reports objects that belong to someone else. A tool that keeps objects would undo whatever is done to
  * them here, so it gets one problem for all of them, and no command that changes them.
  */
 function ownershipFailures(
-  foreign: readonly ForeignObject[],
+  refused: readonly ExistingObject[],
+  unrecorded: Unrecorded | undefined,
   target: CommandTarget,
 ): CheckResult[] {
-  const refused = foreign.filter(({ existing }) => !mayTakeOver(existing, target));
+  const ownerOfXerv = workloadsOf(unrecorded?.workloads ?? [])
+    .map(({ object }) => markedOwnerOf(object.metadata))
+    .find(Boolean);
   const owners = new Map(
-    refused.flatMap(({ existing }) => {
-      const owner = ownerOf(existing);
-      return owner ? [[owner.name, owner] as const] : [];
-    }),
+    [ownerOfXerv, ...refused.map(({ existing }) => ownerOf(existing))].flatMap((owner) =>
+      owner ? [[owner.name, owner] as const] : [],
+    ),
   );
-  const keptBy = ({ existing }: ForeignObject) => ownerOf(existing)?.name;
+  const keptBy = ({ existing }: ExistingObject) => ownerOf(existing)?.name;
   return [
     ...[...owners.values()].map((owner) => {
       const kept = refused.filter((one) => keptBy(one) === owner.name);
-      return report('fail', describeKept(owner, kept, target));
+      return report('fail', describeKept(owner, kept, owner.name === ownerOfXerv?.name, target));
     }),
     ...refused
       .filter((one) => keptBy(one) === undefined)
@@ -97,31 +50,30 @@ function ownershipFailures(
 
 function describeKept(
   owner: Owner,
-  objects: readonly ForeignObject[],
+  objects: readonly ExistingObject[],
+  runsXerv: boolean,
   target: CommandTarget,
 ): Problem {
   const { name } = owner;
   const list = objects.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
-  const labels = Object.entries(identityLabels(target.release, undefined));
-  const isXerv = objects.some(({ existing }) =>
-    labels.every(([key, value]) => existing.labels[key] === value),
-  );
+  const belongings = list.length > 0 ? `These belong to it: ${list.join(', ')}. ` : '';
+  const isOfXerv = runsXerv || objects.some(({ existing }) => isOfXervChart(existing));
   const place = `namespace ${target.namespace}`;
   return {
-    message: isXerv
+    message: runsXerv
       ? `XERV already runs in ${place}, and ${name} manages it.`
       : `${name} manages objects in ${place} that this release needs.`,
-    why: `These belong to it: ${list.join(', ')}. It would recreate them, or undo what helm does to them.`,
+    why: `${belongings}It would recreate its objects, or undo what helm does to them.`,
     next: [
-      ...(isXerv ? [`Change XERV ${whereToEdit(owner)}.`] : []),
-      'Or install alongside it, under another name or in another namespace.',
-      ...(isXerv ? describeHandOver(owner, target) : []),
+      ...(runsXerv ? [`Change XERV ${whereToEdit(owner)}.`] : []),
+      `${runsXerv ? 'Or install' : 'Install'} alongside it, under another name or in another namespace.`,
+      ...(isOfXerv ? describeHandOver(owner, target) : []),
     ].join('\n'),
   };
 }
 
 function describeForeign(
-  { object: { kind, metadata }, existing }: ForeignObject,
+  { object: { kind, metadata }, existing }: ExistingObject,
   target: CommandTarget,
 ): Problem {
   const namespace = metadata.namespace ?? target.namespace;
@@ -152,29 +104,6 @@ function describeOrigin(existing: Metadata, namespace: string): string {
     : 'was not created by helm';
 }
 
-/** Announces that objects applied without helm become part of this release. */
-function takeOverNotices(foreign: readonly ForeignObject[], target: CommandTarget): Problem[] {
-  const taken = foreign.filter(({ existing }) => mayTakeOver(existing, target));
-  if (taken.length === 0) return [];
-  const names = taken.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
-  return [
-    {
-      message: `XERV runs in namespace ${target.namespace} without a helm release. This install takes over its objects: ${names.join(', ')}.`,
-      next: 'If a script or a pipeline still applies them, stop it first.',
-    },
-  ];
-}
-
-/** The tool that manages the release, such as Flux. */
-export function otherOwner(
-  { target, record }: CheckInput,
-  cluster: Cluster,
-): Promise<Owner | undefined> {
-  return cluster.ask('the release’s workloads', async (api) =>
-    unwrap(await readOwner(api, target, record?.manifest.objects)),
-  );
-}
-
 export const foreignObjectCheck: Check = {
   id: 'XV-902',
   category: 'release',
@@ -186,53 +115,29 @@ export const foreignObjectCheck: Check = {
   stopsHelm: true,
   applies: () => true,
   run: async (input, cluster) => {
-    const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
-      findForeignObjects(input, api),
-    );
-    const found = ownershipFailures(foreign, input.target);
+    const { refused, unrecorded, unseen } = await findForeignObjects(input, cluster);
+    const found = ownershipFailures(refused, unrecorded, input.target);
     return orPass([...found, ...unseen], 'No object of the same name has another owner.');
   },
 };
 
-export const takeOverCheck: Check = {
-  id: 'XV-906',
+export const ownerCheck: Check = {
+  id: 'XV-905',
   category: 'release',
-  title: 'No objects of XERV were applied without helm',
-  why: 'An install takes over objects that were applied with kubectl, such as the output of render. From then on helm changes and deletes them.',
-  fix: 'Stop the script or pipeline that applies them, then let the install take them over.',
-  reads: 'the labels, annotations and owners of existing objects with the name of a rendered one',
-  needsTypedName: 'always',
+  title: 'No other tool manages the release',
+  why: 'Flux, Argo CD and similar tools keep a release in sync with their own source. They undo changes made here, or fail afterwards.',
+  fix: 'Make the change in that tool’s source, or pause the tool first.',
+  reads:
+    "the labels, annotations and field managers of the release's workloads; helm's release record; whether Flux's object is suspended",
   anyChart: true,
   stopsHelm: true,
   applies: () => true,
-  run: async (input, cluster) => {
-    const { foreign, unseen } = await cluster.ask(sameNames, (api) =>
-      findForeignObjects(input, api),
-    );
-    const found = takeOverNotices(foreign, input.target).map((one) => report('warn', one));
-    return orPass([...found, ...unseen], 'No objects of XERV were applied without helm.');
+  run: async ({ target }, cluster) => {
+    const { owner } = await cluster.read(runningXerv);
+    return owner
+      ? report('warn', describeOwner(owner, target))
+      : pass('No other tool manages the release.');
   },
 };
 
-export const ownershipChecks: readonly Check[] = [
-  foreignObjectCheck,
-  {
-    id: 'XV-905',
-    category: 'release',
-    title: 'No other tool manages the release',
-    why: 'Flux, Argo CD and similar tools keep a release in sync with their own source. They undo changes made here, or fail afterwards.',
-    fix: 'Make the change in that tool’s source, or pause the tool first.',
-    reads:
-      "the labels, annotations and field managers of the release's workloads; helm's release record",
-    anyChart: true,
-    stopsHelm: true,
-    applies: () => true,
-    run: async (input, cluster) => {
-      const owner = await otherOwner(input, cluster);
-      return owner
-        ? report('warn', describeOwner(owner, input.target.release))
-        : pass('No other tool manages the release.');
-    },
-  },
-  takeOverCheck,
-];
+export const ownershipChecks: readonly Check[] = [foreignObjectCheck, ownerCheck, takeOverCheck];

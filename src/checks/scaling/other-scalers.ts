@@ -1,12 +1,12 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { autoscalers } from '../../facts/reads/autoscalers.ts';
+import { runningXerv } from '../../facts/reads/change.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { otherOwner } from '../release/ownership.ts';
 import { fail, orElse, pass, skip, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
@@ -45,7 +45,7 @@ export const otherScalerChecks: readonly Check[] = [
       const live = await cluster.read(currentWorkload, 'the live workload');
       if (!live || live.replicas <= 1) return pass('There is no more than one replica.');
       // Another tool applies the release without our steps around helm.
-      if (!(await otherOwner(input, cluster)))
+      if (!(await cluster.read(runningXerv)).owner)
         return pass(`The ${live.replicas} replicas stay until the autoscaler acts.`);
       const { min } = replicaRange(values);
       return warn(`${live.replicas} replicas may drop to one until the autoscaler acts.`, {

@@ -13,6 +13,7 @@ import {
 } from '../objects/xerv-workloads.ts';
 import type { ApiFailure, ApiResult, ReadApi, ReleaseDriver, ReleaseStorage } from '../types.ts';
 import { listNewestRevisions, type NewestRevision } from './storage/labels.ts';
+import { asFluxRecord } from './storage/misplaced-record.ts';
 
 /** A row of `list`. Null is unknown. */
 export interface ListedRelease {
@@ -69,11 +70,16 @@ export async function listReleases(
       .filter(({ status }) => status !== 'uninstalled')
       .map((record) => [keyOf(record.namespace, record.name), record]),
   );
-  // Without a workload, as after a failed install, only the record names the chart.
+  // A record has no workload beside it after a failed install, or if Flux keeps it. Only it names the chart.
   const unclear = [...records].filter(([key]) => !own.has(key) && !foreign.has(key));
-  const reads = await inParallel(unclear, parallelReads, async ([key, record]) => {
+  const reads = await inParallel(unclear, parallelReads, async ([, record]) => {
     const read = await reader.releases.revision(record, reader.signal);
-    if (read.ok && read.value?.chartName === 'xerv') own.set(key, { ...record, workloads: [] });
+    if (!read.ok || read.value?.chartName !== 'xerv') return read;
+    const runsIn = asFluxRecord(read.value)?.runsIn ?? record.namespace;
+    if (namespace !== undefined && runsIn !== namespace) return read;
+    const key = keyOf(runsIn, record.name);
+    if (!own.has(key)) own.set(key, { namespace: runsIn, name: record.name, workloads: [] });
+    records.set(key, record);
     return read;
   });
   const releases = [...own].map(([key, one]) => toRow(one, records.get(key)));

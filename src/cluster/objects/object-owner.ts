@@ -7,6 +7,12 @@ export interface Owner {
   readonly name: string;
   /** Such as `Flux`, if it keeps objects as a Git repository has them. */
   readonly gitTool?: string;
+  /** The kind of the tool's own object, if the labels or annotations name it. */
+  readonly kind?: 'HelmRelease' | 'Kustomization' | 'Application';
+  /** Where Flux's own object is. */
+  readonly fluxObject?: { readonly namespace: string; readonly path: string };
+  /** Whether that object is suspended; undefined if that is unknown. */
+  readonly isSuspended?: boolean;
   /** The command that pauses the tool, if it has one. */
   readonly pause?: Command;
   /** The command that makes the tool apply its objects now. */
@@ -18,7 +24,7 @@ export interface Owner {
 type Marks = Pick<Workload['metadata'], 'labels' | 'annotations' | 'ownerReferences'> &
   Partial<Pick<Workload['metadata'], 'managedFields'>>;
 
-/** Recognizes each tool by its marks on the objects, most specific first. */
+/** Recognizes each tool by the marks that it puts on objects, most specific first. */
 const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
   ({ labels }) => fluxOwner(labels, 'helm', 'HelmRelease'),
   ({ labels }) => fluxOwner(labels, 'kustomize', 'Kustomization'),
@@ -31,14 +37,11 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
     return {
       name: `Argo CD (Application ${name})`,
       gitTool: 'Argo CD',
+      kind: 'Application',
       pause: cmd`argocd app set ${name} --sync-policy none`,
       sync: cmd`argocd app sync ${name}`,
       release: cmd`argocd app delete ${name} --cascade=false`,
     };
-  },
-  ({ managedFields }) => {
-    const managers = (managedFields ?? []).map(({ manager }) => manager ?? '');
-    return byManager.find(([pattern]) => managers.some((one) => pattern.test(one)))?.[1];
   },
   ({ ownerReferences }) => {
     const [owner] = ownerReferences;
@@ -46,7 +49,7 @@ const tools: readonly ((marks: Marks) => Owner | undefined)[] = [
   },
 ];
 
-/** Tools that only leave a field manager name. */
+/** The names of the tools' field managers. Some tools leave nothing else. */
 const byManager: readonly (readonly [RegExp, Owner])[] = [
   [/^argocd/, { name: 'Argo CD', gitTool: 'Argo CD' }],
   [/^(?:helm|kustomize)-controller$/, { name: 'Flux', gitTool: 'Flux' }],
@@ -55,18 +58,24 @@ const byManager: readonly (readonly [RegExp, Owner])[] = [
   [/^fleet/, { name: 'Rancher Fleet', gitTool: 'Rancher Fleet' }],
 ];
 
+const fluxVersions = { helm: 'v2', kustomize: 'v1' } as const;
+
 function fluxOwner(
   labels: Marks['labels'],
-  controller: 'helm' | 'kustomize',
-  kind: string,
+  controller: keyof typeof fluxVersions,
+  kind: 'HelmRelease' | 'Kustomization',
 ): Owner | undefined {
   const name = labels[`${controller}.toolkit.fluxcd.io/name`];
   const namespace = labels[`${controller}.toolkit.fluxcd.io/namespace`];
   if (!name || !namespace) return undefined;
   const object = [kind.toLowerCase(), name, '-n', namespace];
+  const group = `/apis/${controller}.toolkit.fluxcd.io/${fluxVersions[controller]}`;
+  const place = ['namespaces', namespace, `${kind.toLowerCase()}s`, name].map(encodeURIComponent);
   return {
     name: `Flux (${kind} ${namespace}/${name})`,
     gitTool: 'Flux',
+    kind,
+    fluxObject: { namespace, path: `${group}/${place.join('/')}` },
     pause: cmd`flux suspend ${object}`,
     sync: cmd`flux reconcile ${object}`,
     // Flux leaves the objects of a suspended resource in the cluster when that resource is deleted.
@@ -77,13 +86,29 @@ function fluxOwner(
   };
 }
 
-/** The tool that manages an object, according to its metadata; undefined for helm and people. */
-export function ownerOf(marks: Marks): Owner | undefined {
+/** The tool that the labels, annotations or owner references of an object name. */
+export function markedOwnerOf(marks: Marks): Owner | undefined {
   for (const read of tools) {
     const owner = read(marks);
     if (owner) return owner;
   }
   return undefined;
+}
+
+/** The tool that writes as this field manager. */
+export const toolOfManager = (manager: string): Owner | undefined =>
+  byManager.find(([pattern]) => pattern.test(manager))?.[1];
+
+/**
+ * The tool that manages these objects; undefined for helm and people. A field manager is the weakest
+ * sign, because it stays when the tool lets go of an object.
+ */
+export function ownerOf(...objects: readonly Marks[]): Owner | undefined {
+  const managers = objects.flatMap(({ managedFields = [] }) => managedFields);
+  return [
+    ...objects.map(markedOwnerOf),
+    ...managers.map(({ manager = '' }) => toolOfManager(manager)),
+  ].find((owner) => owner !== undefined);
 }
 
 /** Where people change what a tool manages. */

@@ -82,6 +82,10 @@ interface Labelled {
   };
 }
 
+/** A canary tries another version beside the release's own. */
+export const isCanary = ({ metadata }: Pick<Labelled, 'metadata'>): boolean =>
+  metadata.labels?.['xerv.io/track'] === 'canary';
+
 /** Prefers the selector, because Argo CD may replace the label with the name of its Application. */
 export function releaseOf({ metadata, spec }: Labelled): string | undefined {
   return spec.selector?.matchLabels?.[releaseLabel] ?? metadata.labels?.[releaseLabel];

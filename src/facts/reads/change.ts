@@ -1,5 +1,7 @@
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import type { Owner } from '../../cluster/objects/object-owner.ts';
+import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { defineRead, type ValueOf } from '../reads.ts';
 import { names } from './common-schemas.ts';
 import { isRefusedTooEarly } from './early-refusals.ts';
@@ -75,5 +77,16 @@ export const releaseRecord = defineRead({
   schema: z.custom<{
     readonly failures: readonly Problem[];
     readonly warnings?: readonly Problem[];
+  }>(),
+});
+
+/** The tool that manages the release, and the XERV that runs without a helm record, if there are any. */
+export const runningXerv = defineRead({
+  name: 'runningXerv',
+  words: 'the release’s workloads',
+  isSaved: false,
+  schema: z.custom<{
+    readonly owner?: Owner | undefined;
+    readonly unrecorded?: Unrecorded | undefined;
   }>(),
 });

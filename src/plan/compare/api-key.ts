@@ -15,11 +15,11 @@ export interface ApiKeyChange {
   readonly notices: readonly string[];
 }
 
-type Change = Pick<ChangePlan, 'target' | 'manifest' | 'live' | 'secrets'>;
+type Change = Pick<ChangePlan, 'target' | 'manifest' | 'live' | 'unrecorded' | 'secrets'>;
 
 /** Compares the key that the live workloads and pods ask for with the key of the new manifest. */
 export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]): ApiKeyChange {
-  const { manifest, live, target } = plan;
+  const { manifest, live, unrecorded, target } = plan;
   const wanted = apiKeySourceOf(workloadsOf(manifest.objects)[0]?.object.spec.template?.spec);
   const recorded = workloadsOf(live?.manifest.objects ?? []);
   const current = workloads
@@ -43,7 +43,7 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
     generated?.isReplaced &&
       'This replaces the API key. Callers need the new one, and no rollback brings the old one back.',
     generated && !generated.isReplaced && isInUse && describeRegenerated(generated),
-    !former && live && 'This turns the API key on: callers without it are refused.',
+    !former && (live || unrecorded) && 'This turns the API key on: callers without it are refused.',
     former &&
       !isInUse &&
       `Callers need the API key in ${describeSource(wanted)}, instead of the one in ${describeSource(former)}.`,

@@ -1,4 +1,4 @@
-import { fieldManager, isController } from '../../apply/field-manager.ts';
+import { fieldManager, isController } from '../../cluster/objects/field-managers.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';

@@ -1,17 +1,17 @@
-import { isController } from '../../apply/field-manager.ts';
 import { autoscalersForKeda, findHandOvers } from '../../apply/steps/hand-over-replicas.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { isController } from '../../cluster/objects/field-managers.ts';
 import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { toolOfManager } from '../../cluster/objects/object-owner.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
-import { mayTakeOver } from '../../cluster/objects/owner.ts';
+import { mayTakeOver, type Taker } from '../../cluster/objects/owner.ts';
 import type { DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import type { TargetState } from '../../release/record/target-state.ts';
 import { crdName, readKind } from '../../release/status/read-kind.ts';
-import type { ReleaseName } from '../../release/target.ts';
 import { redact } from '../../values/mask.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { withHelmMetadata } from './as-helm.ts';
@@ -36,13 +36,15 @@ export interface ObjectDryRun {
   readonly isContested?: true;
 }
 
-export interface DryRunInput extends ReleaseName {
+export interface DryRunInput extends Taker {
   readonly objects: readonly ManifestObject[];
   readonly state: TargetState['namespace'];
   /** Whether helm uses server-side apply, which must force a change to other managers' fields. */
   readonly serverSide: boolean;
   /** Objects in the live release's manifest. */
   readonly former: readonly ManifestObject[];
+  /** Set if the tool that manages the release is paused, so that it sets no field again. */
+  readonly isOwnerPaused?: boolean;
 }
 
 /** Namespace for dry runs while the release's own does not exist yet. Every cluster has it. */
@@ -203,12 +205,12 @@ async function dryRunAfterSteps(
 /**
  * Whether helm may take over every field in a conflict. It may take fields that people set, which
  * XV-907 asks about, and the replicas that a step hands over. It may not take a controller's fields,
- * because the controller would set them again.
+ * because the controller would set them again, unless that is a paused tool.
  */
 function mayForceConflicts(
   { result }: DryRunAnswer,
   object: ManifestObject,
-  { former }: Pick<DryRunInput, 'former'>,
+  { former, isOwnerPaused }: Pick<DryRunInput, 'former' | 'isOwnerPaused'>,
 ): boolean {
   if (result.ok) return false;
   const getsReplicasBack = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
@@ -219,6 +221,7 @@ function mayForceConflicts(
     const fields = conflict.match(/(?<=\s)\.\S+/g) ?? [];
     return (
       !isController(manager) ||
+      (isOwnerPaused === true && toolOfManager(manager) !== undefined) ||
       (getsReplicasBack && fields.every((field) => field === '.spec.replicas'))
     );
   };
@@ -226,9 +229,9 @@ function mayForceConflicts(
 }
 
 /** Whether a step before helm makes the object part of the release. */
-async function willBeTakenOver(api: ReadApi, path: string, target: ReleaseName): Promise<boolean> {
+async function willBeTakenOver(api: ReadApi, path: string, taker: Taker): Promise<boolean> {
   const found = await api.get(path, anyObject);
-  return found.ok && mayTakeOver(found.value.metadata, target);
+  return found.ok && mayTakeOver(found.value.metadata, taker);
 }
 
 function isRefusedFor({ result }: DryRunAnswer, reason: Classified['reason']): boolean {

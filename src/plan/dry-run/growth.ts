@@ -1,6 +1,6 @@
-import { fieldManager } from '../../apply/field-manager.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, resourceQuota } from '../../cluster/objects/objects.ts';
 import type { DryRunAnswer, ReadApi } from '../../cluster/types.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { fieldManager } from '../../apply/field-manager.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';

@@ -21,7 +21,6 @@ import {
   nothingInstalled,
   releaseStateProblems,
 } from '../../release/record/release-state.ts';
-import { findWorkloads } from '../../release/record/unrecorded.ts';
 import { readLiveState } from '../live-state.ts';
 import type { Session } from '../session.ts';
 import { type Found, findObjects } from './find-objects.ts';
@@ -91,14 +90,13 @@ const isWorkload = ({ kind }: ReleaseObject): boolean =>
 async function readRelease(session: Session, signal: AbortSignal) {
   const { target, access } = session;
   const { api, state } = await readLiveState(session, signal);
-  const { history, problems } = state;
+  const { history, workloads, problems } = state;
   refuseProblems(exitCodes.unfit, problems);
   const action = 'hand-over';
   refuseProblems(
     exitCodes.unfit,
     releaseStateProblems({ target, action, chartName: 'xerv', history, now: session.now() }),
   );
-  const workloads = await findWorkloads(api, target, signal);
   if (!workloads.ok)
     throw new DeployError(
       exitCodes.unfit,

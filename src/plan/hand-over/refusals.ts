@@ -1,4 +1,3 @@
-import { fieldManager } from '../../apply/field-manager.ts';
 import {
   type HandOverPlan,
   nameOf,
@@ -9,6 +8,7 @@ import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions, describePermission } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { type GitOpsTool, gitOpsToolOf, gitOpsTools } from '../../cluster/objects/helm-fields.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { ReleaseDriver } from '../../cluster/types.ts';

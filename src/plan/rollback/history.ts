@@ -1,3 +1,4 @@
+import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
 import { refuseProblems } from '../../base/refuse.ts';
@@ -5,10 +6,11 @@ import { maskUrl } from '../../base/url-credentials.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { notFoundError } from '../../release/pods/read-errors.ts';
+import { adviceFor } from '../../release/record/advice-under-tool.ts';
 import { locateRelease } from '../../release/record/context-namespace.ts';
 import { usersDescription } from '../../release/record/description.ts';
 import type { HistoryEntry } from '../../release/record/history-entry.ts';
-import { noRecordError } from '../../release/record/unrecorded.ts';
+import { noRecordProblem } from '../../release/record/unrecorded.ts';
 import { isHalfway, readRevisions, stateOf } from '../../release/record/working-revisions.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import type { Session } from '../session.ts';
@@ -67,14 +69,12 @@ export async function readHistory(
  * @throws DeployError (3) if helm has no record of a XERV release
  */
 export async function findHistory({ signal, showOnStderr }: CommandContext, session: Session) {
-  const { target, state, unrecorded, notice } = await locateRelease(
-    session,
-    session.target,
-    signal,
-  );
+  const found = await locateRelease(session, session.target, signal);
+  const { target, state, notice } = found;
   if (notice) showOnStderr(`${notice}\n`);
-  if (unrecorded && !state.history) throw noRecordError(unrecorded, target);
+  if (state.unrecorded && !state.history)
+    throw new DeployError(exitCodes.unfit, noRecordProblem(state, target));
   refuseProblems(exitCodes.unfit, state.problems);
   if (state.history?.newest.chartName !== 'xerv') throw notFoundError(target, 'XERV revisions');
-  return { target, history: state.history };
+  return { target, history: state.history, fitAdvice: adviceFor(found) };
 }

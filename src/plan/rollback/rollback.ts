@@ -12,7 +12,7 @@ import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { restoredRevision } from '../../release/record/description.ts';
-import { isInstalled, isPending, nothingInstalled } from '../../release/record/release-state.ts';
+import { isInstalled, isPending } from '../../release/record/release-state.ts';
 import {
   lastWorkingRevision,
   type Revisions,
@@ -35,6 +35,7 @@ import { type Skips, skipFindings } from '../input/skips.ts';
 import { type LiveState, readLiveState } from '../live-state.ts';
 import { ownedProblems } from '../owned-release.ts';
 import type { Plan } from '../plan.ts';
+import { notInstalledProblem } from '../record-problems.ts';
 import type { Session } from '../session.ts';
 import { describeChange } from '../summary/change.ts';
 import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
@@ -82,8 +83,10 @@ export async function makeRollbackPlan(
   const { target } = session;
   const { api, state, served } = await readSettled(session, signal, onWait);
   refuseProblems(exitCodes.unfit, state.problems);
-  if (!isInstalled(state.history))
-    throw new DeployError(exitCodes.unfit, nothingInstalled(target, 'upgrade', []));
+  if (!isInstalled(state.history)) {
+    const problem = await notInstalledProblem(session, target, state, 'rollback', signal);
+    throw new DeployError(exitCodes.unfit, problem);
+  }
   const history = await readRevisions(session, state.history, signal);
   const live = history.newest;
   // The steps before helm may have changed the release without making a revision.
@@ -91,7 +94,7 @@ export async function makeRollbackPlan(
   const stored = isCurrent
     ? live
     : await readRollbackRevision(session, target, history, revision, signal);
-  const draftBase = { session, api, state, served, live, manualChanges };
+  const draftBase = { session, api, state, served, live, manualChanges, skips };
   const storedWithReplicas = {
     ...stored,
     manifest: withReplicas(stored.manifest, replicasOf(stored)),
@@ -162,7 +165,7 @@ export async function makeRollbackPlan(
     signal,
   );
   signal.throwIfAborted();
-  refuseProblems(exitCodes.unfit, await ownedProblems(api, target, live, compared.steps, signal));
+  refuseProblems(exitCodes.unfit, ownedProblems(draft, compared.steps));
   const ranLive =
     stateOf(history, live.revision) === 'ran' ||
     (history.isUnfinished === false && history.serving === undefined);
@@ -237,7 +240,10 @@ async function readSettled(
 
 /** Returns a revision in the form that the checks and the review read. */
 function toDraft(
-  draftBase: Pick<Draft, 'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges'>,
+  draftBase: Pick<
+    Draft,
+    'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges' | 'skips'
+  >,
   { chartVersion, appVersion, chartValues, values }: StoredRelease,
 ): Draft {
   return {

@@ -4,7 +4,7 @@ import { typedCommand } from '../../cli/own-command.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
-import { isInstalled } from '../../release/record/release-state.ts';
+import { readTargetState } from '../../release/record/target-state.ts';
 import type { Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import type { Session } from '../session.ts';
@@ -113,14 +113,15 @@ function warn(
 export async function refuseOtherRelease(
   context: CommandContext,
   files: readonly OwnedFile[],
-  { target, releases }: Session,
+  session: Session,
 ): Promise<void> {
+  const { target } = session;
   const otherRelease = findOtherRelease(context, files, target);
   if (!otherRelease) return;
-  const { namespace, release } = target;
-  const history = await releases.history({ namespace, name: release }, context.signal);
+  const { release } = target;
+  const { kind } = await readTargetState(session, target, context.signal);
   context.signal.throwIfAborted();
-  if (history.ok && !isInstalled(history.value)) return warnOfOtherRelease(context, files, target);
+  if (kind === 'nothing') return warnOfOtherRelease(context, files, target);
   const { message, place, isReachable } = otherRelease;
   const isSameName = place.release === release;
   const commandForOwner = typedCommand({ ...target, ...place }, isSameName ? {} : { confirm: [] });

@@ -1,17 +1,14 @@
-import { byLabels, labelQuery, paths } from '../../cluster/api/paths.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { refuseProblems } from '../../base/refuse.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
-import {
-  briefWorkload,
-  chartLabel,
-  isOfRelease,
-  listWorkloads,
-  releaseLabel,
-} from '../../cluster/objects/xerv-workloads.ts';
+import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult } from '../../cluster/types.ts';
-import { fallbackNamespace } from '../record/context-namespace.ts';
+import { locateRelease } from '../record/context-namespace.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
-import { contextNamespaceNotice, notFoundError, readError } from './read-errors.ts';
+import { notFoundError, readError } from './read-errors.ts';
 
 /** The pods of a release, including those of a bundled server. */
 export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sleep'> {
@@ -24,7 +21,7 @@ export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sle
 export const refreshMilliseconds = 2000;
 
 /**
- * Finds the pods without helm's record, which viewers may not read.
+ * Finds the pods by their live workloads, because viewers may not read helm's record.
  * @throws DeployError if the release has no workload, or its pods cannot be read
  */
 export async function findPods(
@@ -33,37 +30,23 @@ export async function findPods(
   signal: AbortSignal,
 ): Promise<ReleasePods> {
   const { api, access, sleep } = session;
-  const query = labelQuery({ [releaseLabel]: session.target.release });
-  const namespaces = [session.target.namespace, fallbackNamespace(session) ?? []].flat();
-  const doing = `read the pods of release ${session.target.release}`;
-  let error: Error | undefined;
-  for (const namespace of namespaces) {
-    const read = await listWorkloads(namespace, (path) =>
-      api.list(path + byLabels(chartLabel), briefWorkload, signal),
-    );
-    if (!read.ok && read.failure.kind !== 'forbidden')
-      throw readError(session, doing, read.failure);
-    const selectors = (read.ok ? read.value : [])
-      .filter((workload) => isOfRelease(workload, session.target.release))
-      .map(({ spec }) => Object.entries(spec.selector.matchLabels));
-    if (selectors.length === 0) {
-      error ??= read.ok
-        ? notFoundError(session.target, 'XERV pods')
-        : readError(session, doing, read.failure);
-      continue;
-    }
-    if (namespace !== session.target.namespace)
-      notify(contextNamespaceNotice(session.target, namespace));
-    const isOwn = ({ metadata: { labels } }: Pod) =>
-      selectors.some((selector) => selector.every(([key, value]) => labels[key] === value));
-    const refresh = async (): Promise<ApiResult<Pod[]>> => {
-      const all = await api.list(paths.pods(namespace) + query, pod, signal);
-      return all.ok ? { ok: true, value: all.value.filter(isOwn) } : all;
-    };
-    const target = { ...session.target, namespace };
-    const pods = await refresh();
-    if (!pods.ok) throw readError({ access, target }, doing, pods.failure);
-    return { api, access, sleep, target, pods: pods.value, refresh };
-  }
-  throw error;
+  const { target, state, notice } = await locateRelease(session, session.target, signal);
+  if (notice) notify(notice);
+  if (state.kind === 'flux-record') refuseProblems(exitCodes.unfit, state.problems);
+  const doing = `read the pods of release ${target.release}`;
+  if (!state.workloads.ok) throw readError({ access, target }, doing, state.workloads.failure);
+  const selectors = allWorkloadsOf(state.workloads.value).map(({ object }) =>
+    Object.entries(object.spec.selector?.matchLabels ?? {}),
+  );
+  if (selectors.length === 0) throw notFoundError(target, 'XERV pods');
+  const isOwn = ({ metadata: { labels } }: Pod) =>
+    selectors.some((selector) => selector.every(([key, value]) => labels[key] === value));
+  const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
+  const refresh = async (): Promise<ApiResult<Pod[]>> => {
+    const all = await api.list(path, pod, signal);
+    return all.ok ? { ok: true, value: all.value.filter(isOwn) } : all;
+  };
+  const pods = await refresh();
+  if (!pods.ok) throw readError({ access, target }, doing, pods.failure);
+  return { api, access, sleep, target, pods: pods.value, refresh };
 }

@@ -37,6 +37,7 @@ export async function probeAddresses(
   outside: OutsideAccess | undefined,
   target: CommandTarget,
   signal: AbortSignal,
+  fitAdvice = (text: string) => text,
 ): Promise<Probe> {
   const {
     urls = [],
@@ -56,7 +57,8 @@ export async function probeAddresses(
     const limit = withTimeLimit(probeSeconds, signal);
     const ask = (path: string) => get(new URL(`${url}/api/v1/${path}`), limit);
     const [health, status] = await Promise.all([ask('health'), ask('status')]);
-    return { url, ...judge({ url, health, status, requiresApiKey, hasReadyPod }, target) };
+    const result = judge({ url, health, status, requiresApiKey, hasReadyPod }, target);
+    return { url, ...result, ...(result.next && { next: fitAdvice(result.next) }) };
   });
   return { results, notes };
 }

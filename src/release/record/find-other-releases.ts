@@ -1,7 +1,14 @@
 import { labelQuery } from '../../cluster/api/paths.ts';
+import { asFluxRecord } from '../../cluster/helm/storage/misplaced-record.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import type { ReleaseName } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
+
+/** A release in another namespace, or with another name. */
+export interface OtherRelease extends Pick<Release, 'name' | 'namespace' | 'chartVersion'> {
+  /** The tool that keeps its record in another namespace. */
+  readonly managedBy?: string;
+}
 
 /**
  * Finds other XERV releases, to point the user to them. Without permission to list all namespaces,
@@ -11,7 +18,7 @@ export async function findOtherReleases(
   { releases, contextNamespace: own }: Pick<ReleaseReader, 'releases' | 'contextNamespace'>,
   target: ReleaseName,
   signal?: AbortSignal,
-): Promise<Release[]> {
+): Promise<OtherRelease[]> {
   const everywhere = await releases.list({ chartName: 'xerv' }, signal);
   const namespaces = [target.namespace, ...(own ? [own.namespace] : [])];
   const found = everywhere.ok
@@ -20,10 +27,15 @@ export async function findOtherReleases(
         namespaces.map((namespace) => releases.list({ chartName: 'xerv', namespace }, signal)),
       );
   const listed = found.flatMap((one) => (one.ok ? one.value : []));
-  return listed.filter(
-    ({ name, namespace, status }) =>
-      status !== 'uninstalled' && (name !== target.release || namespace !== target.namespace),
-  );
+  return listed
+    .filter(({ status }) => status !== 'uninstalled')
+    .map((release): OtherRelease => {
+      const ofFlux = asFluxRecord(release);
+      const { name, namespace, chartVersion } = release;
+      if (!ofFlux) return { name, namespace, chartVersion };
+      return { name, namespace: ofFlux.runsIn, chartVersion, managedBy: ofFlux.owner.name };
+    })
+    .filter(({ name, namespace }) => name !== target.release || namespace !== target.namespace);
 }
 
 /**

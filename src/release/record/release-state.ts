@@ -4,6 +4,7 @@ import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
+import type { OtherRelease } from './find-other-releases.ts';
 import { repairCommand } from './repair-command.ts';
 import { ranBefore } from './working-revisions.ts';
 
@@ -108,11 +109,13 @@ function since(time: string, now: number): string {
 export function nothingInstalled(
   target: CommandTarget,
   action: Exclude<Action, 'rollback'> | 'status',
-  elsewhere: readonly Release[],
+  elsewhere: readonly OtherRelease[],
 ): Problem {
-  const commands = elsewhere.map(({ name, namespace, chartVersion }) => {
-    // The user consented to a change of another release.
+  const commands = elsewhere.map(({ name, namespace, chartVersion, managedBy }) => {
     const elsewhere = { ...target, namespace, release: name };
+    if (managedBy)
+      return `Release ${name} in namespace ${namespace}, managed by ${managedBy}: ${ownCommand(elsewhere, 'status')}`;
+    // The user consented to a change of another release.
     const command = typedCommand(elsewhere, { yes: [], confirm: [] }, action);
     return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
   });

@@ -17,7 +17,7 @@ export interface ReleaseStatus {
   /** One sentence. */
   readonly summary: string;
   readonly release: ReleaseSummary | undefined;
-  /** The tool that manages a release without a helm record, such as `kubectl apply`. */
+  /** The tool that manages the release, such as Flux or `kubectl apply`. */
   readonly managedBy?: string | undefined;
   /** The state of the newest revision; absent if its pods cannot be read. */
   readonly rollout?: RevisionStatus;

@@ -1,10 +1,8 @@
-import { adviceForKeys } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { backendOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import { unpack } from '../../shell/command.ts';
+import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { askXerv } from '../pods/ask-xerv.ts';
-import type { LocatedRelease } from '../record/context-namespace.ts';
-import { adviseChange, describeUnrecorded, type Unrecorded } from '../record/unrecorded.ts';
+import type { TargetState } from '../record/target-state.ts';
+import { describeUnrecorded } from '../record/unrecorded.ts';
 import { diagnose, findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
@@ -106,11 +104,12 @@ async function readWithoutRecord(
 export async function readUnrecordedRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { target, state, unrecorded }: LocatedRelease & { readonly unrecorded: Unrecorded },
+  state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
+  const { target } = empty;
   const [seen, claims] = await Promise.all([
-    readWithoutRecord(deps, empty, unrecorded.workloads, signal),
+    readWithoutRecord(deps, empty, state.unrecorded?.workloads ?? [], signal),
     readReleaseClaims(deps.api, target, undefined, signal),
   ]);
   const ledger = claims.ok ? claims.value : [];
@@ -118,15 +117,9 @@ export async function readUnrecordedRelease(
   return {
     ...seen,
     health: ends ? 'failing' : seen.health,
-    managedBy: unrecorded.managedBy,
-    summary: `${describeUnrecorded(unrecorded, target)} ${seen.summary}`,
+    summary: `${describeUnrecorded(state, target)} ${seen.summary}`,
     ledger,
-    diagnoses: seen.diagnoses.map((one) => ({ ...one, next: withoutChanges(one.next) })),
-    notices: [
-      ...(ends ? [namespaceEnding(target, ledger)] : []),
-      ...seen.notices,
-      adviseChange(unrecorded, target),
-    ],
+    notices: [...(ends ? [namespaceEnding(target, ledger)] : []), ...seen.notices],
   };
 }
 
@@ -134,10 +127,10 @@ export async function readUnrecordedRelease(
 export async function readUnreadableRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { workloads }: LocatedRelease,
+  { workloads }: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
-  if (!workloads.ok || workloads.value.length === 0) return empty;
+  if (!workloads.ok || workloadsOf(workloads.value).length === 0) return empty;
   const seen = await readWithoutRecord(deps, empty, workloads.value, signal);
   return {
     ...seen,
@@ -146,15 +139,4 @@ export async function readUnreadableRelease(
     problems: [...empty.problems, ...seen.problems],
     next: [],
   };
-}
-
-/** Keeps the advice, without those of our commands that need helm's record. */
-function withoutChanges(advice: string): string {
-  const needsRecord = (line: string) =>
-    unpack(line).calls[0]?.args.some((word) => ['upgrade', 'uninstall'].includes(word));
-  return advice
-    .split('\n')
-    .map((line) => (needsRecord(line) ? adviceForKeys(line) : line))
-    .filter((line) => !needsRecord(line))
-    .join('\n');
 }

@@ -3,17 +3,19 @@ import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
-import type { Owner } from '../../cluster/objects/object-owner.ts';
-import { describeOwner, findOwner } from '../../cluster/objects/owner.ts';
+import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';
 import { askXerv, hasPipelines } from '../pods/ask-xerv.ts';
+import { adviceFor } from '../record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../record/context-namespace.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
 import { findOtherReleases } from '../record/find-other-releases.ts';
 import { isInstalled, nothingInstalled, releaseStateProblems } from '../record/release-state.ts';
+import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
+import { adviseChange } from '../record/unrecorded.ts';
 import { readRevisions } from '../record/working-revisions.ts';
 import { findPossibleCauses, toDiagnoses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
@@ -53,9 +55,7 @@ export async function readStatus(
   target: Target,
   signal?: AbortSignal,
 ): Promise<ReleaseStatus> {
-  const found = await locateRelease(deps, target, signal);
-  const status = await readStatusOf(deps, found, signal);
-  return found.notice ? { ...status, notices: [found.notice, ...status.notices] } : status;
+  return readStatusOf(deps, await locateRelease(deps, target, signal), signal);
 }
 
 export async function readStatusOf(
@@ -63,7 +63,34 @@ export async function readStatusOf(
   found: LocatedRelease,
   signal?: AbortSignal,
 ): Promise<ReleaseStatus> {
-  const { target, state, unrecorded } = found;
+  const { target, state, notice } = found;
+  const status = await readByKind(deps, found, signal);
+  const fitAdvice = adviceFor(found);
+  return {
+    ...status,
+    managedBy: state.unrecorded?.managedBy ?? state.owner?.name,
+    diagnoses: status.diagnoses.map((one) => ({ ...one, next: fitAdvice(one.next) })),
+    // The problems of the state are about helm's record itself, and say what helps there.
+    problems: status.problems.map((one) =>
+      one.next === undefined || state.problems.includes(one)
+        ? one
+        : { ...one, next: fitAdvice(one.next) },
+    ),
+    notices: [
+      ...(notice ? [notice] : []),
+      ...status.notices.map(fitAdvice),
+      ...(state.unrecorded ? [adviseChange(state, target)] : []),
+    ],
+    next: status.next.map(fitAdvice),
+  };
+}
+
+function readByKind(
+  deps: ReleaseReader,
+  found: LocatedRelease,
+  signal: AbortSignal | undefined,
+): Promise<ReleaseStatus> {
+  const { target, state } = found;
   const empty: ReleaseStatus = {
     target,
     health: 'unknown',
@@ -80,16 +107,26 @@ export async function readStatusOf(
     problems: state.problems,
     next: [],
   };
-  if (unrecorded) return readUnrecordedRelease(deps, empty, { ...found, unrecorded }, signal);
-  if (state.problems.length > 0) return readUnreadableRelease(deps, empty, found, signal);
-  if (!isInstalled(state.history)) return readAbsentRelease(deps, empty, found, signal);
+  if (state.unrecorded) return readUnrecordedRelease(deps, empty, state, signal);
+  if (state.problems.length > 0) return readUnreadableRelease(deps, empty, state, signal);
+  return isInstalled(state.history)
+    ? readRecordedRelease(deps, empty, { ...state, history: state.history }, signal)
+    : readAbsentRelease(deps, empty, state, signal);
+}
+
+async function readRecordedRelease(
+  deps: ReleaseReader,
+  empty: ReleaseStatus,
+  state: TargetState & { readonly history: ReleaseHistory },
+  signal: AbortSignal | undefined,
+): Promise<ReleaseStatus> {
+  const { target } = empty;
   const { newest } = state.history;
   const objects = newest.manifest.objects;
-  const [read, states, allClaims, owner] = await Promise.all([
+  const [read, states, allClaims] = await Promise.all([
     readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
     readObjectStates(deps.api, target, objects, signal),
     readReleaseClaims(deps.api, target, objects, signal),
-    findOwner(deps.api, target, newest.manifest.objects, signal),
   ]);
   const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
   const known = {
@@ -104,7 +141,7 @@ export async function readStatusOf(
       ...(state.namespace === 'terminating'
         ? [namespaceEnding(target, allClaims.ok ? allClaims.value : [])]
         : []),
-      ...ownerNotice(owner, target),
+      ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
       ...describeNewerChart(newest),
     ],
   };
@@ -188,10 +225,6 @@ export async function readStatusOf(
   };
 }
 
-function ownerNotice(owner: Owner | undefined, { release }: Target): string[] {
-  return owner ? [Object.values(describeOwner(owner, release)).join('\n')] : [];
-}
-
 function describeNewerChart({ chartName, chartVersion }: Release): string[] {
   if (chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
   return [
@@ -211,9 +244,10 @@ function recoveryNotices(history: ReleaseHistory, target: Target, now: number): 
 async function readAbsentRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { target, state, workloads }: LocatedRelease,
+  { namespace, workloads, keptData }: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
+  const { target } = empty;
   if (!workloads.ok) {
     const doing = `list the workloads in namespace ${target.namespace}`;
     return {
@@ -222,15 +256,13 @@ async function readAbsentRelease(
       problems: [describeApiFailure(workloads.failure, { doing, access: deps.access })],
     };
   }
-  const ends = state.namespace === 'terminating';
-  const [allClaims, elsewhere, owner, held] = await Promise.all([
-    readReleaseClaims(deps.api, target, undefined, signal),
+  const ends = namespace === 'terminating';
+  const [elsewhere, held] = await Promise.all([
     findOtherReleases(deps, target, signal),
-    findOwner(deps.api, target, undefined, signal),
     ends ? findNamespaceHolders(deps.api, target, signal) : [],
   ]);
   const problem = nothingInstalled(target, 'status', elsewhere);
-  const left = allClaims.ok ? allClaims.value : [];
+  const left = keptData?.ok ? keptData.value : [];
   // A PVC that never got a volume holds nothing.
   const what = left.every(({ phase }) => phase === 'Pending') ? 'PVCs without data' : 'its data';
   return {
@@ -241,7 +273,7 @@ async function readAbsentRelease(
         ? `${problem.message} An earlier one left ${what}: ${left.map(({ name }) => name).join(', ')}.`
         : problem.message,
     ledger: left,
-    notices: [...(ends ? [namespaceEnding(target, left)] : []), ...ownerNotice(owner, target)],
+    notices: ends ? [namespaceEnding(target, left)] : [],
     problems: [problem, ...held],
   };
 }

@@ -143,11 +143,18 @@ function startWith(
   return withPresets(state, value === custom ? [] : [value]);
 }
 
-function currentStart({ isReinstall, isCustom, choices }: WizardState): string | undefined {
+function currentStart({
+  isReinstall,
+  isCustom,
+  choices,
+  cluster,
+}: WizardState): string | undefined {
   if (isReinstall) return reinstall;
   if (isCustom) return custom;
   if (choices.files.length > 0) return valuesFile;
-  return choices.presets.length > 1 ? morePresets : choices.presets[0];
+  if (choices.presets.length > 1) return morePresets;
+  // A preset would replace the settings of the XERV that runs.
+  return choices.presets[0] ?? (cluster?.unrecorded && valuesFile);
 }
 
 function changePlace(state: WizardState, actionId: string): Promise<WizardState | undefined> {

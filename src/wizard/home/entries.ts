@@ -61,7 +61,10 @@ function whyNoPods({ status }: Situation): string | undefined {
 const rollBackLabel = 'Roll back';
 
 /** Returns the label of the entry that undoes a failed rollout, if an earlier revision ran. */
-export function suggestedRepair({ status: { rollout } }: ReleaseOverview): string | undefined {
+export function suggestedRepair({ status }: ReleaseOverview): string | undefined {
+  const { rollout, managedBy } = status;
+  // A tool would undo the rollback.
+  if (managedBy) return undefined;
   return rollout?.state === 'failed' && rollout.ranBefore !== undefined ? rollBackLabel : undefined;
 }
 

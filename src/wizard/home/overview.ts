@@ -1,5 +1,6 @@
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
+import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import {
@@ -8,8 +9,7 @@ import {
   readOwnPipeline,
 } from '../../release/pipelines/own.ts';
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
-import { readReleaseAt } from '../../release/record/context-namespace.ts';
-import type { Unrecorded } from '../../release/record/unrecorded.ts';
+import { readTargetState } from '../../release/record/target-state.ts';
 import { readLiveObjects } from '../../release/status/live-objects.ts';
 import { listAddresses } from '../../release/status/next-steps.ts';
 import { readAddresses } from '../../release/status/read-addresses.ts';
@@ -45,11 +45,13 @@ export async function readOverview(
 ): Promise<ReleaseOverview> {
   const { session } = state.cluster;
   const { api, target } = session;
-  const found = await readReleaseAt(session, target, signal);
+  const found = { target, state: await readTargetState(session, target, signal) };
   const status = await readStatusOf({ ...session, contextNamespace: undefined }, found, signal);
   // After a failed read, the menu stays as it was.
-  const isUnread = !found.unrecorded && (found.state.problems.length > 0 || !found.workloads.ok);
-  const { history, unrecorded } = isUnread ? state.cluster : { ...found, ...found.state };
+  const { kind, workloads, problems } = found.state;
+  const isUnread =
+    kind === 'nothing' ? !workloads.ok : kind !== 'unrecorded' && problems.length > 0;
+  const { history, unrecorded } = isUnread ? state.cluster : found.state;
   const objects = unrecorded
     ? await readLiveObjects(api, target.namespace, unrecorded.workloads, signal)
     : (history?.newest.manifest.objects ?? []);

@@ -43,8 +43,8 @@ describe('a request without an answer', () => {
     '/storageclasses': { items: [{ metadata: { name: 'gold' }, provisioner: 'ebs.csi.aws.com' }] },
     '/csidrivers/': { metadata: {} },
     '/v1/services': { items: [] },
-    labelSelector: { items: [] },
   };
+  const facts = { runningXerv: {} };
 
   test.each([
     ['XV-101', '/namespaces/xerv'],
@@ -60,16 +60,29 @@ describe('a request without an answer', () => {
     ['XV-902', '/services/xerv'],
     ['XV-902', '/keda.sh/'],
     ['XV-903', '/statefulsets/xerv'],
-    ['XV-905', 'labelSelector'],
     ['XV-906', '/services/xerv'],
   ] as const)('makes %s unknown: %s', async (id, path) => {
-    expect(await statusesOf(id, { values, objects, answers: healthy })).toEqual(['pass']);
-    const said = await runCheck(id, { values, objects, answers: { ...healthy, [path]: 403 } });
+    expect(await statusesOf(id, { values, objects, facts, answers: healthy })).toEqual(['pass']);
+    const said = await runCheck(id, {
+      values,
+      objects,
+      facts,
+      answers: { ...healthy, [path]: 403 },
+    });
     expect(said).toMatchObject([
       { status: 'unknown', message: expect.stringMatching(/^Could not/) },
     ]);
     expectNoSecret(said, 'hunter2', 'hidden');
   });
+
+  test.each(['XV-902', 'XV-905', 'XV-906'] as const)(
+    'makes %s unknown: the workloads',
+    async (id) => {
+      expect(await statusesOf(id, { objects, facts, answers: healthy })).toEqual(['pass']);
+      const situation = { objects, unknown: ['runningXerv'], answers: healthy } as const;
+      expect(await statusesOf(id, situation)).toEqual(['unknown']);
+    },
+  );
 
   test('does not hide what other requests found', async () => {
     const answers = { '/statefulsets/': 403, '/services/xerv': { metadata: { name: 'xerv' } } };
@@ -84,15 +97,9 @@ describe('a request without an answer', () => {
 });
 
 test.each(['XV-905', 'XV-906'] as const)('%s is a warning, and blocks nothing', async (id) => {
-  const flux = {
-    'helm.toolkit.fluxcd.io/name': 'xerv',
-    'helm.toolkit.fluxcd.io/namespace': 'flux',
-  };
-  const answers = {
-    labelSelector: { items: [{ metadata: { labels: flux }, spec: {} }] },
-    '/services/xerv': { metadata: { labels: identityLabels('xerv', undefined) } },
-  };
-  expect(await statusesOf(id, { objects, answers })).toEqual(['warn']);
+  const facts = { runningXerv: { owner: { name: 'Flux (HelmRelease flux/xerv)' } } };
+  const answers = { '/services/xerv': { metadata: { labels: identityLabels('xerv', undefined) } } };
+  expect(await statusesOf(id, { objects, facts, answers })).toEqual(['warn']);
 });
 
 describe('fixes for problems', () => {

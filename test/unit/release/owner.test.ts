@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Step } from '../../../src/apply/steps/step.ts';
-import { Manifest } from '../../../src/cluster/objects/manifest.ts';
-import { gitOwnerOf, ownerOf } from '../../../src/cluster/objects/object-owner.ts';
-import type { ReadApi, Release } from '../../../src/cluster/types.ts';
+import { gitOwnerOf, type Owner, ownerOf } from '../../../src/cluster/objects/object-owner.ts';
+import type { Draft } from '../../../src/plan/draft.ts';
 import { ownedProblems } from '../../../src/plan/owned-release.ts';
 import { printed } from '../../support/printed.ts';
 
@@ -57,34 +56,39 @@ test('helm and people own nothing', () => {
   expect(ownerOf({ ...marks, labels, managedFields })).toBeUndefined();
 });
 
-const api = { list: async () => ({ ok: true, value: [] }) } as unknown as ReadApi;
-const target = {
-  context: 'lab',
-  server: '',
-  identity: '',
-  namespace: 'flows',
-  release: 'xerv',
-  flags: undefined,
+const target = { context: 'lab', namespace: 'flows', release: 'xerv', flags: undefined };
+const labels = {
+  'helm.toolkit.fluxcd.io/name': 'xerv',
+  'helm.toolkit.fluxcd.io/namespace': 'flows',
 };
-const releaseWith = (labels: string) =>
-  ({
-    manifest: new Manifest(
-      `apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: xerv, labels: ${labels}}\nspec: {}\n`,
-    ),
-  }) as Release;
-const flux = releaseWith(
-  '{helm.toolkit.fluxcd.io/name: xerv, helm.toolkit.fluxcd.io/namespace: flows}',
-);
+const flux = ownerOf({ ...marks, labels }) as Owner;
 const helm: Step = { step: 'helm', writes: true, why: '', run: async () => undefined };
 const guided: Step = { ...helm, isGuided: true };
 
-test('no multi-step change starts if Flux manages the release', async () => {
-  expect(printed(await ownedProblems(api, target, flux, [guided, helm]))).toMatchObject([
+function problemsOf(owner: Owner | undefined, steps: Step[], skipped: string[] = []) {
+  const skips = new Map(skipped.map((id) => [id, 'paused']));
+  const draft = { state: { owner }, live: {}, session: { target }, skips };
+  return printed(ownedProblems(draft as unknown as Draft, steps));
+}
+
+test('no multi-step change starts if Flux manages the release', () => {
+  expect(problemsOf(flux, [guided, helm])).toMatchObject([
     {
       message: expect.stringContaining('Flux (HelmRelease flows/xerv) manages release xerv'),
       next: expect.stringContaining('suspend helmrelease xerv'),
     },
   ]);
-  expect(await ownedProblems(api, target, flux, [helm])).toEqual([]);
-  expect(await ownedProblems(api, target, releaseWith('{}'), [guided, helm])).toEqual([]);
+  expect(problemsOf(flux, [helm])).toEqual([]);
+  expect(problemsOf(undefined, [guided, helm])).toEqual([]);
+});
+
+test('it starts if Flux is suspended', () => {
+  expect(problemsOf({ ...flux, isSuspended: true }, [guided])).toEqual([]);
+});
+
+test('the user’s word that the tool is paused counts only where the tool cannot be asked', () => {
+  expect(problemsOf(flux, [guided])[0]?.next).toContain('--skip-check XV-905=paused');
+  expect(problemsOf(flux, [guided], ['XV-905'])).toEqual([]);
+  const [refusal] = problemsOf({ ...flux, isSuspended: false }, [guided], ['XV-905']);
+  expect(refusal?.next).toMatch(/suspend helmrelease xerv -n flows$/);
 });

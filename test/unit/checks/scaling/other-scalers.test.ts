@@ -79,13 +79,8 @@ describe('XV-422', () => {
 });
 
 describe('XV-423', () => {
-  /** Flux, which applies the release. */
-  const labels = {
-    'helm.toolkit.fluxcd.io/name': 'xerv',
-    'helm.toolkit.fluxcd.io/namespace': 'flux',
-  };
-  const answers = { '/apps/': { items: [{ metadata: { name: 'xerv', labels }, spec: {} }] } };
   const workload = (replicas: number) => ({
+    runningXerv: { owner: { name: 'Flux (HelmRelease flux/xerv)' } },
     workload: {
       kind: 'Deployment',
       name: 'xerv',
@@ -103,19 +98,18 @@ describe('XV-423', () => {
     ['from one to the other', { keda: { enabled: true } }, 4, []],
   ] as const)('%s', async (_, live, replicas, expected) => {
     const facts = expected.length > 0 ? workload(replicas) : {};
-    expect(await statusesOf('XV-423', { values: hpa, live, facts, answers })).toEqual(expected);
+    expect(await statusesOf('XV-423', { values: hpa, live, facts })).toEqual(expected);
   });
 
   test('passes if this program applies the release, because it keeps the replica count', async () => {
-    const given = (answer: object | number) =>
-      statusesOf('XV-423', {
-        values: hpa,
-        live: {},
-        facts: workload(4),
-        answers: { '/apps/': answer },
-      });
-    expect(await given({ items: [] })).toEqual(['pass']);
-    expect(await given(403)).toEqual(['unknown']);
+    const { runningXerv: _, ...facts } = workload(4);
+    const situation = { values: hpa, live: {}, facts };
+    expect(
+      await statusesOf('XV-423', { ...situation, facts: { ...facts, runningXerv: {} } }),
+    ).toEqual(['pass']);
+    expect(await statusesOf('XV-423', { ...situation, unknown: ['runningXerv'] })).toEqual([
+      'unknown',
+    ]);
   });
 
   test('shows how to restore the replicas', async () => {
@@ -123,7 +117,6 @@ describe('XV-423', () => {
       values: hpa,
       live: {},
       facts: workload(4),
-      answers,
     });
     expect(result?.remedies?.[0]?.command).toBe(
       'kubectl -n xerv scale deployment/xerv --replicas=4',

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { ReleaseHistory } from '../../../../src/cluster/types.ts';
 import {
   needsContextNamespace,
@@ -10,9 +11,20 @@ import type { ReleaseReader } from '../../../../src/release/types.ts';
 import { memoryApi } from '../memory-api.ts';
 
 const target = { namespace: 'xerv', release: 'xerv' } as Target;
-const installed = { newest: { status: 'deployed' } } as ReleaseHistory;
-const absent: TargetState = { namespace: 'absent', history: undefined, problems: [] };
-const forbidden: TargetState = { ...absent, namespace: 'unknown', problems: [{ message: 'no' }] };
+const installed = { newest: { status: 'deployed', manifest: new Manifest('') } } as ReleaseHistory;
+const absent: TargetState = {
+  kind: 'nothing',
+  namespace: 'absent',
+  history: undefined,
+  workloads: { ok: true, value: [] },
+  problems: [],
+};
+const forbidden: TargetState = {
+  ...absent,
+  kind: 'unreadable',
+  namespace: 'unknown',
+  problems: [{ message: 'no' }],
+};
 const own = { namespace: 'team-a', command: 'status -n team-a', isLikely: true };
 
 describe('the namespace of the context', () => {
@@ -20,7 +32,7 @@ describe('the namespace of the context', () => {
     const history = async ({ namespace }: { namespace: string }) =>
       ({ ok: true, value: namespace === 'team-a' ? installed : undefined }) as const;
     const deps = { api: memoryApi({}).api, releases: { history }, contextNamespace };
-    const here = { target, state, workloads: { ok: true, value: [] } } as const;
+    const here = { target, state };
     const there = await readInContextNamespace(deps as unknown as ReleaseReader, here);
     return there?.target.namespace;
   };
@@ -31,7 +43,7 @@ describe('the namespace of the context', () => {
   });
 
   test('is left alone if the default one has the release, or the user named one', async () => {
-    expect(await find({ ...absent, history: installed })).toBeUndefined();
+    expect(await find({ ...absent, kind: 'release', history: installed })).toBeUndefined();
     expect(await find(absent, { ...own, isLikely: false })).toBeUndefined();
   });
 

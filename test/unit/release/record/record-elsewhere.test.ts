@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { copiedFrom } from '../../../../src/cluster/helm/storage/misplaced-record.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { ReleaseHistory, StoredRelease } from '../../../../src/cluster/types.ts';
 import { readRollbackRevision } from '../../../../src/plan/rollback/rollback-revision.ts';
-import { copiedFrom } from '../../../../src/release/record/copied-record.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import type { ReleaseReader } from '../../../../src/release/types.ts';
 

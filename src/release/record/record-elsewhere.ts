@@ -1,22 +1,11 @@
 import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
+import type { FluxRecord } from '../../cluster/helm/storage/misplaced-record.ts';
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { whereToEdit } from '../../cluster/objects/object-owner.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { repairCommand } from './repair-command.ts';
-
-/**
- * The namespace where helm would change the release, if it is not the release's own. A backup tool that
- * restores into another namespace copies helm's records as they are.
- */
-export function copiedFrom(release: StoredRelease): string | undefined {
-  const { copiedFrom, chartName, namespace, manifest } = release;
-  if (copiedFrom !== undefined || chartName !== 'xerv') return copiedFrom;
-  // Someone may have corrected the record, but not its manifest, by which helm finds the objects.
-  return allWorkloadsOf(manifest.objects)
-    .map(({ object }) => object.metadata.namespace)
-    .find((named) => named !== undefined && named !== namespace);
-}
 
 /** Explains that helm would change XERV in another namespace. */
 export function copiedProblem(target: CommandTarget, from: string): Problem {
@@ -25,6 +14,19 @@ export function copiedProblem(target: CommandTarget, from: string): Problem {
     message: `helm’s record of release ${release} in namespace ${namespace} is a copy of the one in ${from}.`,
     why: `helm goes by its record: it would change or remove XERV in namespace ${from}, not here.`,
     next: `Give XERV in ${namespace} a record of its own, which leaves namespace ${from} alone. Then every command works: ${repairCommand(target, 'upgrade')}`,
+  };
+}
+
+/** Points from the record that Flux keeps to the namespace in which XERV runs. */
+export function fluxRecordProblem(target: CommandTarget, { runsIn, owner }: FluxRecord): Problem {
+  const { namespace, release } = target;
+  return {
+    message: `${owner.name} manages release ${release}, which runs in namespace ${runsIn}.`,
+    why: `Flux keeps only helm’s record of it in namespace ${namespace}.`,
+    next: [
+      `See what runs: ${ownCommand({ ...target, namespace: runsIn }, 'status')}`,
+      `Change or remove it ${whereToEdit(owner)}.`,
+    ].join('\n'),
   };
 }
 

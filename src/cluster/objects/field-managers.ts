@@ -1,0 +1,9 @@
+/** The name under which the API server records the fields that this program sets. */
+export const fieldManager = 'create-xerv-deploy';
+
+/**
+ * Whether a field manager is a controller, which keeps updating objects as its job: an
+ * autoscaler, a mesh, Argo CD, Flux.
+ */
+export const isController = (manager: string): boolean =>
+  /controller|operator|autoscaler|^(?:argocd|flux|istio|keda|linkerd|vpa)/i.test(manager);

@@ -1,0 +1,50 @@
+// A tool reverts what our commands change, and without helm's record they refuse. So advice names
+// the change in the tool's source instead.
+
+import { startedAs } from '../../cli/own-command.ts';
+import type { Owner } from '../../cluster/objects/object-owner.ts';
+import { pack, replaceCommands, unpack } from '../../shell/command.ts';
+import type { LocatedRelease } from './context-namespace.ts';
+
+/** The values behind the flags of `upgrade` that advice uses. */
+const valuesOfFlags: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    '--image': 'image.repository and image.tag',
+    '--image-pull-secret': 'imagePullSecrets',
+    '--pipeline': 'pipeline.existingSecret',
+    '--replicas': 'replicaCount',
+    '--require-api-key': 'auth.enabled=true',
+  }),
+);
+
+/** Returns a function that rewrites a text's advice to fit whoever manages the release. */
+export function adviceFor({ target, state }: LocatedRelease): (text: string) => string {
+  const { owner, unrecorded } = state;
+  if (!owner && !unrecorded) return (text) => text;
+  const [start] = unpack(startedAs(target.program)).calls;
+  return (text) =>
+    replaceCommands(text, (calls) => {
+      const [call] = calls;
+      const isOurs = call?.program === start?.program;
+      const words = call?.args.slice(start?.args.length) ?? [];
+      return (isOurs && describeInSource(words, owner)) || pack(calls);
+    });
+}
+
+/** @returns undefined for a command that still works */
+function describeInSource(
+  [command, ...args]: readonly string[],
+  owner: Owner | undefined,
+): string | undefined {
+  const tool = owner?.gitTool ? 'its Git repository' : owner?.name;
+  const place = `in ${tool ?? 'the source of its manifests'}`;
+  if (command === 'rollback') return `revert the change ${place}`;
+  if (command === 'uninstall') return `remove XERV ${place}`;
+  if (command === 'install') return `change the values ${place}`;
+  if (command !== 'upgrade') return undefined;
+  const values = args.flatMap((word, index) =>
+    word.startsWith('--set') ? (args[index + 1] ?? []) : (valuesOfFlags.get(word) ?? []),
+  );
+  if (values.length > 0) return `set ${values.join(', ')} ${place}`;
+  return owner ? `let ${owner.gitTool ?? owner.name} apply it again` : 'apply its manifests again';
+}

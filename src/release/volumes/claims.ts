@@ -17,6 +17,7 @@ import {
   pod,
 } from '../../cluster/objects/objects.ts';
 import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
+import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isLeftover } from '../pods/leftovers.ts';
@@ -88,6 +89,10 @@ export function findReleaseClaims(input: ReleaseClaimsInput): ReleaseClaim[] {
 /** PVC names from the chart's claim template `data`, for any StatefulSet. */
 const statefulSetClaim = /^data-.+-\d+$/;
 
+/** Recognizes the chart's PVC without helm's annotations: after a hand-over, or if another tool applied it. */
+const isChartClaim = (metadata: PersistentVolumeClaim['metadata']): boolean =>
+  isOfXervChart(metadata) && isKeptByHelm(metadata.annotations) && metadata.name.endsWith('-data');
+
 function ownerOfClaim(
   { metadata }: PersistentVolumeClaim,
   { release, manifest }: ReleaseClaimsInput,
@@ -99,8 +104,9 @@ function ownerOfClaim(
     ([key, value]) => metadata.labels[key] === value,
   );
   const inManifest = claimsOf(objects).some((claim) => claim.metadata.name === metadata.name);
-  const madeByHelm = metadata.annotations['meta.helm.sh/release-name'] === release;
-  if (madeByHelm && (inManifest || labelled))
+  const helmRelease = metadata.annotations['meta.helm.sh/release-name'];
+  const madeByChart = helmRelease === undefined ? isChartClaim(metadata) : helmRelease === release;
+  if (madeByChart && (inManifest || labelled))
     return { owner: 'chart', origin: 'made by the chart' };
   const isOfTemplate = workloadsOf(objects).some(({ name, object }) =>
     (object.spec.volumeClaimTemplates ?? []).some(

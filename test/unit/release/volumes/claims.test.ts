@@ -73,6 +73,22 @@ describe('who owns a claim', () => {
     ).toEqual(['data-xerv-2-0', 'xerv-2-data']);
   });
 
+  test('the chart’s claim is ours without helm’s annotations, as after a hand-over', () => {
+    const labels = { ...owned('xerv').labels, 'helm.sh/chart': 'xerv-0.8.0' };
+    const annotations = { 'helm.sh/resource-policy': 'keep' };
+    const claims = [
+      makeClaim('xerv-data', { metadata: { labels, annotations } }),
+      makeClaim('xerv-data-copy', { metadata: { labels, annotations } }),
+      makeClaim('own-data', { metadata: { labels } }),
+    ];
+
+    expect(releaseClaimsOf(claims, { text: undefined })).toMatchObject([
+      { name: 'own-data', owner: 'user' },
+      { name: 'xerv-data', owner: 'chart' },
+      { name: 'xerv-data-copy', owner: 'user' },
+    ]);
+  });
+
   test('with nameOverride the release’s own labels decide', () => {
     const claims = [
       makeClaim('data-xerv-0', { metadata: owned('xerv', 'flow') }),

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { neighbour, type World } from './world.ts';
 
-/** The kinds that a release has on a cluster without add-ons. */
+/** The kinds that a release has on this cluster. */
 const kinds = {
   Deployment: ['apis/apps/v1', 'deployments'],
   StatefulSet: ['apis/apps/v1', 'statefulsets'],
@@ -16,6 +16,8 @@ const kinds = {
   NetworkPolicy: ['apis/networking.k8s.io/v1', 'networkpolicies'],
   PodDisruptionBudget: ['apis/policy/v1', 'poddisruptionbudgets'],
   HorizontalPodAutoscaler: ['apis/autoscaling/v2', 'horizontalpodautoscalers'],
+  HTTPRoute: ['apis/gateway.networking.k8s.io/v1', 'httproutes'],
+  ServiceProfile: ['apis/linkerd.io/v1alpha2', 'serviceprofiles'],
 } as const;
 
 type Kind = keyof typeof kinds;

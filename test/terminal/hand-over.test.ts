@@ -1,3 +1,5 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import {
@@ -8,6 +10,8 @@ import {
 } from '../support/gitops.ts';
 import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
+import { runCommand } from '../support/run-command.ts';
+import { packageRoot } from '../support/terminal.ts';
 
 interface Listed {
   readonly kind: string;
@@ -108,10 +112,8 @@ describeCluster('hand-over', (cluster) => {
     await applyAsArgoCd(cluster, { namespace });
     await place.kubectl('delete', 'secret', '-l=owner=helm,name=xerv');
 
-    const limited = await run(['hand-over', '--dry-run'], {
-      env: { KUBECONFIG: cluster.kubeconfigs.viewer },
-    });
-    expect(limited).toMatchObject({ code: 3, stderr: expect.stringContaining('permission') });
+    const status = async () => (await run(['status'])).stdout.replace(/\s+/g, ' ');
+    expect(await status()).toMatch(/helm still owns fields.* create-xerv-deploy hand-over/);
 
     const output = await handOver(0, '--yes');
     expect(output).toContain(
@@ -124,6 +126,7 @@ describeCluster('hand-over', (cluster) => {
     const dashboard = await kubectl(cluster, ['-n', elsewhere, ...args]);
     expect(dashboard.stdout).toContain('xerv-dashboard');
     expect(dashboard.stdout).not.toMatch(/"manager": "helm"|meta\.helm\.sh/);
+    expect(await status()).not.toContain('hand-over');
   });
 
   test('waits for every workload, and refuses under another tool', async () => {
@@ -158,5 +161,52 @@ describeCluster('hand-over', (cluster) => {
     expect(await records()).toHaveLength(3);
     await applyAsHelmRelease(cluster, { namespace });
     expect(await get('deployment/xerv', '-o=json')).not.toContain('SOON_GONE');
+  });
+
+  test('deletes the record beside XERV if Flux keeps its own in another namespace', async () => {
+    const { namespace, install, get, handOver, heldByHelm, annotated } = await open('helm4');
+    const recordNamespace = await makeNamespace(cluster);
+    const release = `${namespace}-xerv`;
+    await applyAsHelmRelease(cluster, { ...(await install({}, release)), recordNamespace });
+    const marked = await annotated();
+
+    await handOver(3, release, '-n', recordNamespace, '--yes');
+    expect(await handOver(0, release, '--yes')).toContain('helm’s annotations, which the HelmRel');
+    expect([await heldByHelm(), await annotated()]).toEqual([[], marked]);
+    expect(await get('secrets', '-l=owner=helm', '-o=name')).toBe('');
+    const ofFlux = await kubectl(cluster, ['get', 'secrets', '-n', recordNamespace, '-o=name']);
+    expect(ofFlux.stdout).toContain(release);
+    expect(await handOver(0, release)).toContain('Nothing to do');
+  });
+
+  test('needs only the guide’s Role, and says what it cannot reach', async () => {
+    const place = await open('helm3');
+    const { namespace, directory, env, run, handOver, heldByHelm, records } = place;
+    const inConfigMaps = { env: { ...env, HELM_DRIVER: 'configmap' } };
+    const install = ['install', 'xerv', bundledChart, '-n', namespace];
+    await runCommand(cluster.tools.helm3, install, inConfigMaps);
+    await applyAsArgoCd(cluster, { namespace });
+    const guide = await readFile(join(packageRoot, 'docs/guide.md'), 'utf8');
+    const [, role = ''] = /^# role\.yaml\n([^`]*)/m.exec(guide) ?? [];
+    const grant = async (text: string) => {
+      await writeFile(join(directory, 'role.yaml'), text);
+      await place.kubectl('apply', '-f', join(directory, 'role.yaml'));
+    };
+    await place.kubectl('create', 'rolebinding', 'ci', '--role=xerv-deployer', '--user=deployer');
+
+    await grant(role.replace('patch, delete', 'watch'));
+    const refused = await run(['hand-over', '--as=deployer', '--yes'], inConfigMaps);
+    expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('Deployment xerv') });
+    expect(refused.stderr).toContain('no permission to delete helm’s record');
+
+    await grant(role);
+    const output = await handOver(0, '--as=deployer', '--yes');
+    expect(output).toContain('Could not list these kinds: ConfigMap in other namespaces.');
+    expect(output).toContain('Run hand-over with HELM_DRIVER=configmap.');
+    expect([await heldByHelm(), await records()]).toEqual([[], [expect.any(String)]]);
+
+    const finished = await run(['hand-over', '--as=deployer', '--yes'], inConfigMaps);
+    expect(finished).toMatchObject({ code: 0 });
+    expect(await records()).toEqual([]);
   });
 });

@@ -7,11 +7,12 @@ import {
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
+import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { readReleaseDriver } from '../../cluster/helm/storage/releases.ts';
 import { gitOpsToolOf, isAppliedBy } from '../../cluster/objects/helm-fields.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
-import { ownerOf } from '../../cluster/objects/object-owner.ts';
+import { type Owner, ownerOf } from '../../cluster/objects/object-owner.ts';
 import type { ReleaseDriver, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { findOtherReleases } from '../../release/record/find-other-releases.ts';
@@ -50,9 +51,7 @@ export async function planHandOver(
     ...found.problems,
   ]);
 
-  const keepsAnnotations = found.objects.some(({ metadata }) =>
-    metadata.managedFields.some(({ manager }) => manager === 'helm-controller'),
-  );
+  const keepsAnnotations = isHelmRelease(owner, found.objects);
   const held = found.objects.filter(({ metadata }) => {
     const { managers, annotations } = helmMarksOf(metadata, keepsAnnotations);
     return managers.length + annotations.length > 0;
@@ -87,10 +86,18 @@ export async function planHandOver(
 const isWorkload = ({ kind }: ReleaseObject): boolean =>
   kind === 'Deployment' || kind === 'StatefulSet';
 
+/** Without Flux's labels, only the field manager tells a HelmRelease from a Kustomization. */
+function isHelmRelease({ kind }: Owner, objects: readonly ReleaseObject[]): boolean {
+  if (kind) return kind === 'HelmRelease';
+  return objects.some(({ metadata }) =>
+    metadata.managedFields.some(({ manager }) => manager === 'helm-controller'),
+  );
+}
+
 async function readRelease(session: Session, signal: AbortSignal) {
   const { target, access } = session;
   const { api, state } = await readLiveState(session, signal);
-  const { history, workloads, problems } = state;
+  const { history, workloads, owner, problems } = state;
   refuseProblems(exitCodes.unfit, problems);
   const action = 'hand-over';
   refuseProblems(
@@ -102,13 +109,15 @@ async function readRelease(session: Session, signal: AbortSignal) {
       exitCodes.unfit,
       describeApiFailure(workloads.failure, { doing: 'read the workloads', access, target }),
     );
-  if (workloads.value.length === 0 && !isInstalled(history)) {
+  if (state.kind === 'nothing') {
     const elsewhere = await findOtherReleases(session, target, signal);
     throw new DeployError(exitCodes.unfit, nothingInstalled(target, action, elsewhere));
   }
-  const [owner] = workloadsOf(workloads.value).flatMap(
-    ({ object }) => ownerOf(object.metadata) ?? [],
-  );
+  if (workloads.value.length === 0)
+    throw new DeployError(exitCodes.unfit, {
+      message: `Release ${target.release} has no workload, so there is nothing to hand over.`,
+      next: `See the state: ${ownCommand(target, 'status')}`,
+    });
   return { api, history, workloads: workloads.value, owner };
 }
 
@@ -116,20 +125,21 @@ async function readRelease(session: Session, signal: AbortSignal) {
 async function fateOfRecord(
   { releases }: Session,
   history: ReleaseHistory | undefined,
-  isHelmRelease: boolean,
+  isUnderHelmRelease: boolean,
   driver: ReleaseDriver,
   signal: AbortSignal,
 ): Promise<HandOverPlan['record']> {
   if (!history) return 'none';
   const { namespace, name } = history.newest;
   // Flux labels the objects in each revision that it makes. An old CI job may have made later ones.
-  for (const { revision } of isHelmRelease ? history.revisions : []) {
+  for (const { revision } of isUnderHelmRelease ? history.revisions : []) {
     const read = await releases.revision({ namespace, name, revision }, signal);
     // A revision that cannot be read may be Flux's.
     if (!read.ok) return 'used by Flux';
-    const objects = read.value?.manifest.objects ?? [];
-    if (objects.some(({ metadata }) => 'helm.toolkit.fluxcd.io/name' in metadata.labels))
-      return 'used by Flux';
+    const marks = workloadsOf(read.value?.manifest.objects ?? []).map(
+      ({ object }) => object.metadata,
+    );
+    if (ownerOf(...marks)?.kind === 'HelmRelease') return 'used by Flux';
   }
   return driver === 'secret' || driver === 'configmap' ? 'removed' : 'outside';
 }

@@ -18,22 +18,23 @@ import { type Command, cmd } from '../../shell/command.ts';
 import type { Session } from '../session.ts';
 
 /** For objects that do not name their Application, Kustomization or HelmRelease. */
-const anySync: Readonly<Record<GitOpsTool, readonly Command[]>> = {
+const anySync: Readonly<Record<GitOpsTool, readonly (readonly [what: string, Command])[]>> = {
   Flux: [
-    cmd`flux reconcile kustomization NAME -n NAMESPACE`,
-    cmd`flux reconcile helmrelease NAME -n NAMESPACE`,
+    ['a Flux Kustomization', cmd`flux reconcile kustomization NAME -n NAMESPACE`],
+    ['a Flux HelmRelease', cmd`flux reconcile helmrelease NAME -n NAMESPACE`],
   ],
-  'Argo CD': [cmd`argocd app sync NAME`],
+  'Argo CD': [['an Argo CD Application', cmd`argocd app sync NAME`]],
 };
 
 function syncAdvice(target: Target, owner: Owner | undefined): string {
-  const known = gitOpsToolOf(owner);
-  const commands = (known ? [known] : gitOpsTools).flatMap((tool) =>
-    (owner?.sync ? [owner.sync] : anySync[tool]).map(
-      (command) => `Start a sync with ${tool}: ${onCluster(target, command)}`,
-    ),
-  );
-  return [...commands, `Then hand XERV over: ${ownCommand(target, 'hand-over')}`].join('\n');
+  const tool = gitOpsToolOf(owner);
+  const syncs = owner?.sync
+    ? [['it', owner.sync] as const]
+    : (tool ? [tool] : gitOpsTools).flatMap((one) => anySync[one]);
+  return [
+    ...syncs.map(([what, command]) => `To sync ${what}: ${onCluster(target, command)}`),
+    `Then hand XERV over: ${ownCommand(target, 'hand-over')}`,
+  ].join('\n');
 }
 
 /** Explains why a release that neither Flux nor Argo CD manages cannot be handed over. */

@@ -29,6 +29,7 @@ import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf } from './callers.ts';
+import { handOverNotice } from './hand-over-notice.ts';
 import { judgeHealth } from './health.ts';
 import { describeAddresses, firstCommands, row } from './next-steps.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
@@ -80,6 +81,7 @@ export async function readStatusOf(
       ...(notice ? [notice] : []),
       ...status.notices.map(fitAdvice),
       ...(state.unrecorded ? [adviseChange(state, target)] : []),
+      ...handOverNotice(state, target),
     ],
     next: status.next.map(fitAdvice),
   };

@@ -27,17 +27,17 @@ function secretLabels(release: string): Readonly<Record<string, string>> {
 }
 
 /**
- * Names each pending Secret. If our Secret in the live values has the same content, we use it
+ * Names each pending Secret. If a Secret of ours that XERV uses has the same content, we use it
  * again. Otherwise the name is new: a changed password then restarts the pods, and a rollback still
  * finds the old Secret. The suffix is random, because a hash would let anyone who can list names
  * test guesses of the password.
- * @param liveValues the user's values of the live release; undefined if there is none
+ * @param running the user's values of the live release or, without a record, the Secrets of its workloads
  */
 export async function planSecrets(
   api: ReadApi,
   target: ReleaseName,
   pending: readonly GivenSecret[],
-  liveValues: Tree | undefined,
+  running: { readonly values?: Tree | undefined; readonly secrets?: readonly string[] },
   signal?: AbortSignal,
 ): Promise<PlannedSecret[]> {
   return Promise.all(
@@ -46,16 +46,12 @@ export async function planSecrets(
         given.backend === 'pipeline'
           ? [pipelineSecretPath, pipelineSecretStem(given.pipeline)]
           : [connectionPaths(given.backend).existingSecret, given.backend];
-      const liveName = getNode(liveValues, path);
-      const reusable =
-        typeof liveName === 'string' &&
-        liveName !== '' &&
-        (await hasSameContent(api, target, liveName, given, signal));
-      return {
-        name: reusable ? liveName : newSecretName(target.release, stem),
-        pending: given,
-        exists: reusable,
-      };
+      const liveName = getNode(running.values, path);
+      const names = typeof liveName === 'string' && liveName ? [liveName] : (running.secrets ?? []);
+      for (const name of names)
+        if (await hasSameContent(api, target, name, given, signal))
+          return { name, pending: given, exists: true };
+      return { name: newSecretName(target.release, stem), pending: given, exists: false };
     }),
   );
 }

@@ -1,7 +1,8 @@
 import { optional } from '../cluster/api/api-result.ts';
 import { findResources, kindKey, resourcePath } from '../cluster/api/resources.ts';
+import { withHelmMetadata } from '../cluster/objects/as-helm.ts';
 import { isController } from '../cluster/objects/field-managers.ts';
-import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import { isPartOfRelease, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { toolOfManager } from '../cluster/objects/object-owner.ts';
 import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../cluster/objects/owner.ts';
@@ -42,6 +43,28 @@ export async function takeOver(
     };
     const patched = await api.patch(`${path}?fieldManager=helm`, body, anyObject);
     if (!patched.ok) return patched;
+  }
+  return { ok: true, value: undefined };
+}
+
+/**
+ * Applies the objects as helm 4 would. helm 3 removes a field only if its record has it, so after a
+ * take-over it would leave an old sidecar or volume in the pods.
+ */
+export async function applyAsHelm(
+  api: Api,
+  target: Taker,
+  objects: readonly ManifestObject[],
+): Promise<ApiResult<void>> {
+  const resources = await findResources(api, objects);
+  for (const object of objects.filter(isPartOfRelease)) {
+    const resource = resources.get(kindKey(object));
+    if (!resource) continue;
+    const { name, namespace = target.namespace } = object.metadata;
+    const path = resourcePath(object.apiVersion, resource, namespace, name);
+    const sent = withHelmMetadata(object, target, resource.namespaced);
+    const applied = await api.apply(`${path}?fieldManager=helm&force=true`, sent);
+    if (!applied.ok) return applied;
   }
   return { ok: true, value: undefined };
 }

@@ -162,6 +162,8 @@ export interface Api extends ReadApi {
     schema: z.ZodMiniType<T>,
     signal?: AbortSignal,
   ): Promise<ApiResult<T>>;
+  /** Server-side apply. The path names the field manager. */
+  apply(path: string, object: unknown): Promise<ApiResult<unknown>>;
   delete(path: string, options?: DeleteOptions, signal?: AbortSignal): Promise<ApiResult<void>>;
   /** Ends the connection and its process; safe to call twice. */
   close(): Promise<void>;

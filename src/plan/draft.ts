@@ -7,6 +7,7 @@ import { isNewer } from '../base/versions.ts';
 import { notXervChart } from '../cli/helm/operands.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
 import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
+import { usedSecrets } from '../cluster/objects/secret-references.ts';
 import type {
   ChartMetadata,
   HelmReader,
@@ -132,7 +133,7 @@ export async function makeDraft(
   const request = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
   const overrides = await readLiveValueOverrides(api, live, request, signal);
   const layers = withOverrides(wanted, overrides.values, chart, live);
-  const { taken, secrets: moved } = await moveSecrets(api, session, layers, live, signal);
+  const { taken, secrets: moved } = await moveSecrets(api, session, layers, state, signal);
   const drafted = { layers: taken.layers, secrets: moved };
   const { layers: complete, secrets } = chart.bundled
     ? await giveKedaAccess(api, session.target, drafted, chartDefaults, signal)
@@ -213,12 +214,15 @@ async function moveSecrets(
   api: ReadApi,
   { target }: Session,
   layers: Layers,
-  live: Release | undefined,
+  { history, unrecorded }: TargetState,
   signal: AbortSignal,
 ) {
   const unnamed = extractSecrets(layers, (backend) => backend);
-  const liveValues = live?.values as Tree | undefined;
-  const secrets = await planSecrets(api, target, unnamed.pending, liveValues, signal);
+  const running = {
+    values: liveRelease(history?.newest)?.values as Tree | undefined,
+    secrets: usedSecrets(unrecorded?.workloads ?? [], target.namespace).map(({ name }) => name),
+  };
+  const secrets = await planSecrets(api, target, unnamed.pending, running, signal);
   const taken = extractSecrets(
     layers,
     (backend) => secrets.find(({ pending }) => pending.backend === backend)?.name ?? backend,

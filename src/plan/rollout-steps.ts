@@ -9,7 +9,7 @@ import {
   handOverReplicas,
   startFirstPods,
 } from '../apply/steps/hand-over-replicas.ts';
-import { removeCopiedRecord } from '../apply/steps/prepare.ts';
+import { applyTakenObjects, removeCopiedRecord } from '../apply/steps/prepare.ts';
 import { brokenMembers, replaceBrokenPods } from '../apply/steps/replace-broken-pods.ts';
 import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
@@ -18,6 +18,7 @@ import type { MemberEffect, Step } from '../apply/steps/step.ts';
 import { counted } from '../base/text.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
+import type { PlannedObject } from '../release/preview.ts';
 import { tally } from '../release/preview.ts';
 import { isPodReady, wantedReplicas } from '../release/rollout/snapshot.ts';
 import type { ObjectDryRun } from './dry-run/dry-run.ts';
@@ -123,6 +124,14 @@ function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
       run: handOverReplicas,
       isGuided: true,
     };
+  if (plan.unrecorded && !input.serverSide && input.objects.some(losesFields))
+    yield {
+      step: 'remove the fields that the new manifest lacks',
+      why: 'before helm 3, which removes only what its record has',
+      writes: true,
+      stops: podNames(input.stops.outdated),
+      run: applyTakenObjects,
+    };
   if (plan.copy !== undefined)
     yield {
       step: 'remove helm’s record, which was copied from another namespace',
@@ -131,6 +140,9 @@ function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
       run: removeCopiedRecord,
     };
 }
+
+const losesFields = ({ changes }: PlannedObject): boolean =>
+  changes.some(({ kind, path }) => kind === 'removed' && path.startsWith('spec.'));
 
 /** Yields the steps that work around the immutable fields of a StatefulSet. */
 function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterable<Step> {

@@ -15,6 +15,8 @@ export interface StepsInput {
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
   readonly dryRuns: readonly ObjectDryRun[];
+  /** Whether helm applies the objects on the server. */
+  readonly serverSide?: boolean;
   /** PVCs whose volumes are smaller than the change wants. */
   readonly smallClaims: readonly { readonly name: string; readonly wanted: string }[];
   readonly pipelines: PipelineInput;

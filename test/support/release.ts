@@ -139,7 +139,8 @@ export async function makePlan(
       given: options.values ?? {},
       startsFromLive: false,
     }),
-    options.secrets ?? planSecrets(deps.api, target, pending, live?.values as Tree | undefined),
+    options.secrets ??
+      planSecrets(deps.api, target, pending, { values: live?.values as Tree | undefined }),
   ]);
   const values: Tree = { ...options.values, ...overrides.values };
   const rendered = await deps.helm.template({

@@ -10,7 +10,7 @@ import type { PlannedSecret } from '../../values/secrets.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
 import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecret } from '../secrets.ts';
-import { takeOver } from '../take-over.ts';
+import { applyAsHelm, takeOver } from '../take-over.ts';
 import { type StepContext, type StepEnd, stepFailed } from './step.ts';
 
 type StepResult = Promise<StepEnd | undefined>;
@@ -47,6 +47,13 @@ export async function takeOverObjects(change: StepContext): StepResult {
   const taken = await takeOver(deps.api, taker, plan.manifest.objects);
   if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
   return undefined;
+}
+
+export async function applyTakenObjects(change: StepContext): StepResult {
+  const { deps, plan, progress } = change;
+  progress.podsNeedCreatedSecrets = true;
+  const applied = await applyAsHelm(deps.api, plan.target, plan.manifest.objects);
+  return applied.ok ? undefined : stepFailure(change, applied.failure, 'apply the objects of XERV');
 }
 
 export async function removeCopiedRecord(change: StepContext): StepResult {

@@ -24,7 +24,7 @@ export interface Progress {
   createdNamespace: boolean;
   /** The names of the Secrets that this change has created. */
   createdSecrets: readonly string[];
-  /** Set once a restart has begun. Its pods need the created Secrets, so a failure keeps them. */
+  /** Set once a step besides helm starts new pods. They need the created Secrets, so a failure keeps them. */
   podsNeedCreatedSecrets?: true;
   /** The names of the Secrets that this change has reserved. */
   readonly reservedSecrets: Set<string>;

@@ -153,6 +153,11 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     },
     patch: (path, body, schema, signal) =>
       sendJson({ method: 'PATCH', path, body: JSON.stringify(body), signal }, schema),
+    apply: (path, object) =>
+      sendJson(
+        { method: 'PATCH', path, body: JSON.stringify(object), contentType: applyPatch },
+        anyJson,
+      ),
     review: (kind, spec, schema, signal) => {
       const review = { apiVersion: 'authorization.k8s.io/v1', kind, spec };
       const path = `${reviews}/${kind.toLowerCase()}s`;

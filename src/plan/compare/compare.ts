@@ -111,6 +111,7 @@ export async function compareWithLive(
     live: (object) => parseLiveWorkload(live.get(object)),
     objects,
     dryRuns,
+    serverSide,
     smallClaims,
     pipelines,
     ownSecrets,

@@ -2,6 +2,7 @@ import { autoscalersForKeda, findHandOvers } from '../../apply/steps/hand-over-r
 import { paths } from '../../cluster/api/paths.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { withHelmMetadata } from '../../cluster/objects/as-helm.ts';
 import { isController } from '../../cluster/objects/field-managers.ts';
 import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { toolOfManager } from '../../cluster/objects/object-owner.ts';
@@ -14,7 +15,6 @@ import type { TargetState } from '../../release/record/target-state.ts';
 import { crdName, readKind } from '../../release/status/read-kind.ts';
 import { redact } from '../../values/mask.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { withHelmMetadata } from './as-helm.ts';
 import { type Classified, classify } from './classify.ts';
 import { dryRunGrowth } from './growth.ts';
 import { mergePatchOf } from './helm-3-merge.ts';
@@ -162,9 +162,11 @@ async function dryRunObject(
   const former = input.former.find(
     (candidate) => candidate.kind === object.kind && candidate.metadata.name === metadata.name,
   );
-  const exists = answer.result.ok && !isNewObject(answer.result.value);
+  const exists = answer.result.ok
+    ? !isNewObject(answer.result.value)
+    : isRefusedFor(answer, 'invalid');
   if (
-    input.serverSide &&
+    (input.serverSide || input.isUnrecorded) &&
     exists &&
     !former &&
     (await willBeTakenOver(api, firstRequest.path, input))

@@ -1,5 +1,5 @@
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { ReleaseName } from '../../release/target.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import type { ManifestObject } from './manifest.ts';
 
 /**
  * Adds the labels and annotations that helm adds (pkg/action/validate.go, setMetadataVisitor, in
@@ -7,7 +7,7 @@ import type { ReleaseName } from '../../release/target.ts';
  */
 export function withHelmMetadata(
   object: ManifestObject,
-  { namespace, release }: ReleaseName,
+  { namespace, release }: Pick<CommandTarget, 'namespace' | 'release'>,
   namespaced: boolean,
 ): ManifestObject {
   const { metadata } = object;

@@ -9,6 +9,7 @@ import { readPresets, unknownPreset } from '../plan/input/preset-files.ts';
 import { readSets } from '../plan/input/sets.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
+import { planUninstall } from '../plan/uninstall.ts';
 import { questions } from '../questions/catalogue.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
@@ -84,6 +85,12 @@ async function guide(state: WizardState): Promise<ReleaseResult> {
 }
 
 async function guideUninstall(state: WizardState): Promise<Ending | Quit> {
+  const { session, unrecorded } = state.cluster ?? {};
+  // No answer of the user can change this refusal.
+  if (session && unrecorded) {
+    const plan = await planUninstall(session, session.target, state.context.signal);
+    refuseProblems(exitCodes.unfit, plan.problems);
+  }
   const uninstalled = await uninstallFlow(state);
   const result = uninstalled?.kind === 'failed' ? await recover(state, uninstalled) : uninstalled;
   return result?.kind === 'ended' ? result : quit;

@@ -53,6 +53,12 @@ export async function askStart(state: WizardState): Promise<StartResult> {
   const offer = ownData && { ...ownData, state: await startOnKeptData(state, ownData) };
   const screen = startScreen(state, offer);
   let selected = currentStart(state);
+  // A preset would replace the settings of the XERV that runs, so a take-over starts from its file.
+  if (selected === undefined && state.cluster?.unrecorded) {
+    const chosen = await askFileAndRelease(state);
+    if (chosen) return { kind: 'chosen', state: chosen };
+    selected = valuesFile;
+  }
   for (;;) {
     const reply = await state.ui.choose({ ...screen, selected });
     if (reply.kind === 'back') return { kind: 'quit' };
@@ -143,18 +149,11 @@ function startWith(
   return withPresets(state, value === custom ? [] : [value]);
 }
 
-function currentStart({
-  isReinstall,
-  isCustom,
-  choices,
-  cluster,
-}: WizardState): string | undefined {
+function currentStart({ isReinstall, isCustom, choices }: WizardState): string | undefined {
   if (isReinstall) return reinstall;
   if (isCustom) return custom;
   if (choices.files.length > 0) return valuesFile;
-  if (choices.presets.length > 1) return morePresets;
-  // A preset would replace the settings of the XERV that runs.
-  return choices.presets[0] ?? (cluster?.unrecorded && valuesFile);
+  return choices.presets.length > 1 ? morePresets : choices.presets[0];
 }
 
 function changePlace(state: WizardState, actionId: string): Promise<WizardState | undefined> {

@@ -1,19 +1,18 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import packageJson from '../../package.json' with { type: 'json' };
+import { repositoryUrl } from '../../src/base/repository.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { applyAsKustomization } from '../support/gitops.ts';
+import { readPage, sectionOf, stepsOf } from '../support/manual.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
-import { packageRoot, program } from '../support/terminal.ts';
+import { program } from '../support/terminal.ts';
 
-const guide = await readFile(join(packageRoot, 'docs/guide.md'), 'utf8');
-const [recipes = ''] = /^## Several environments$.*?(?=^## Permissions$)/ms.exec(guide) ?? [];
-
-/** The files and commands of a text, in its order. */
-const stepsOf = (text: string) =>
-  [...text.replaceAll('\\\n', '').matchAll(/^```yaml\n# (\S+)\n([^`]*)```|^\$ (.*)/gm)].map(
-    ([, file, content = '', command = '']) => ({ file, content, command }),
-  );
+const guide = await readPage('guide.md');
+const gitOps = await readPage('gitops.md');
+const recipes = sectionOf(guide, 'Several environments');
 
 const steps = stepsOf(guide.replace(recipes, ''));
 const commands = steps.flatMap(({ command }) => command || []);
@@ -27,8 +26,10 @@ const preparations = [
   'kubectl -n xerv create secret generic xerv-tls --type kubernetes.io/tls --from-literal tls.crt=a --from-literal tls.key=b',
 ];
 
-/** kubectl plays Argo CD, which applies the manifests and marks them as its own. */
-const firstSync = `kubectl apply -f prod-manifests.yaml && kubectl annotate -f prod-manifests.yaml argocd.argoproj.io/tracking-id=xerv:apps/Deployment:prod/xerv`;
+test('the GitOps page names this version of the chart (npm run generate)', () => {
+  expect(new Set(gitOps.match(/\bv\d+\.\d+\.\d+/g))).toEqual(new Set([`v${packageJson.version}`]));
+  expect(gitOps).toContain(`${repositoryUrl}.git`);
+});
 
 describeCluster('the guide', (cluster) => {
   test('its commands work in order, with only its Role', { timeout: 400_000 }, async () => {
@@ -68,7 +69,7 @@ describeCluster('the guide', (cluster) => {
     ]);
   });
 
-  test('its recipes promote a version, and hand over with the same pods and key', {
+  test('its recipe promotes a version, and the GitOps page hands over with the same pods and key', {
     timeout: 200_000,
   }, async () => {
     const [staging, prod] = await Promise.all([makeNamespace(cluster), makeNamespace(cluster)]);
@@ -85,24 +86,31 @@ describeCluster('the guide', (cluster) => {
     const read = async (object: string, path: string) =>
       (await kubectl('get', object, '-o', `jsonpath={${path}}`)).stdout;
 
-    let output = '';
-    let before = { key: '', template: '' };
-    for (const { file, content, command } of stepsOf(recipes)) {
-      if (command.includes('delete secret')) {
-        before = {
-          key: atob(await read('secret/xerv-api-key', '.data.api-key')),
-          template: await read('deployment/xerv', '.spec.template'),
-        };
-        await run(firstSync);
-      }
-      if (file) await writeFile(join(directory, file), content);
-      else output += await run(command);
-    }
+    const follow = async (text: string) => {
+      let printed = '';
+      // Only `npm run test:addons` has the tools, for which the page's kubectl commands are.
+      for (const { file, content, command } of stepsOf(text))
+        if (file) await writeFile(join(directory, file), content);
+        else if (!command.startsWith('kubectl')) printed += await run(command);
+      return printed;
+    };
+
+    await follow(recipes);
+    const before = {
+      key: atob(await read('secret/xerv-api-key', '.data.api-key')),
+      template: await read('deployment/xerv', '.spec.template'),
+    };
+    const [untilApplied = '', handOver = ''] = gitOps.split('## 3. Hand over');
+    await mkdir(join(directory, 'prod'));
+    await follow(untilApplied);
+    const manifest = await readFile(join(directory, 'prod/xerv.yaml'), 'utf8');
+    await applyAsKustomization(cluster, { namespace: prod, manifest });
+    const output = await follow(handOver);
 
     expect(before.template).toContain('xerv:0.1.1');
     expect(await read('deployment/xerv', '.spec.template')).toBe(before.template);
     expect(await read('secrets', '.items[*].metadata.name')).toBe('xerv-api-key');
-    expect(output).toContain('Argo CD');
+    expect(output).toContain('Flux (Kustomization');
     expect(output.trim().split('\n').at(-1)).toBe(before.key);
     expect(await readdir(directory)).not.toContain('xerv-values.yaml');
   });

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-/** The real add-ons, apart from all other tests: compiling them takes a quarter of an hour. */
+/** The real add-ons, apart from all other tests: compiling them takes half an hour. */
 export default defineConfig({
   test: {
     include: ['test/addons/**/*.test.ts'],

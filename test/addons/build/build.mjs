@@ -55,7 +55,7 @@ export async function ensureProgram(name, { cacheDirectory, log }) {
  * @param {(message: string) => void} log
  */
 async function build(go, name, folder, log) {
-  const { package: main, build: at, module, files = [] } = PROGRAMS[name];
+  const { package: main, build: at, module, files = [], isUnoptimized } = PROGRAMS[name];
   const source = join(SOURCE, at);
   await compile({
     go,
@@ -64,6 +64,7 @@ async function build(go, name, folder, log) {
     output: join(folder, name),
     name,
     log,
+    env: isUnoptimized ? { GOFLAGS: "'-gcflags=all=-N -l'" } : {},
   });
   const directory = (await runGo(go, source, ['list', '-m', '-f={{.Dir}}', module])).trim();
   for (const path of files) await copy(join(directory, path), join(folder, 'files', path));

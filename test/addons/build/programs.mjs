@@ -4,7 +4,20 @@
  * @property {string} build the folder with the go.mod that pins its versions
  * @property {string} module where that package and the files lie
  * @property {string[]} [files] folders and files of the module that come along: its own manifests
+ * @property {boolean} [isUnoptimized] compiles faster, and runs slower
  */
+
+/**
+ * @param {string} name
+ * @returns {Program}
+ */
+const fluxController = (name) => ({
+  package: `github.com/fluxcd/${name}`,
+  build: 'flux',
+  module: `github.com/fluxcd/${name}`,
+  files: ['config/crd/bases'],
+  isUnoptimized: true,
+});
 
 /**
  * The add-ons' own programs. Those of `main` share most of what is compiled.
@@ -45,9 +58,22 @@ export const PROGRAMS = {
     module: 'k8s.io/autoscaler/vertical-pod-autoscaler',
     files: ['deploy/vpa-v1-crd-gen.yaml'],
   },
+  'source-controller': fluxController('source-controller'),
+  'kustomize-controller': fluxController('kustomize-controller'),
+  // Flux releases it with a fork of helm. This build uses helm itself.
+  'helm-controller': fluxController('helm-controller'),
+  // All of Argo CD's programs are in this one. Version 3.2.12 does not compile as a dependency.
+  argocd: {
+    package: 'github.com/argoproj/argo-cd/v3/cmd',
+    build: 'argo-cd',
+    module: 'github.com/argoproj/argo-cd/v3',
+    files: ['manifests/crds/application-crd.yaml', 'manifests/crds/appproject-crd.yaml'],
+    isUnoptimized: true,
+  },
 };
 
 /**
  * @typedef {'pilot-discovery' | 'istioctl' | 'keda-operator' | 'keda-webhooks'
- *   | 'prometheus-operator' | 'vpa-admission-controller'} ProgramName
+ *   | 'prometheus-operator' | 'vpa-admission-controller' | 'source-controller'
+ *   | 'kustomize-controller' | 'helm-controller' | 'argocd'} ProgramName
  */

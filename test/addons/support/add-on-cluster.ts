@@ -8,7 +8,7 @@ import { ensureControlPlane } from '../../../scripts/control-plane/programs.mjs'
 import { LAYOUT } from '../../../scripts/control-plane/roles.mjs';
 import { startControlPlane } from '../../../scripts/control-plane/start.mjs';
 import { ensureTools } from '../../../scripts/tools.mjs';
-import { kubectl, type SharedCluster } from '../../support/cluster.ts';
+import { eventually, kubectl, type SharedCluster } from '../../support/cluster.ts';
 import { ensureProgram } from '../build/build.mjs';
 import { type GuardedProcess, type ProcessOptions, startGuarded } from './guarded-process.ts';
 
@@ -37,11 +37,14 @@ export interface AddOnCluster extends SharedCluster {
  * tests. The add-ons change objects in every namespace, so no file shares its cluster.
  * @returns a function that returns the cluster inside a test
  */
-export function useAddOnCluster(setUp: (cluster: AddOnCluster) => Promise<void>): AddOnCluster {
+export function useAddOnCluster(
+  setUp: (cluster: AddOnCluster) => Promise<void>,
+  { nodes = 3 } = {},
+): AddOnCluster {
   const place: { cluster?: AddOnCluster } = {};
   let stop = async () => {};
   beforeAll(async () => {
-    const started = await startCluster();
+    const started = await startCluster(nodes);
     stop = started.stop;
     place.cluster = started.cluster;
     await setUp(started.cluster);
@@ -52,7 +55,9 @@ export function useAddOnCluster(setUp: (cluster: AddOnCluster) => Promise<void>)
   });
 }
 
-async function startCluster(): Promise<{ cluster: AddOnCluster; stop: () => Promise<void> }> {
+async function startCluster(
+  nodes: number,
+): Promise<{ cluster: AddOnCluster; stop: () => Promise<void> }> {
   const options = { cacheDirectory: cacheDirectory(), log: (line: string) => console.error(line) };
   const found = await ensureControlPlane(options);
   if (found.kind === 'unusable') throw new Error(found.reason);
@@ -62,7 +67,7 @@ async function startCluster(): Promise<{ cluster: AddOnCluster; stop: () => Prom
   const [tools, crdsDirectory, controlPlane] = await Promise.all([
     ensureTools(),
     ensureCrds(options),
-    startControlPlane({ programs, directory, name: context, nodes: { count: 3, zones: 3 } }),
+    startControlPlane({ programs, directory, name: context, nodes: { count: nodes, zones: 3 } }),
   ]);
   const processes: GuardedProcess[] = [];
   const { kubeconfigFor } = controlPlane;
@@ -133,8 +138,12 @@ export async function apply(
 export async function applyCrds(cluster: AddOnCluster, path: string): Promise<void> {
   await apply(cluster, path);
   const wait = ['wait', '--for=condition=Established', '--timeout=60s', '-f', path];
-  const { code, stderr } = await kubectl(cluster, wait);
-  if (code !== 0) throw new Error(stderr);
+  // kubectl fails instead of waiting while a CRD has no conditions yet.
+  await eventually(async () => {
+    const { code, stderr } = await kubectl(cluster, wait);
+    if (code !== 0) throw new Error(stderr);
+    return true;
+  });
 }
 
 function list(items: readonly object[]): object {

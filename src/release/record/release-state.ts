@@ -120,12 +120,17 @@ export function nothingInstalled(
     return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
   });
   const message = `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`;
+  const install = typedCommand(target, {}, 'install');
+  // A change of a missing release most likely names the wrong one. So does a name beside a tool's XERV.
+  const mayBeMeant =
+    action === 'status' &&
+    !elsewhere.some(({ namespace, managedBy }) => managedBy && namespace === target.namespace);
   if (commands.length > 0)
     return {
       message,
       why: 'XERV is installed elsewhere on this cluster.',
-      next: commands.join('\n'),
+      next: [...commands, ...(mayBeMeant ? [`Or install it here: ${install}`] : [])].join('\n'),
     };
   if (action === 'uninstall' || action === 'hand-over') return { message };
-  return { message, next: `To install it: ${typedCommand(target, {}, 'install')}` };
+  return { message, next: `To install it: ${install}` };
 }

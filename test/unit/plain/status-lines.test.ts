@@ -28,3 +28,14 @@ test('status says once that nothing is installed, and how to install it', () => 
     '  To install it: create-xerv-deploy install --context lab -n xerv',
   ]);
 });
+
+test('status also says how to install it if XERV runs elsewhere, but upgrade does not', () => {
+  const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+  const elsewhere = [{ name: 'xerv', namespace: 'shop', chartVersion: '0.8.0' }];
+  const adviceOf = (action: 'status' | 'upgrade') =>
+    printed(nothingInstalled(target, action, elsewhere).next);
+  expect(adviceOf('status')).toMatch(
+    /status .* -n shop\nOr install it here: .* install .* -n xerv$/,
+  );
+  expect(adviceOf('upgrade')).not.toContain('install');
+});

@@ -98,7 +98,7 @@ async function* runStep(
   if (reachesPods(step)) change.progress.reachedPods = true;
   const running = step.run(change);
   const end = running instanceof Promise ? await running : yield* running;
-  if (end) return end;
-  yield stepEvent(step.step, 'done', step.result);
+  if (end && end.kind !== 'unfinished') return end;
+  yield end ? stepEvent(step.step, 'unfinished') : stepEvent(step.step, 'done', step.result);
   return undefined;
 }

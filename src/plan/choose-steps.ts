@@ -40,8 +40,8 @@ export function chooseSteps(input: StepsInput): Step[] {
   );
 }
 
-function* openingSteps({ trial, plan: { valuesFile } }: StepsInput): Iterable<Step> {
-  if (trial !== undefined) yield trialStep(trial);
+function* openingSteps({ trials, plan: { valuesFile } }: StepsInput): Iterable<Step> {
+  yield* trials.map(trialStep);
   if (valuesFile !== undefined)
     yield {
       step: `write the values to ${valuesFile.shown}`,

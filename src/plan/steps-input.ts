@@ -29,7 +29,7 @@ export interface StepsInput {
   readonly stops: StoppingPods;
   /** Ended pods that would stall the rollout. */
   readonly leftovers: readonly Pod[];
-  readonly trial: Trial | undefined;
+  readonly trials: readonly Trial[];
   /** The trial pods that killed commands have left. */
   readonly endedTrials: readonly Pod[];
   /** Raft's StatefulSet as the change leaves it. */

@@ -58,6 +58,9 @@ export interface Diagnosis {
   readonly next: string;
 }
 
+/** A step that is `unfinished` has ended without doing all that it names. */
+export type StepState = 'started' | 'done' | 'unfinished';
+
 /**
  * Events of install, upgrade, rollback and uninstall. Text output, NDJSON and the wizard show them.
  * `brief` is what people read instead, without what they know already. NDJSON leaves it out.
@@ -73,7 +76,7 @@ export type ReleaseEvent =
   | {
       readonly type: 'step';
       readonly step: string;
-      readonly state: 'started' | 'done';
+      readonly state: StepState;
       readonly brief?: string;
     }
   | {

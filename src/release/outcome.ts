@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import type { Diagnosis, ReleaseEvent } from './events.ts';
+import type { Diagnosis, ReleaseEvent, StepState } from './events.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 
 export type OutcomeEvent = Extract<ReleaseEvent, { type: 'outcome' }>;
@@ -79,6 +79,6 @@ export function notice(message: string, level: 'info' | 'warning' = 'info'): Rel
   return { type: 'notice', level, message };
 }
 
-export function step(name: string, state: 'started' | 'done', brief?: string): ReleaseEvent {
+export function step(name: string, state: StepState, brief?: string): ReleaseEvent {
   return { type: 'step', step: name, state, ...(brief && { brief }) };
 }

@@ -20,6 +20,8 @@ export const planOutput = z.strictObject({
   lostMajority: z.optional(lostMajority),
   /** Set if an API with an outside address stops asking for its key. */
   opensApi: z.optional(z.literal(true)),
+  /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
+  untried: z.optional(z.array(text)),
   objects: z.array(
     z.strictObject({
       /** `Kind/name`. */

@@ -126,6 +126,8 @@ export interface Preview {
   readonly lostMajority?: LostMajority;
   /** Set if an API with an outside address stops asking for its key. */
   readonly opensApi?: true;
+  /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
+  readonly untried?: readonly string[];
   readonly objects: readonly PlannedObject[];
   readonly data: readonly PlannedData[];
   readonly disruption: readonly Disruption[];

@@ -62,14 +62,16 @@ function describeReady({
   return countPods({ ready, wanted, earlierReady: allReady - ready });
 }
 
-/** Each step once: started, then done. */
+const stepSigns = { started: 'running', done: 'done', unfinished: 'waiting' } as const;
+
+/** Each step once, in its latest state. */
 function stepLines(events: readonly ReleaseEvent[]): readonly Line[] {
   const steps = new Map<string, Line>();
   for (const event of events) {
     if (event.type === 'step')
       steps.set(event.step, {
         text: event.brief ?? event.step,
-        sign: event.state === 'done' ? 'done' : 'running',
+        sign: stepSigns[event.state],
       });
     if (event.type === 'removed')
       steps.set(event.object, { text: `removed ${event.object}`, sign: 'done' });

@@ -96,7 +96,7 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
     expect(ready.stdout).toBe('3');
   });
 
-  test('stops no upgrade if a quota refuses its pod', async () => {
+  test('is not promised if a quota refuses its pod, and stops no upgrade then', async () => {
     const place = await install(['--persistence']);
     await apply(cluster, place.namespace, {
       apiVersion: 'v1',
@@ -106,10 +106,73 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
     });
     await place.kubectl('wait', 'quota/no-jobs', '--for=jsonpath={.status.hard.pods}=0');
 
+    const risk =
+      /Pod xerv-\S+ stops with the new image untried, because .* exceeded quota: no-jobs/;
+
+    const planned = await place.run([
+      'plan',
+      '--reuse-values',
+      '--xerv-version',
+      '0.1.1',
+      '-o',
+      'json',
+    ]);
     const upgraded = await place.run(['upgrade', '--xerv-version', '0.1.1', '--yes']);
 
+    expect(JSON.parse(planned.stdout).untried).toEqual([expect.stringMatching(risk)]);
     expect(upgraded.code, upgraded.stderr).toBe(0);
-    expect(upgraded.stdout).toMatch(/continues without the trial's answer: .*exceeded quota/);
+    expect(upgraded.stdout.replace(/\s+/g, ' ')).toMatch(risk);
+    expect(planned.stdout + upgraded.stdout).not.toMatch(/short-lived pod|the trial is over/);
+  });
+
+  test('stays in the plan of a user who may not create pods, with a note', async () => {
+    const place = await install(['--persistence']);
+    const kinds = 'pods,secrets,services,serviceaccounts,pvc,deployments,replicasets';
+    await place.kubectl(
+      'create',
+      'role',
+      'planner',
+      '--verb=get,list,patch',
+      `--resource=${kinds}`,
+    );
+    await place.kubectl('create', 'rolebinding', 'planner', '--role=planner', '--user=planner');
+
+    const { stdout } = await place.run(['plan', '--reuse-values', ...typo, '--as', 'planner']);
+
+    expect(stdout).toContain(tryImage);
+    expect(stdout).toContain('You may not create pods, which the trial needs.');
+  });
+
+  test('pulls the images of sidecars, init containers, and the bundled server', async () => {
+    const place = await install([
+      '--backend=redis',
+      '--redis-bundled',
+      '--replicas=1',
+      '--persistence',
+    ]);
+    const before = await stateOf(place);
+    const own = (image: string) => JSON.stringify([{ name: 'own', image }]);
+
+    for (const [flag, step] of [
+      [`--set-json=extraContainers=${own('example.com/unpullable:1')}`, 'the new image of own'],
+      [`--set-json=initContainers=${own('example.com/unpullable:2')}`, 'the new image of own'],
+      ['--set=dispatch.redis.bundled.image=example.com/unpullable:3', 'the new Redis image'],
+    ] as const) {
+      const failed = await place.run(['upgrade', flag, '--yes']);
+      expect(failed.code, failed.stderr).toBe(4);
+      expect(failed.stdout).toContain(`try ${step} in a short-lived pod`);
+      expect(failed.stdout).toContain('XERV was not touched');
+      expect(await stateOf(place)).toEqual(before);
+    }
+
+    const good = await place.run([
+      ...['upgrade', `--set-json=extraContainers=${own('example.com/own:1')}`],
+      ...['--set=dispatch.redis.bundled.image=redis:8', '--yes', '-o', 'json'],
+    ]);
+    expect(stepsDone(good.stdout).slice(0, 2)).toEqual([
+      'try the new image of own in a short-lived pod',
+      'try the new Redis image in a short-lived pod',
+    ]);
   });
 
   test('of a killed command goes with the next change once it has ended, or with the uninstall', async () => {

@@ -89,6 +89,12 @@ export type StepEnd =
   | { readonly kind: 'helm-failed'; readonly failure: HelmFailure }
   | { readonly kind: 'trial-failed'; readonly diagnoses: readonly Diagnosis[] };
 
+/** The result of a step that has not done all that it names. It gets no tick, and the change continues. */
+export const unfinished = { kind: 'unfinished' } as const;
+
+/** It is undefined if the step has done what it names. */
+export type StepResult = StepEnd | typeof unfinished | undefined;
+
 export const concluded = (outcome: Outcome): StepEnd => ({ kind: 'concluded', outcome });
 export const stepFailed = (problem: Problem): StepEnd => ({ kind: 'step-failed', problem });
 
@@ -121,10 +127,9 @@ export interface Step extends PlanStep {
   readonly result?: string;
   /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */
   readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
-  /** @returns undefined to continue with the next step */
   readonly run: (
     change: StepContext,
-  ) => AsyncGenerator<ReleaseEvent, StepEnd | undefined> | Promise<StepEnd | undefined>;
+  ) => AsyncGenerator<ReleaseEvent, StepResult> | Promise<StepResult>;
 }
 
 /** Returns the steps as plain data, for the review and for JSON. */

@@ -1,32 +1,50 @@
 import { randomBytes } from 'node:crypto';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import {
-  authContainer,
-  authContainerOf,
-  xervContainer,
-  xervContainerOf,
-} from '../../cluster/objects/xerv-workloads.ts';
+import { isAuthContainer, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { trialLabels } from '../../release/pods/trial-pods.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode } from '../../values/tree.ts';
 
 type PodSpec = Pod['spec'];
 type Container = PodSpec['containers'][number];
 
-/** What an upgrade tries in a short-lived pod before it stops a ready one. */
+/** What an upgrade tries of one workload in a short-lived pod, before it stops a ready pod. */
 export interface Trial {
-  /** The spec of the pods after the upgrade. */
-  readonly spec: PodSpec;
-  readonly hasNewImage: boolean;
-  readonly hasNewProxyImage: boolean;
+  /** The template of the workload's pods after the upgrade. */
+  readonly template: Pick<Pod, 'metadata' | 'spec'>;
+  /** The labels of that template by which the release's objects select pods. */
+  readonly selectedLabels: readonly string[];
+  /** The names of the containers and init containers whose image is new. */
+  readonly newImages: readonly string[];
   readonly hasNewPipeline: boolean;
-  /** The node of the first pod that would stop. Undefined if the upgrade changes where pods may run. */
+  /** The name of the first pod that would stop. */
+  readonly exposedPod: string;
+  /** The node of that pod. Undefined if the upgrade changes where pods may run. */
   readonly nodeName: string | undefined;
 }
+
+/** How much a trial pod resembles the workload's pods. */
+export interface TrialForm {
+  /** Whether each container has its own requests and limits, instead of small ones. */
+  readonly hasOwnResources: boolean;
+  /** Whether the pod has what else a policy may demand: annotations, probes, priority and no nodeName. */
+  readonly isFaithful: boolean;
+}
+
+/**
+ * The forms in the order in which they are offered to the API server. The first needs the least room,
+ * and no annotation makes a webhook add containers to it.
+ */
+export const trialForms = [
+  { hasOwnResources: false, isFaithful: false },
+  { hasOwnResources: true, isFaithful: false },
+  { hasOwnResources: false, isFaithful: true },
+  { hasOwnResources: true, isFaithful: true },
+] as const satisfies readonly TrialForm[];
 
 /** How long a command waits for the trial's answer, in seconds. */
 export const trialSeconds = 60;
 
-export const validateContainer = 'validate';
 const pipelineFile = '/etc/xerv-pipeline.yaml';
 
 /**
@@ -40,10 +58,13 @@ printf '%.2000s\n' "$masked" | tee /dev/termination-log
 exit $code`;
 
 /** A quota refuses a container that names no requests or limits. */
-const resources = {
+const smallResources = {
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { cpu: '200m', memory: '64Mi' },
 };
+
+/** The node pulls the image, and then fails to start it. So no program of the user's runs. */
+const missingCommand = ['/create-xerv-deploy-only-pulls-this-image'];
 
 /** Returns the rules that choose a pod's node, apart from those about other pods. */
 export function placementOf(spec: PodSpec): Readonly<Record<string, unknown>> {
@@ -55,24 +76,52 @@ export function placementOf(spec: PodSpec): Readonly<Record<string, unknown>> {
   };
 }
 
-/** The pod copies only what decides whether a node can pull an image and start it. */
-export function makeTrialPod(release: string, trial: Trial) {
-  const { spec, nodeName, hasNewPipeline } = trial;
+export const allContainersOf = ({ containers, initContainers }: PodSpec): Container[] => [
+  ...containers,
+  ...initContainers,
+];
+
+/** The name of the container that validates the pipeline. The user's containers keep theirs. */
+export const validatorOf = ({ template: { spec } }: Trial): string =>
+  allContainersOf(spec).some(({ name }) => name === 'validate') ? 'validate-pipeline' : 'validate';
+
+/** Returns how the trial starts a container's image, or undefined if it only pulls it. */
+export function harmlessStartOf({ template }: Trial, name: string): object | undefined {
+  const { spec } = template;
+  if (bundledServerOf(template)) return { command: ['sh', '-c', 'true'] };
+  if (isAuthContainer(spec, name)) return { command: ['haproxy', '-v'] };
+  if (name !== xervContainer) return undefined;
+  // Raft's start script calls `xerv` by name. Other pods use the image's entry point.
+  return { command: spec.containers[0]?.command ? ['xerv'] : undefined, args: ['--version'] };
+}
+
+/** The pod copies only what decides whether it is admitted, and whether a node can pull its images. */
+export function makeTrialPod(release: string, trial: Trial, form: TrialForm) {
+  const { metadata, spec } = trial.template;
+  const nodeName = form.isFaithful ? undefined : trial.nodeName;
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
       name: `${release}-trial-${randomBytes(3).toString('hex')}`,
       labels: {
+        ...unselectedLabels(trial),
         ...trialLabels(release),
         'sidecar.istio.io/inject': 'false',
         'istio.io/dataplane-mode': 'none',
       },
-      annotations: { 'linkerd.io/inject': 'disabled' },
+      annotations: {
+        ...(form.isFaithful && metadata.annotations),
+        'linkerd.io/inject': 'disabled',
+      },
     },
     spec: {
       // Even a pod with a nodeName needs tolerations: the node refuses it over a NoExecute taint.
       ...(nodeName ? { nodeName, tolerations: spec.tolerations } : placementOf(spec)),
+      schedulerName: spec.schedulerName,
+      ...(form.isFaithful && { priorityClassName: spec.priorityClassName }),
+      // Nothing sets this condition, so no Service sends the pod requests, whichever labels it selects.
+      readinessGates: [{ conditionType: 'create-xerv-deploy/never-ready' }],
       restartPolicy: 'Never',
       // The deadline ends the pod if the command is killed.
       activeDeadlineSeconds: 2 * trialSeconds,
@@ -83,37 +132,71 @@ export function makeTrialPod(release: string, trial: Trial) {
       imagePullSecrets: spec.imagePullSecrets,
       securityContext: spec.securityContext,
       runtimeClassName: spec.runtimeClassName,
-      containers: makeContainers(trial),
-      volumes: hasNewPipeline ? spec.volumes.filter(({ name }) => name === 'pipeline') : [],
+      ...makeContainers(trial, form),
+      volumes: trial.hasNewPipeline ? spec.volumes.filter(({ name }) => name === 'pipeline') : [],
     },
   };
 }
 
-function makeContainers({ spec, hasNewImage, hasNewProxyImage, hasNewPipeline }: Trial): object[] {
-  const xerv = xervContainerOf(spec);
-  const proxy = authContainerOf(spec);
-  const containers: object[] = [];
-  if (xerv && (hasNewImage || hasNewPipeline)) {
-    // Raft's start script calls `xerv` by name. Other pods use the image's entry point.
-    const command = xerv.command ? ['xerv'] : undefined;
-    containers.push({ ...copyOf(xerv), name: xervContainer, command, args: ['--version'] });
-  }
-  if (xerv && hasNewPipeline)
-    containers.push({
-      ...copyOf(xerv),
-      name: validateContainer,
-      command: ['sh', '-c', validateScript, 'validate-pipeline', pipelineFile],
-      volumeMounts: [
-        { name: 'pipeline', mountPath: pipelineFile, subPath: 'pipeline.yaml', readOnly: true },
-      ],
-    });
-  if (proxy && hasNewProxyImage)
-    containers.push({ ...copyOf(proxy), name: authContainer, command: ['haproxy', '-v'] });
-  return containers;
+/** A policy may demand any label, so all stay. Those that the release selects get another value. */
+function unselectedLabels({ template, selectedLabels }: Trial): Record<string, string> {
+  const suffix = 'trial';
+  const otherValue = (value: string) =>
+    (value ? `${value.slice(0, 62 - suffix.length)}-` : '') + suffix;
+  return Object.fromEntries(
+    Object.entries(template.metadata.labels).map(([key, value]) => [
+      key,
+      selectedLabels.includes(key) ? otherValue(value) : value,
+    ]),
+  );
 }
 
-function copyOf({ image, imagePullPolicy, securityContext }: Container): object {
-  // With this policy the pod's status says why a program did not start, so nobody needs its log.
-  const terminationMessagePolicy = 'FallbackToLogsOnError';
-  return { image, imagePullPolicy, securityContext, resources, terminationMessagePolicy };
+function makeContainers(
+  trial: Trial,
+  form: TrialForm,
+): { readonly containers: object[]; readonly initContainers?: object[] } {
+  const { template, newImages, hasNewPipeline } = trial;
+  const [main] = template.spec.containers;
+  // A LimitRange's minimum for the whole pod may need the main container's share.
+  const needsMain = hasNewPipeline || form.isFaithful;
+  // An init container becomes an ordinary one, or its failure to start would hold back the other pulls.
+  const containers = allContainersOf(template.spec)
+    .filter((container) => newImages.includes(container.name) || (needsMain && container === main))
+    .map((container) => ({
+      ...copyOf(container, form),
+      ...(harmlessStartOf(trial, container.name) ?? { command: missingCommand }),
+    }));
+  const [version, ...others] = containers;
+  if (!hasNewPipeline || !main || !version) return { containers };
+  const validator = {
+    ...copyOf(main, form),
+    name: validatorOf(trial),
+    command: ['sh', '-c', validateScript, 'validate-pipeline', pipelineFile],
+    volumeMounts: [
+      { name: 'pipeline', mountPath: pipelineFile, subPath: 'pipeline.yaml', readOnly: true },
+    ],
+  };
+  if (!form.hasOwnResources) return { containers: [version, validator, ...others] };
+  // One after the other, the two need XERV's resources only once. An init container may have no probes.
+  const first = {
+    ...copyOf(main, { ...form, isFaithful: false }),
+    ...harmlessStartOf(trial, main.name),
+  };
+  return { initContainers: [first], containers: [validator, ...others] };
+}
+
+function copyOf(container: Container, { hasOwnResources, isFaithful }: TrialForm): object {
+  const { name, image, imagePullPolicy, securityContext } = container;
+  const { startupProbe, readinessProbe, livenessProbe } = container;
+  return {
+    name,
+    image,
+    imagePullPolicy,
+    securityContext,
+    resources: hasOwnResources ? container.resources : smallResources,
+    // The container ends before any probe counts.
+    ...(isFaithful && { startupProbe, readinessProbe, livenessProbe }),
+    // With this policy the pod's status says why a program did not start, so nobody needs its log.
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+  };
 }

@@ -1,25 +1,37 @@
-// In a trial, a node pulls the new image and XERV validates the new pipeline while the old pods still serve.
+// In a trial, a node pulls the new images and XERV validates the new pipeline while the old pods still serve.
 
+import { servers } from '../../base/servers.ts';
 import { cut } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { refusalOf } from '../../cluster/failures/refusal.ts';
 import { anyObject, type Pod } from '../../cluster/objects/objects.ts';
+import { isAuthContainer, isCanary, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { createSecrets } from '../steps/prepare.ts';
-import type { Step, StepContext, StepEnd } from '../steps/step.ts';
-import { makeTrialPod, type Trial, trialSeconds } from './trial-pod.ts';
+import { type Step, type StepContext, type StepResult, unfinished } from '../steps/step.ts';
+import { type Admission, admitTrial } from './admit-trial.ts';
+import { type Trial, trialSeconds } from './trial-pod.ts';
 import { type TrialResult, watchTrial } from './watch-trial.ts';
 
+/** Such as `the new image and pipeline`, or `the canary’s new image`. */
+export function describeTrial({ template, newImages, hasNewPipeline }: Trial): string {
+  const server = bundledServerOf(template);
+  if (server) return `the new ${servers[server].product} image`;
+  const subjectOf = (name: string) => {
+    if (name === xervContainer) return 'image';
+    return isAuthContainer(template.spec, name) ? 'proxy image' : `image of ${name}`;
+  };
+  const subjects = [...newImages.map(subjectOf), ...(hasNewPipeline ? ['pipeline'] : [])];
+  const whose = isCanary(template) ? 'the canary’s' : 'the';
+  return `${whose} new ${new Intl.ListFormat('en-GB').format(subjects)}`;
+}
+
 export function trialStep(trial: Trial): Step {
-  const { hasNewImage, hasNewProxyImage, hasNewPipeline } = trial;
-  const subjects = [
-    ...(hasNewImage ? ['image'] : []),
-    ...(hasNewProxyImage ? ['proxy image'] : []),
-    ...(hasNewPipeline ? ['pipeline'] : []),
-  ];
   return {
-    step: `try the new ${new Intl.ListFormat('en-GB').format(subjects)} in a short-lived pod`,
+    step: `try ${describeTrial(trial)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
     result: 'the trial is over',
@@ -32,28 +44,54 @@ export function trialStep(trial: Trial): Step {
 async function* runTrial(
   change: StepContext,
   trial: Trial,
-): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, plan } = change;
-  const { namespace, release } = plan.target;
   // The pod reads the pipeline from the Secret that the upgraded pods will read.
   const secrets = plan.secrets.filter(({ pending }) => pending.backend === 'pipeline');
   const end = await createSecrets(change, trial.hasNewPipeline ? secrets : []);
   if (end) return end;
 
-  const pod = makeTrialPod(release, trial);
-  const { name } = pod.metadata;
-  const created = await deps.api.post(paths.pods(namespace), pod, anyObject);
-  const result: TrialResult = created.ok
-    ? await watchTrial(change, trial, name)
-    : { kind: 'unknown', why: created.failure.message };
-  // If the answer was lost, the pod may exist.
-  if (created.ok || created.failure.status === undefined)
-    yield* deleteTrialPods(deps, namespace, [name]);
+  const deadline = deps.now() + trialSeconds * 1000;
+  let result = yield* runPod(change, trial, deadline);
+  if (result.kind === 'unknown' && result.isRefusedByNode && trial.nodeName)
+    result = yield* runPod(change, { ...trial, nodeName: undefined }, deadline);
 
+  if (result.kind === 'passed') return undefined;
   if (result.kind === 'failed') return { kind: 'trial-failed', diagnoses: result.diagnoses };
   if (result.kind === 'unknown')
     yield notice(`The upgrade continues without the trial's answer: ${result.why}`, 'warning');
-  return undefined;
+  return unfinished;
+}
+
+async function* runPod(
+  change: StepContext,
+  trial: Trial,
+  deadline: number,
+): AsyncGenerator<ReleaseEvent, TrialResult> {
+  const { pod, failure } = await createPod(change, trial);
+  const { name } = pod.metadata;
+  const result: TrialResult = failure
+    ? { kind: 'unknown', why: failure.message }
+    : await watchTrial(change, trial, name, deadline);
+  // If the answer was lost, the pod may exist.
+  if (failure?.status === undefined)
+    yield* deleteTrialPods(change.deps, change.plan.target.namespace, [name]);
+  return result;
+}
+
+/** How many seconds a quota gets to release the share of an earlier trial pod. */
+const quotaSeconds = 10;
+
+async function createPod({ deps, plan, signal }: StepContext, trial: Trial): Promise<Admission> {
+  const { namespace, release } = plan.target;
+  const create = (pod: object) => deps.api.post(paths.pods(namespace), pod, anyObject);
+  for (let seconds = 0; ; seconds += 1) {
+    const admission = await admitTrial(release, trial, create);
+    const reason = admission.failure && refusalOf(admission.failure)?.reason;
+    if ((reason !== 'quota' && reason !== 'busy') || seconds === quotaSeconds) return admission;
+    await deps.sleep(1000, signal).catch(() => {});
+    if (signal.aborted) return admission;
+  }
 }
 
 /** Returns the step that deletes the trial pods of killed commands, if there are any. */

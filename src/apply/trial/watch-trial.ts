@@ -1,6 +1,6 @@
 import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
+import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { Diagnosis } from '../../release/events.ts';
 import { endReason, hasEnded } from '../../release/pods/leftovers.ts';
@@ -13,33 +13,42 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { redactLine, toDiagnoses } from '../../release/rollout/diagnose.ts';
-import { describePod } from '../../release/rollout/pod-state.ts';
+import { containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import type { StepContext } from '../steps/step.ts';
-import { type Trial, trialSeconds, validateContainer } from './trial-pod.ts';
+import {
+  allContainersOf,
+  harmlessStartOf,
+  type Trial,
+  trialSeconds,
+  validatorOf,
+} from './trial-pod.ts';
 
 export type TrialResult =
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly diagnoses: readonly Diagnosis[] }
   /** The trial proves nothing, so the upgrade continues. */
-  | { readonly kind: 'unknown'; readonly why: string }
+  | { readonly kind: 'unknown'; readonly why: string; readonly isRefusedByNode?: boolean }
   | { readonly kind: 'cancelled' };
 
 /** The time between two reads of the pod. */
 const pauseMilliseconds = 250;
 
-/** Waits for the answer of a trial pod. */
+/**
+ * Waits for the answer of a trial pod.
+ * @param deadline milliseconds since the epoch
+ */
 export async function watchTrial(
   change: StepContext,
   trial: Trial,
   name: string,
+  deadline: number,
 ): Promise<TrialResult> {
   const { deps, plan, signal } = change;
   const { api, now, sleep, gracePeriods = defaultGracePeriods } = deps;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
-  const deadline = now() + trialSeconds * 1000;
   const sightings = new Map<string, Sighting>();
   let lastSeen = 'the cluster did not answer';
   while (now() < deadline) {
@@ -51,9 +60,9 @@ export async function watchTrial(
     const pod = read.value;
     const context = await readContext(change, pod);
     const causes = confirmedCauses(findCauses(pod, trial, context), sightings, now(), gracePeriods);
-    const result = judgeTrial(pod, toDiagnoses(causes), context);
+    const result = judgeTrial(pod, trial, toDiagnoses(causes), context);
     if (result) return result;
-    lastSeen = describePod(pod, true, now()).reason;
+    lastSeen = describePod(withoutPulled(pod, trial), true, now()).reason;
   }
   return { kind: 'unknown', why: `it had no answer after ${trialSeconds} s (${lastSeen})` };
 }
@@ -77,38 +86,80 @@ async function readContext({ deps, plan, signal }: StepContext, pod: Pod): Promi
 }
 
 /** Diagnoses the trial pod like one of the upgrade's pods, without containers that only the trial has. */
-function findCauses(pod: Pod, { spec }: Trial, context: CauseContext): PossibleCause[] {
-  const containerStatuses = pod.status.containerStatuses.filter(({ name }) =>
-    spec.containers.some((container) => container.name === name),
-  );
-  const upgraded: Pod = {
-    ...pod,
-    spec: { ...pod.spec, containers: spec.containers },
-    status: { ...pod.status, containerStatuses, initContainerStatuses: [] },
-  };
-  return [...findImageCauses(upgraded, context), ...findContainerCauses(upgraded, context)];
+function findCauses(pod: Pod, trial: Trial, context: CauseContext): PossibleCause[] {
+  const { metadata, spec } = trial.template;
+  const names = allContainersOf(spec).map(({ name }) => name);
+  const upgradedWith = (containerStatuses: readonly ContainerStatus[]): Pod => ({
+    metadata: { ...pod.metadata, labels: metadata.labels },
+    spec: { ...pod.spec, containers: spec.containers, initContainers: spec.initContainers },
+    status: { ...pod.status, containerStatuses: [...containerStatuses], initContainerStatuses: [] },
+  });
+  const pulled = containersOf(pod).filter(({ name }) => names.includes(name));
+  const started = pulled.filter(({ name }) => harmlessStartOf(trial, name));
+  return [
+    ...findImageCauses(upgradedWith(pulled), context),
+    ...findContainerCauses(upgradedWith(started), context),
+  ];
 }
 
 /** @returns undefined while the pod may still answer */
 function judgeTrial(
   pod: Pod,
+  trial: Trial,
   confirmed: readonly Diagnosis[],
   context: CauseContext,
 ): TrialResult | undefined {
-  const diagnoses = [...confirmed.filter(isAboutImage), ...findRejection(pod, context)];
+  const diagnoses = [...confirmed.filter(isAboutImage), ...findRejection(pod, trial, context)];
   if (diagnoses.length > 0) return { kind: 'failed', diagnoses };
-  if (pod.status.phase === 'Succeeded') return { kind: 'passed' };
-  if (hasEnded(pod)) return { kind: 'unknown', why: context.redact(describeEnd(pod)) };
+  if (pod.status.phase === 'Succeeded' || hasPassed(pod, trial)) return { kind: 'passed' };
+  if (hasEnded(pod)) {
+    const isRefusedByNode = Boolean(pod.status.reason) && pod.status.reason !== 'DeadlineExceeded';
+    return { kind: 'unknown', why: context.redact(describeEnd(pod, trial)), isRefusedByNode };
+  }
   const blocked = confirmed.find(({ cause }) => cause === 'config');
   return blocked && { kind: 'unknown', why: blocked.message };
 }
 
-const terminationOf = ({ status }: Pod, container: string) =>
-  status.containerStatuses.find(({ name }) => name === container)?.state.terminated;
+const statusOf = (pod: Pod, container: string) =>
+  containersOf(pod).find(({ name }) => name === container);
+
+const terminationOf = (pod: Pod, container: string) => statusOf(pod, container)?.state.terminated;
+
+/** Whether the trial runs a program in this container, instead of only pulling its image. */
+const isStarted = (trial: Trial, name: string): boolean =>
+  name === validatorOf(trial) || harmlessStartOf(trial, name) !== undefined;
+
+/** A container that is only pulled never succeeds, so the pod's phase does not tell. */
+function hasPassed(pod: Pod, trial: Trial): boolean {
+  const names = [...trial.newImages, ...(trial.hasNewPipeline ? [validatorOf(trial)] : [])];
+  return names.every((name) =>
+    isStarted(trial, name)
+      ? terminationOf(pod, name)?.exitCode === 0
+      : isPulled(statusOf(pod, name)),
+  );
+}
+
+/** Leaves out the containers that were meant to fail, because their pull has ended. */
+function withoutPulled(pod: Pod, trial: Trial): Pod {
+  const containerStatuses = pod.status.containerStatuses.filter(
+    (status) => isStarted(trial, status.name) || !isPulled(status),
+  );
+  return { ...pod, status: { ...pod.status, containerStatuses } };
+}
+
+/** The kubelet reports these waiting reasons only after it has pulled the image. */
+const afterPull = /^(?:CreateContainer|RunContainer|PreCreateHook|PreStartHook|CrashLoopBackOff)/;
+
+function isPulled(status: ContainerStatus | undefined): boolean {
+  const { waiting, running, terminated } = status?.state ?? {};
+  // The kubelet also reports a container as terminated if it ends the pod before creating it.
+  if (terminated) return terminated.reason !== 'ContainerStatusUnknown';
+  return running !== undefined || afterPull.test(waiting?.reason ?? '');
+}
 
 /** The validation counts only if `xerv --version` works: a broken program also exits with 1. */
-function findRejection(pod: Pod, { redact }: CauseContext): Diagnosis[] {
-  const validation = terminationOf(pod, validateContainer);
+function findRejection(pod: Pod, trial: Trial, { redact }: CauseContext): Diagnosis[] {
+  const validation = terminationOf(pod, validatorOf(trial));
   if (validation?.exitCode !== 1 || terminationOf(pod, xervContainer)?.exitCode !== 0) return [];
   const output = withoutColours(validation.message ?? '')
     .split('\n')
@@ -130,8 +181,10 @@ function findRejection(pod: Pod, { redact }: CauseContext): Diagnosis[] {
   ];
 }
 
-function describeEnd(pod: Pod): string {
-  const failed = pod.status.containerStatuses.find(({ state }) => state.terminated?.exitCode);
+function describeEnd(pod: Pod, trial: Trial): string {
+  const failed = containersOf(pod).find(
+    ({ name, state }) => isStarted(trial, name) && state.terminated?.exitCode,
+  );
   const { exitCode, message } = failed?.state.terminated ?? {};
   const parts =
     failed && !pod.status.reason

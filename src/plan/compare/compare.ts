@@ -24,9 +24,10 @@ import { describeRestart } from '../restart-step.ts';
 import { compareApiKey } from './api-key.ts';
 import { planData } from './data.ts';
 import { asWorkload, estimateDisruption } from './disruption.ts';
-import { findTrial } from './find-trial.ts';
+import { findTrials } from './find-trial.ts';
 import { findPasswordRestarts, type PasswordRestarts } from './new-password.ts';
 import { keepReplicas, type LiveObject, planObjects } from './objects.ts';
+import { planTrials } from './plan-trials.ts';
 import { parseLiveWorkload, readLiveObjects } from './read-live.ts';
 import { podsToStop, readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
 import { findChangeSinceReview } from './unchanged-since.ts';
@@ -55,7 +56,7 @@ export async function compareWithLive(
   readonly live: ReadonlyMap<string, LiveObject>;
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
-  /** Notices about new passwords and the API key. */
+  /** Notices about untried images, new passwords and the API key. */
   readonly notices: readonly string[];
 }> {
   const { api } = access;
@@ -99,7 +100,10 @@ export async function compareWithLive(
   const running = workloads
     .flatMap((workload) => workload.pods ?? [])
     .filter((pod) => !bundledServerOf(pod));
-  const pipelines = await planPipelines(access, plan, { stopping: pods, running }, signal);
+  const [pipelines, { trials, untried }] = await Promise.all([
+    planPipelines(access, plan, { stopping: pods, running }, signal),
+    planTrials(api, target, isChange ? findTrials(plan, workloads, objects) : [], signal),
+  ]);
   const { atRisk, change } = pipelines;
   const raft = raftOf(wanted, workloads);
   const ownSecrets = secrets.ok ? secrets.value.map(({ name }) => name) : [];
@@ -119,7 +123,7 @@ export async function compareWithLive(
     isChange,
     stops,
     leftovers: stallingPods(workloads, stopping),
-    trial: isChange ? findTrial(plan, workloads, objects) : undefined,
+    trials,
     endedTrials,
     raft: raft?.after,
     restarts,
@@ -137,12 +141,13 @@ export async function compareWithLive(
     steps,
     pipelines,
     restarts,
-    notices: [...apiKey.notices, ...password.notices],
+    notices: [...untried, ...apiKey.notices, ...password.notices],
     preview: {
       action,
       target,
       ...(lostMajority && { lostMajority }),
       ...(apiKey.opensApi && { opensApi: true }),
+      ...(untried.length > 0 && { untried }),
       objects,
       data: planData({
         wanted,

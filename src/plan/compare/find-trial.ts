@@ -1,12 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
-import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allContainersOf, placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
+import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import {
-  authContainerOf,
-  requiresApiKey,
-  xervContainerOf,
-} from '../../cluster/objects/xerv-workloads.ts';
 import { sourceOfPod } from '../../release/pipelines/own.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import type { PlannedObject } from '../../release/preview.ts';
@@ -15,86 +10,117 @@ import type { InstallPlan, RollbackPlan } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode, isList } from '../../values/tree.ts';
 import { asWorkload, unavailablePods } from './disruption.ts';
+import { findSelectedLabels } from './selected-labels.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
 type PodSpec = Pod['spec'];
 
 /** A ready pod that stops before its successor is ready. */
 interface ExposedPod {
-  readonly nodeName: string | undefined;
+  readonly pod: Pod;
   /** The spec of the template that the pod was made from. */
   readonly spec: PodSpec;
 }
 
-/**
- * Finds what an upgrade should try before it stops a pod.
- * @returns undefined if nothing is new, no pod is at risk, or a trial could refuse what would work
- */
-export function findTrial(
+/** A trial that would protect a ready pod. */
+export interface DueTrial {
+  readonly trial: Trial;
+  /** Says why there is none, if it could refuse what would work. */
+  readonly exception?: string | undefined;
+}
+
+/** Finds what a change should try before it stops a pod: at most one trial for each workload. */
+export function findTrials(
   plan: InstallPlan | RollbackPlan,
   workloads: readonly WorkloadChange[],
   objects: readonly PlannedObject[],
-): Trial | undefined {
-  if (plan.action !== 'upgrade') return undefined;
-  // With the user's own command, a trial cannot know how the image starts XERV.
-  const { command } = plan.values;
-  if (isList(command) && command.length > 0) return undefined;
+): DueTrial[] {
+  // A rollback is urgent, and returns to images that have run.
+  if (plan.action === 'rollback') return [];
   const wanted = plan.manifest.objects;
   const written = wanted.filter((object) => isWritten(object, objects));
-  for (const { kind, name } of workloadsOf(wanted)) {
-    const change = workloads.find(({ object }) => object === `${kind}/${name}`);
-    const spec = asWorkload(change?.after)?.spec.template?.spec;
-    if (!change || !spec || written.some((object) => affectsPull(object, spec))) continue;
-    const trial = compareSpecs(spec, findExposedPods(change, workloads), written);
-    if (trial.hasNewImage || trial.hasNewProxyImage || trial.hasNewPipeline) return trial;
-  }
-  return undefined;
-}
-
-function compareSpecs(
-  spec: PodSpec,
-  exposed: readonly ExposedPod[],
-  written: readonly ManifestObject[],
-): Trial {
-  const isNew = (read: (spec: PodSpec) => unknown): boolean =>
-    read(spec) !== undefined &&
-    exposed.some((pod) => !isDeepStrictEqual(read(pod.spec), read(spec)));
-  const pipelineSecret = sourceOfPod(spec)?.secret;
-  return {
-    spec,
-    hasNewImage: isNew((podSpec) => xervContainerOf(podSpec)?.image),
-    hasNewProxyImage: isNew(proxyImageOf),
+  return allWorkloadsOf(wanted).flatMap(({ kind, name, object }): DueTrial[] => {
+    const change = workloads.find((one) => one.object === `${kind}/${name}`);
+    const template = asWorkload(change?.after)?.spec.template;
+    const exposed = change ? findExposedPods(change, workloads) : [];
+    const [first] = exposed;
+    if (!template || !first) return [];
+    const { spec } = template;
+    const isNew = (read: (spec: PodSpec) => unknown): boolean =>
+      read(spec) !== undefined &&
+      exposed.some((pod) => !isDeepStrictEqual(read(pod.spec), read(spec)));
+    const newImages = findNewImages(spec, exposed);
     // A Secret of the manifest does not have the new pipeline until helm has run.
-    hasNewPipeline:
-      isNew(sourceOfPod) && !written.some((object) => makesSecret(object, pipelineSecret)),
-    nodeName: isNew(placementOf) ? undefined : exposed[0]?.nodeName,
-  };
+    const hasNewPipeline =
+      isNew(sourceOfPod) && !written.some((one) => makesSecret(one, sourceOfPod(spec)?.secret));
+    if (newImages.length === 0 && !hasNewPipeline) return [];
+    const trial = {
+      template,
+      selectedLabels: findSelectedLabels(object, [
+        ...wanted,
+        ...(plan.live?.manifest.objects ?? []),
+      ]),
+      newImages,
+      hasNewPipeline,
+      exposedPod: first.pod.metadata.name,
+      nodeName: isNew(placementOf) ? undefined : (first.pod.spec.nodeName ?? undefined),
+    };
+    return [{ trial, exception: findException(plan, trial, written) }];
+  });
 }
 
-const proxyImageOf = (spec: PodSpec): string | undefined =>
-  requiresApiKey(spec) ? authContainerOf(spec)?.image : undefined;
+/** Names one container for each image that an exposed pod does not have. */
+function findNewImages(spec: PodSpec, exposed: readonly ExposedPod[]): string[] {
+  const has = (podSpec: PodSpec, image: string) =>
+    allContainersOf(podSpec).some((container) => container.image === image);
+  return allContainersOf(spec)
+    .filter(({ image }, index, all) => all.findIndex((one) => one.image === image) === index)
+    .filter(({ image }) => exposed.some((pod) => !has(pod.spec, image)))
+    .map(({ name }) => name);
+}
+
+function findException(
+  { action, values: { command } }: InstallPlan,
+  { template }: Trial,
+  written: readonly ManifestObject[],
+): string | undefined {
+  if (action !== 'upgrade') return 'only an upgrade gets a trial';
+  if (isList(command) && command.length > 0 && !bundledServerOf(template))
+    return 'with your own command, a trial cannot know how the image starts XERV';
+  const login = written.find((object) => affectsPull(object, template.spec));
+  return (
+    login && `the pull may need ${login.kind} ${login.metadata.name}, which this upgrade writes`
+  );
+}
 
 /** Finds the pods that make way for this workload's new pods, in the order in which they stop. */
 function findExposedPods(
   change: WorkloadChange,
   workloads: readonly WorkloadChange[],
 ): ExposedPod[] {
-  const exposed = ({ templateOf }: WorkloadChange, pods: readonly Pod[]): ExposedPod[] =>
-    pods.filter(isPodReady).map((pod) => ({
-      nodeName: pod.spec.nodeName ?? undefined,
-      spec: templateOf(pod),
-    }));
-  // A new backend or name replaces the workload, and helm removes the old one at once.
-  const replaced = workloads
-    .filter(({ before, after }) => !change.before && !after && !bundledServerOf(asWorkload(before)))
-    .flatMap((removed) => exposed(removed, removed.pods ?? []));
-  if (change.object.startsWith('StatefulSet/')) {
-    const highestFirst = change.outdated.toSorted((a, b) => ordinalOfPod(b) - ordinalOfPod(a));
-    return [...replaced, ...exposed(change, highestFirst)];
-  }
-  const deployment = asWorkload(change.after)?.spec;
-  const stopsFirst = deployment && unavailablePods(deployment, deployment.replicas ?? 1) > 0;
-  return [...replaced, ...exposed(change, stopsFirst ? change.outdated : [])];
+  if (change.before) return stopsFirst(change);
+  // XERV's new pods need a new server, so every pod that stops first depends on its image.
+  if (bundledServerOf(asWorkload(change.after))) return workloads.flatMap(stopsFirst);
+  // A new backend or name replaces the workload.
+  const removed = workloads.filter(
+    ({ before, after }) => !after && !bundledServerOf(asWorkload(before)),
+  );
+  return [...removed.flatMap(stopsFirst), ...stopsFirst(change)];
+}
+
+/** Finds the ready pods of a workload that stop without waiting for a new one. */
+function stopsFirst(change: WorkloadChange): ExposedPod[] {
+  const { object, after, pods = [], outdated, templateOf } = change;
+  const exposed = (stopping: readonly Pod[]) =>
+    stopping.filter(isPodReady).map((pod) => ({ pod, spec: templateOf(pod) }));
+  // helm removes an old workload at once.
+  if (!after) return exposed(pods);
+  if (object.startsWith('StatefulSet/'))
+    return exposed(outdated.toSorted((a, b) => ordinalOfPod(b) - ordinalOfPod(a)));
+  const deployment = asWorkload(after)?.spec;
+  return deployment && unavailablePods(deployment, deployment.replicas ?? 1) > 0
+    ? exposed(outdated)
+    : [];
 }
 
 /** Whether helm creates or alters an object. Labels do not count: they hold XERV's version. */

@@ -5,7 +5,7 @@ import { secondsSince } from '../rollout/pod-state.ts';
 import type { ReleaseName } from '../target.ts';
 import { hasEnded } from './leftovers.ts';
 
-/** A trial pod has none of the release's labels, so no Service, budget or policy selects it. */
+/** Marks a trial pod. It lacks the release's own label, so that nothing of the release selects it. */
 export const trialLabels = (release: string): Readonly<Record<string, string>> => ({
   'create-xerv-deploy/trial-of': release,
 });

@@ -6,10 +6,10 @@ import * as z from 'zod/mini';
 import { applyRelease } from '../../../../src/apply/apply.ts';
 import { concluded, type SteppedPlan } from '../../../../src/apply/steps/step.ts';
 import { trialStep } from '../../../../src/apply/trial/trial.ts';
-import { makeTrialPod, type Trial } from '../../../../src/apply/trial/trial-pod.ts';
+import { makeTrialPod, type Trial, trialForms } from '../../../../src/apply/trial/trial-pod.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
-import { podSpec } from '../../../../src/cluster/objects/pods.ts';
+import { podTemplate } from '../../../../src/cluster/objects/pods.ts';
 import { createWrites, noteApiWrites } from '../../../../src/cluster/writes.ts';
 import { concludeDone } from '../../../../src/release/outcome.ts';
 import type { ReleaseWriter } from '../../../../src/release/types.ts';
@@ -19,14 +19,18 @@ import { runCommand } from '../../../support/run-command.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 
 const trial: Trial = {
-  spec: z.parse(podSpec, {
-    containers: [
-      { name: 'xerv', image: 'registry.example/xerv:2' },
-      { name: 'auth', image: 'registry.example/haproxy:3', env: [{ name: 'API_KEY' }] },
-    ],
+  template: z.parse(podTemplate, {
+    spec: {
+      containers: [
+        { name: 'xerv', image: 'registry.example/xerv:2' },
+        { name: 'auth', image: 'registry.example/haproxy:3', env: [{ name: 'API_KEY' }] },
+        { name: 'own', image: 'registry.example/own:4' },
+      ],
+    },
   }),
-  hasNewImage: true,
-  hasNewProxyImage: true,
+  selectedLabels: [],
+  newImages: ['xerv', 'auth', 'own'],
+  exposedPod: 'xerv-0',
   hasNewPipeline: true,
   nodeName: 'node-1',
 };
@@ -36,7 +40,7 @@ const waiting = (reason: string, message = '') => ({ waiting: { reason, message 
 
 /** The status of a pod whose containers succeed, unless they are named. */
 function statusOf(phase: string, states: Readonly<Record<string, object>> = {}) {
-  const all = { xerv: ended(0), validate: ended(0), auth: ended(0), ...states };
+  const all = { xerv: ended(0), validate: ended(0), auth: ended(0), own: ended(128), ...states };
   return {
     phase,
     containerStatuses: Object.entries(all).map(([name, state]) => ({ name, state })),
@@ -49,20 +53,25 @@ async function* concludeUpgrade() {
 
 /**
  * Runs an upgrade whose trial pod has this status. The step after the trial ends the upgrade.
+ * @param status it may depend on whether the pod names its node
  * @param meanwhile what happens while the trial runs
  */
-async function upgrade(status: object, meanwhile?: 'another revision' | 'Ctrl+C') {
+async function upgrade(
+  status: object | ((isPinned: boolean) => object),
+  meanwhile?: 'another revision' | 'Ctrl+C',
+) {
   const cancel = new AbortController();
   const live = { revision: 1, status: 'deployed' };
   let newest = live;
-  let pod = {};
+  let pod: { spec?: { nodeName?: string } } = {};
   let time = 0;
   const marks: string[] = [];
   const transport = fakeTransport(({ method, path, body }) => {
     if (method === 'POST') pod = JSON.parse(String(body));
     if (meanwhile === 'another revision') newest = { ...live, revision: 2 };
     if (meanwhile === 'Ctrl+C') cancel.abort();
-    return { json: path.includes('/events') ? { items: [] } : { ...pod, status } };
+    const seen = typeof status === 'function' ? status(pod.spec?.nodeName !== undefined) : status;
+    return { json: path.includes('/events') ? { items: [] } : { ...pod, status: seen } };
   });
   const writes = createWrites();
   const deps = {
@@ -86,19 +95,35 @@ async function upgrade(status: object, meanwhile?: 'another revision' | 'Ctrl+C'
     steps: [trialStep(trial), { step: 'next', run: concludeUpgrade }],
   } as unknown as SteppedPlan;
   const { events, result } = await run(applyRelease(deps, plan, cancel.signal));
-  expect(transport.requests.filter(({ method }) => method === 'DELETE')).toHaveLength(1);
+  const count = (wanted: string) =>
+    transport.requests.filter(({ method }) => method === wanted).length;
+  expect(count('DELETE')).toBe(count('POST'));
   const notices = events.flatMap((event) => (event.type === 'notice' ? event.message : []));
   return {
     code: result.exitCode,
     outcome: outcomeOf(events),
     notices,
     marks,
+    hasTick: events.some((event) => event.type === 'step' && event.state === 'done'),
     seconds: time / 1000,
   };
 }
 
-test('a pod that succeeds lets the upgrade continue', async () => {
-  expect(await upgrade(statusOf('Succeeded'))).toMatchObject({ code: 0, notices: [], marks: [] });
+test.each([
+  ['has ended', statusOf('Failed')],
+  [
+    'cannot be created',
+    statusOf('Pending', { own: waiting('CreateContainerError', 'no such file') }),
+  ],
+  ['must not run as root', statusOf('Pending', { own: waiting('CreateContainerConfigError') })],
+])('the trial passes once the user’s image is pulled, and its container %s', async (_, status) => {
+  expect(await upgrade(status)).toMatchObject({ code: 0, notices: [], marks: [], hasTick: true });
+});
+
+test('if the node is full, the scheduler chooses another one', async () => {
+  const missing = statusOf('Pending', { xerv: waiting('ErrImagePull', 'not found') });
+  const full = { phase: 'Failed', reason: 'OutOfpods' };
+  expect(await upgrade((isPinned) => (isPinned ? full : missing))).toMatchObject({ code: 4 });
 });
 
 test.each([
@@ -111,6 +136,11 @@ test.each([
     'the proxy’s image is missing',
     statusOf('Pending', { auth: waiting('ErrImagePull', 'not found') }),
     /no image registry.example\/haproxy:3.*--set auth.image=REPOSITORY:TAG/,
+  ],
+  [
+    'a sidecar’s image is missing',
+    statusOf('Pending', { own: waiting('ErrImagePull', 'not found') }),
+    /no image registry.example\/own:4/,
   ],
   [
     'the registry stays out of reach',
@@ -138,10 +168,13 @@ test.each([
     statusOf('Failed', { xerv: ended(1), validate: ended(1) }),
     'container xerv exited with 1',
   ],
-  ['the node has no room', { phase: 'Failed', reason: 'OutOfcpu' }, 'its pod ended (OutOfcpu)'],
+  ['no node has room', { phase: 'Failed', reason: 'OutOfcpu' }, 'its pod ended (OutOfcpu)'],
   [
     'only a container of a webhook cannot be pulled',
-    statusOf('Pending', { agent: waiting('ErrImagePull', 'not found') }),
+    statusOf('Pending', {
+      xerv: waiting('PodInitializing'),
+      agent: waiting('ErrImagePull', 'not found'),
+    }),
     'no answer after 60 s',
   ],
   [
@@ -150,8 +183,8 @@ test.each([
     'no answer after 60 s (image and volumes being prepared)',
   ],
 ])('the upgrade continues with a note if %s', async (_, status, note) => {
-  const { code, notices, seconds } = await upgrade(status);
-  expect([code, notices]).toEqual([0, [expect.stringContaining(note)]]);
+  const { code, notices, hasTick, seconds } = await upgrade(status);
+  expect([code, notices, hasTick]).toEqual([0, [expect.stringContaining(note)], false]);
   expect(seconds).toBeLessThanOrEqual(60);
 });
 
@@ -163,7 +196,11 @@ test('a revision that someone made during the trial stops the upgrade, and is pr
 });
 
 test('Ctrl+C deletes the pod', async () => {
-  expect(await upgrade(statusOf('Pending'), 'Ctrl+C')).toMatchObject({ code: 130, marks: [] });
+  expect(await upgrade(statusOf('Pending'), 'Ctrl+C')).toMatchObject({
+    code: 130,
+    marks: [],
+    hasTick: false,
+  });
 });
 
 test.skipIf(process.platform === 'win32')(
@@ -173,7 +210,9 @@ test.skipIf(process.platform === 'win32')(
     onTestFinished(() => rm(folder, { recursive: true }));
     const answer = 'triggers: invalid type: string "hunter2", expected a sequence';
     await writeFile(join(folder, 'xerv'), `#!/bin/sh\necho '${answer}'\nexit 1`, { mode: 0o755 });
-    const [, validate] = makeTrialPod('xerv', trial).spec.containers as { command: string[] }[];
+    const [, validate] = makeTrialPod('xerv', trial, trialForms[0]).spec.containers as {
+      command: string[];
+    }[];
     const args = (validate?.command ?? []).map((one) => one.replace('/dev/termination-log', 'log'));
 
     const env = { PATH: `${folder}:${process.env.PATH}` };

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
-import { makeTrialPod } from '../../../../src/apply/trial/trial-pod.ts';
+import { makeTrialPod, type TrialForm, trialForms } from '../../../../src/apply/trial/trial-pod.ts';
 import { keyOf, Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { pod, podSpec } from '../../../../src/cluster/objects/pods.ts';
-import { findTrial } from '../../../../src/plan/compare/find-trial.ts';
+import { findTrials } from '../../../../src/plan/compare/find-trial.ts';
 import type { WorkloadChange } from '../../../../src/plan/compare/stopping-pods.ts';
 import type { PlannedObject } from '../../../../src/release/preview.ts';
 import type { InstallPlan } from '../../../../src/release/types.ts';
@@ -25,6 +25,8 @@ interface Upgrade {
   readonly workload?: Tree;
   /** Fields of the pod template's spec that change. */
   readonly spec?: Tree;
+  /** More labels of the pod template. */
+  readonly labels?: Tree;
   /** Whether each running pod is ready. */
   readonly ready?: readonly boolean[];
   readonly plan?: Partial<InstallPlan>;
@@ -44,7 +46,11 @@ function trialOf(upgrade: Upgrade = {}) {
     spec: {
       strategy: { type: 'Recreate' },
       ...upgrade.workload,
-      template: { spec: { ...running, containers: [xerv('2')], ...upgrade.spec } },
+      selector: { matchLabels: { name: 'xerv' } },
+      template: {
+        metadata: { labels: { name: 'xerv', ...upgrade.labels }, annotations: { owner: 'ana' } },
+        spec: { ...running, containers: [xerv('2')], ...upgrade.spec },
+      },
     },
   };
   const pods = ready.map((isReady, index) =>
@@ -81,7 +87,7 @@ function trialOf(upgrade: Upgrade = {}) {
     }),
   );
   const plan = { action: 'upgrade', values: {}, manifest, ...upgrade.plan } as InstallPlan;
-  return findTrial(plan, workloads, objects);
+  return findTrials(plan, workloads, objects)[0];
 }
 
 const account = { kind: 'ServiceAccount', metadata: { name: 'xerv' } };
@@ -99,14 +105,42 @@ test.each<[string, Upgrade]>([
   ],
   ['a pull Secret that exists', { spec: login }],
 ])('a new image is tried for %s', (_, upgrade) => {
-  expect(trialOf(upgrade)).toMatchObject({ hasNewImage: true, hasNewPipeline: false });
+  expect(trialOf(upgrade)).toEqual({
+    trial: expect.objectContaining({ newImages: ['xerv'], hasNewPipeline: false }),
+  });
+});
+
+test('each new image of a sidecar or an init container is tried once', () => {
+  const containers = [xerv('1'), { name: 'ship-logs', image: 'a' }];
+  const initContainers = [
+    { name: 'prepare', image: 'b' },
+    { name: 'again', image: 'a' },
+    { ...xerv('1'), name: 'chown' },
+  ];
+  expect(trialOf({ spec: { containers, initContainers } })?.trial.newImages).toEqual([
+    'ship-logs',
+    'prepare',
+  ]);
 });
 
 test.each<[string, Upgrade]>([
   ['a new pod starts first', { workload: rolling({}) }],
   ['no pod is ready', { ready: [false] }],
-  ['image and pipeline stay', { spec: { containers: [xerv('1'), { name: 'own', image: 'a' }] } }],
-  ['this is a first install', { plan: { action: 'install' } }],
+  ['image and pipeline stay', { spec: { containers: [{ ...xerv('1'), args: ['-v'] }] } }],
+  ['this is a rollback', { plan: { action: 'rollback' as 'upgrade' } }],
+  [
+    'helm has yet to create the new pipeline’s Secret',
+    {
+      spec: { containers: [xerv('1')], volumes: pipelineIn('flows') },
+      other: [{ kind: 'Secret', metadata: { name: 'flows' } }],
+    },
+  ],
+])('no trial is due if %s', (_, upgrade) => {
+  expect(trialOf(upgrade)).toBeUndefined();
+});
+
+test.each<[string, Upgrade]>([
+  ['this is an install', { plan: { action: 'install' } }],
   ['the values set a command', { plan: { values: { command: ['start'] } } }],
   ['the ServiceAccount is new', { other: [account] }],
   ['the ServiceAccount changes', { other: [account, 'metadata.annotations.role'] }],
@@ -123,21 +157,14 @@ test.each<[string, Upgrade]>([
       ],
     },
   ],
-  [
-    'helm has yet to create the new pipeline’s Secret',
-    {
-      spec: { containers: [xerv('1')], volumes: pipelineIn('flows') },
-      other: [{ kind: 'Secret', metadata: { name: 'flows' } }],
-    },
-  ],
-])('there is no trial if %s', (_, upgrade) => {
-  expect(trialOf(upgrade)).toBeUndefined();
+])('the image goes untried if %s', (_, upgrade) => {
+  expect(trialOf(upgrade)?.exception).toMatch(/only an upgrade|your own command|the pull may need/);
 });
 
-function podOf(upgrade: Upgrade) {
-  const trial = trialOf(upgrade);
-  if (!trial) throw new Error('This upgrade has no trial.');
-  return JSON.parse(JSON.stringify(makeTrialPod('xerv', trial)));
+function podOf(upgrade: Upgrade, form: TrialForm = trialForms[0]) {
+  const due = trialOf(upgrade);
+  if (!due) throw new Error('This upgrade has no trial.');
+  return JSON.parse(JSON.stringify(makeTrialPod('xerv', due.trial, form)));
 }
 
 test('the pod runs on the node of the first ready member that would stop', () => {
@@ -161,8 +188,12 @@ test('the pod has what a node needs for the pull, and nothing else of the releas
       ...copied,
       priorityClassName: 'high',
       topologySpreadConstraints: [{}],
-      initContainers: [{ name: 'prepare', image: 'a' }],
-      containers: [{ ...xerv('2'), ...own }, proxy('3'), { name: 'own', image: 'a' }],
+      initContainers: [{ name: 'prepare', image: 'b', restartPolicy: 'Always' }],
+      containers: [
+        { ...xerv('2'), ...own },
+        proxy('3'),
+        { name: 'own', image: 'a', args: ['migrate'] },
+      ],
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'a' } }, ...pipelineIn('new')],
     },
   });
@@ -174,14 +205,66 @@ test('the pod has what a node needs for the pull, and nothing else of the releas
       { ...xerv('2'), ...own, args: ['--version'] },
       { name: 'validate', image: 'xerv:2', ...own },
       { name: 'auth', image: 'haproxy:3' },
+      { name: 'own', image: 'a', command: ['/create-xerv-deploy-only-pulls-this-image'] },
+      { name: 'prepare', image: 'b', command: ['/create-xerv-deploy-only-pulls-this-image'] },
     ],
     volumes: pipelineIn('new'),
   });
-  expect(JSON.stringify(spec)).not.toMatch(/priorityClass|topologySpread|initContainers|API_KEY/);
-  expect(metadata).toMatchObject({ annotations: { 'linkerd.io/inject': 'disabled' } });
+  expect(JSON.stringify(spec)).not.toMatch(
+    /priorityClass|topologySpread|initContainers|API_KEY|migrate/,
+  );
+  expect(metadata.annotations).toEqual({ 'linkerd.io/inject': 'disabled' });
   expect(metadata.labels).toEqual({
+    name: 'xerv-trial',
     'create-xerv-deploy/trial-of': 'xerv',
     'sidecar.istio.io/inject': 'false',
     'istio.io/dataplane-mode': 'none',
   });
+});
+
+test('the pod keeps the user’s labels, but nothing of the release selects it', () => {
+  const labels = { team: 'shop', tier: 'x'.repeat(63), 'sidecar.istio.io/inject': 'true' };
+  const service = {
+    kind: 'Service',
+    metadata: { name: 'all' },
+    spec: { selector: { tier: labels.tier } },
+  };
+  const { metadata, spec } = podOf({ labels, other: [service] });
+  expect(metadata.labels).toMatchObject({
+    name: 'xerv-trial',
+    team: 'shop',
+    tier: `${'x'.repeat(57)}-trial`,
+    'sidecar.istio.io/inject': 'false',
+  });
+  expect(spec.readinessGates).toHaveLength(1);
+});
+
+test('with XERV’s own resources, the pod needs them only once', () => {
+  const resources = { requests: { cpu: '1' }, limits: { cpu: '2' } };
+  const { spec } = podOf(
+    { spec: { containers: [{ ...xerv('2'), resources }], volumes: pipelineIn('new') } },
+    { hasOwnResources: true, isFaithful: false },
+  );
+  expect(spec).toMatchObject({
+    initContainers: [{ name: 'xerv', resources }],
+    containers: [{ name: 'validate', resources }],
+  });
+});
+
+test('the last form has what else a policy may demand of XERV’s pods', () => {
+  const readinessProbe = { tcpSocket: { port: 80 } };
+  const containers = [
+    { ...xerv('1'), readinessProbe },
+    { name: 'own', image: 'a' },
+  ];
+  const { metadata, spec } = podOf(
+    { spec: { containers, priorityClassName: 'high' } },
+    trialForms[3],
+  );
+  expect(metadata.annotations).toMatchObject({ owner: 'ana' });
+  expect(spec).toMatchObject({
+    priorityClassName: 'high',
+    containers: [{ readinessProbe }, { name: 'own' }],
+  });
+  expect(spec.nodeName).toBeUndefined();
 });

@@ -12,7 +12,7 @@ import { apply, useAddOnCluster } from './support/add-on-cluster.ts';
 import { startArgoCd } from './support/argo-cd.ts';
 import { startFlux } from './support/flux.ts';
 import { type GitServer, startGitServer } from './support/git-server.ts';
-import { readMarks } from './support/marks.ts';
+import { readMarks, twinApplication } from './support/marks.ts';
 import { loadPreset } from './support/presets.ts';
 import { readPods } from './support/release.ts';
 import {
@@ -42,6 +42,8 @@ afterAll(() => server?.stop());
 
 const save = '1. Save what runs';
 const handOver = '3. Hand over';
+
+const variable = '--set extraEnv[0].name=OLD_VARIABLE,extraEnv[0].value=on';
 
 const open = (way: Way, options: { helm?: HelmName; spec?: object } = {}) =>
   openTeam({ cluster, server, chartUrl, way, ...options });
@@ -92,7 +94,6 @@ const withoutAddOns = (await readdir(join(packageRoot, 'presets')))
 describe.each([helmRelease, kustomization, argoCd])('$name', (way) => {
   test.each(['helm3', 'helm4'] as const)('takes over a release of %s', async (helm) => {
     const team = await open(way, { helm });
-    const variable = '--set extraEnv[0].name=OLD_VARIABLE,extraEnv[0].value=on';
     const values = await install(team, `--require-api-key --persistence ${variable}`);
     const running = await readRunning(team);
     const key = await team.shell('create-xerv-deploy api-key');
@@ -129,6 +130,10 @@ describe.each([helmRelease, kustomization, argoCd])('$name', (way) => {
     expect(await read(team, 'deployments', '.spec.template')).not.toContain('claimName');
     expect(await read(team, 'pvc', '.metadata.uid')).toBe(volume);
     expect(await read(team, 'pvc', '.metadata.deletionTimestamp')).toBe('');
+    if (way === argoCd) {
+      const kept = expect.objectContaining({ kind: 'PersistentVolumeClaim', status: 'OutOfSync' });
+      await team.waitForStatus({ resources: expect.arrayContaining([kept]) });
+    }
   });
 
   test.each(withoutAddOns)('installs the preset %s from nothing', async (preset) => {
@@ -157,20 +162,34 @@ test('a Kustomization with a variable takes over Raft, the key and a pipeline', 
 });
 
 test('hand-over waits for the first sync of Argo CD, here on the server side', async () => {
-  const syncPolicy = { automated: {}, syncOptions: ['ServerSideApply=true'] };
-  const team = await open(argoCd, { spec: { syncPolicy } });
-  await install(team, '');
+  const syncOptions = ['ServerSideApply=true'];
+  const team = await open(argoCd, { spec: { syncPolicy: { automated: {}, syncOptions } } });
+  const values = await install(team, variable);
   await team.follow(argoCd.name, /^kubectl .* patch/);
   await team.waitForStatus({ sync: { status: 'Synced' } });
 
   await expectRefusals(team, 'argocd app sync', ['hand-over']);
 
-  await team.follow(argoCd.name);
+  const operation = JSON.stringify({ operation: { sync: { syncOptions } } });
+  await team.shell(`kubectl -n argocd patch application xerv --type merge -p '${operation}'`);
+  await team.waitForStatus({ operationState: { phase: 'Succeeded' } });
   await expectSameMarks(team, async (namespace) => {
-    await plainHelm(cluster, { namespace }, ['install', 'xerv', bundledChart]);
-    await applyAsArgoCd(cluster, { namespace, serverSide: true });
+    await plainHelm(cluster, { namespace }, [
+      'install',
+      'xerv',
+      bundledChart,
+      ...variable.split(' '),
+    ]);
+    await applyAsArgoCd(cluster, {
+      namespace,
+      values,
+      serverSide: true,
+      application: twinApplication,
+    });
   });
   await team.follow(handOver, /api-key/);
+  await team.change({});
+  await expectContainers(team, '.env[*].name').not.toContain('OLD_VARIABLE');
 });
 
 test('a suspended HelmRelease no longer blocks guided steps', async () => {
@@ -178,7 +197,7 @@ test('a suspended HelmRelease no longer blocks guided steps', async () => {
   await writeFile(join(team.directory, valuesFile), 'dispatch: {backend: raft}\nreplicaCount: 3');
   await team.follow(helmRelease.name);
   const upgrade = 'upgrade --replicas 5 --values-out /dev/null';
-  await expectRefusals(team, 'flux suspend', [upgrade]);
+  await expectRefusals(team, 'suspend helmrelease xerv', [upgrade]);
 
   await team.shell(
     `kubectl -n prod patch helmrelease xerv --type merge -p '{"spec": {"suspend": true}}'`,

@@ -46,15 +46,18 @@ interface KubeObject {
   };
 }
 
+interface ApplicationInGit extends ManifestsInGit {
+  readonly serverSide?: boolean;
+  /** Default: the release's name. */
+  readonly application?: string;
+}
+
 /** One sync of an Argo CD Application that tracks by annotation. It prunes nothing. */
-export async function applyAsArgoCd(
-  cluster: Cluster,
-  { serverSide = false, ...git }: ManifestsInGit & { readonly serverSide?: boolean },
-): Promise<void> {
-  const { namespace, release = 'xerv' } = git;
+export async function applyAsArgoCd(cluster: Cluster, git: ApplicationInGit): Promise<void> {
+  const { namespace, release = 'xerv', application = release, serverSide = false } = git;
   const objects = (await objectsIn(cluster, git)).map((object) => {
     const group = object.apiVersion.replace(/\/?[^/]*$/, '');
-    const id = `${release}:${group}/${object.kind}:${namespace}/${object.metadata.name}`;
+    const id = `${application}:${group}/${object.kind}:${namespace}/${object.metadata.name}`;
     return marked(object, { annotations: { 'argocd.argoproj.io/tracking-id': id } });
   });
   const how = ['--field-manager=argocd-controller', ...(serverSide ? onTheServer : [])];
@@ -66,8 +69,14 @@ export async function applyAsKustomization(cluster: Cluster, git: ManifestsInGit
   const labels = fluxLabels('kustomize', git.release ?? 'xerv', fluxNamespace);
   const objects = (await objectsIn(cluster, git)).map((object) => marked(object, { labels }));
   const how = ['--field-manager=kustomize-controller', ...onTheServer];
-  await send(cluster, git.namespace, ['apply', ...how], objects);
+  await send(cluster, git.namespace, ['apply', ...how], withoutZeros(objects));
 }
+
+/** Flux converts objects to Kubernetes' Go types and back, which drops these fields if they are 0. */
+const withoutZeros = (objects: readonly KubeObject[]): KubeObject[] =>
+  JSON.parse(JSON.stringify(objects), (key, value) =>
+    value === 0 && ['minReadySeconds', 'initialDelaySeconds'].includes(key) ? undefined : value,
+  );
 
 export interface HelmReleaseInGit extends InGit {
   /**

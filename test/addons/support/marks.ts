@@ -16,10 +16,14 @@ interface KubeObject {
   };
 }
 
-const kinds = [
+/** The kinds that the chart makes without an add-on. */
+export const chartKinds = [
   ...['deployments', 'statefulsets', 'services', 'serviceaccounts', 'configmaps'],
-  ...['persistentvolumeclaims', 'poddisruptionbudgets'],
+  ...['persistentvolumeclaims', 'poddisruptionbudgets', 'networkpolicies'],
 ];
+
+/** The stand-in's Application. The real Argo CD would prune objects that name the page's. */
+export const twinApplication = 'twin';
 
 /**
  * The labels, annotations and field managers of the chart's objects. The result leaves out the
@@ -27,7 +31,7 @@ const kinds = [
  */
 export async function readMarks(cluster: AddOnCluster, namespace: string): Promise<unknown> {
   const { items } = await kubectlJson<{ items: KubeObject[] }>(cluster, [
-    ...['get', kinds.join(), '-n', namespace, '-l', 'helm.sh/chart', '--show-managed-fields'],
+    ...['get', chartKinds.join(), '-n', namespace, '-l', 'helm.sh/chart', '--show-managed-fields'],
   ]);
   const marks = items.map(({ kind, metadata }) => ({
     object: `${kind}/${metadata.name}`,
@@ -41,7 +45,8 @@ export async function readMarks(cluster: AddOnCluster, namespace: string): Promi
       .sort((a, b) => a.manager.localeCompare(b.manager)),
   }));
   if (marks.length === 0) throw new Error(`${namespace} has none of the chart's objects.`);
-  return JSON.parse(JSON.stringify(marks).replaceAll(namespace, 'NAMESPACE'));
+  const text = JSON.stringify(marks).replaceAll(namespace, 'NAMESPACE');
+  return JSON.parse(text.replaceAll(`"${twinApplication}:`, '"xerv:'));
 }
 
 /** Kubernetes adds annotations of its own, each in its own time. */

@@ -17,6 +17,7 @@ import { bundledChart } from '../../support/plain-helm.ts';
 import { program } from '../../support/terminal.ts';
 import { type AddOnCluster, PATIENCE } from './add-on-cluster.ts';
 import type { GitServer } from './git-server.ts';
+import { chartKinds, twinApplication } from './marks.ts';
 
 const page = await readPage('gitops.md');
 
@@ -70,7 +71,7 @@ export const kustomization: Way = {
 export const argoCd: Way = {
   name: 'Argo CD',
   managedBy: 'Argo CD (Application xerv)',
-  standIn: applyAsArgoCd,
+  standIn: (cluster, git) => applyAsArgoCd(cluster, { ...git, application: twinApplication }),
   object: () => ['-n', 'argocd', 'application/xerv'],
   async reconcile(team, commit) {
     await team.shell('kubectl -n argocd annotate application/xerv argocd.argoproj.io/refresh=hard');
@@ -116,10 +117,11 @@ export async function openTeam(options: TeamOptions): Promise<Team> {
   await mkdir(join(directory, 'prod'));
   const repository = await server.publish(namespace, directory);
   const object = way.object(namespace);
-  // The next test uses the page's names, too.
+  // The next test uses the page's names, too, and Argo CD tracks its objects in every namespace.
   onTestFinished(async () => {
     await kubectl(cluster, ['delete', '--ignore-not-found', ...object]);
     await kubectl(cluster, ['delete', 'gitrepositories', '--all', '--all-namespaces']);
+    await kubectl(cluster, ['delete', chartKinds.join(), '-l', 'helm.sh/chart', '-A']);
   });
 
   const here = (text: string) => text.replace(/(?<=-n |amespace: )prod\b/g, namespace);

@@ -26,6 +26,7 @@ const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
   [['XV-309'], ['XV-104', quotes(/storage|persistentvolumeclaims/)]],
   [['XV-802'], ['XV-104', quotes(/Pod\//)]],
   [['XV-803'], ['XV-102', quotes(/(?:usage|ratio) per (?:Container|Pod)/)]],
+  [['XV-902'], ['XV-102', quotes(/Apply failed with \d+ conflict/)]],
   [['XV-405'], unserved('keda.sh')],
   [['XV-415'], unserved('autoscaling.k8s.io')],
   [['XV-501'], unserved('istio.io')],

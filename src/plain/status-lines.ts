@@ -27,9 +27,11 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const { pods, xerv, claims, ledger, diagnoses, notices, problems, next } = status;
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
-  // The headline may be the problem itself; that nothing is installed is no error.
+  // The headline may be the problem itself; that nothing is installed, or that it runs elsewhere, is no error.
   const isAlreadyShown = (one: Problem) =>
-    status.health === 'absent' ? one === problems[0] : !one.next && one.message === status.summary;
+    status.health === 'absent'
+      ? one === problems[0]
+      : one.message === status.summary && (!one.next || status.managedBy !== undefined);
   const advice = problems
     .filter(isAlreadyShown)
     .flatMap(({ why = '', next = '' }) => [why, next].filter((text) => text !== ''));

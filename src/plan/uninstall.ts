@@ -9,6 +9,7 @@ import {
   isKeptOnUninstall,
   type ManifestObject,
 } from '../cluster/objects/manifest.ts';
+import type { Owner } from '../cluster/objects/object-owner.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { describeOwner } from '../cluster/objects/owner.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
@@ -116,7 +117,7 @@ export async function planUninstall(
     pods: pods ?? [],
     trialPods: trialPods.map(({ metadata }) => metadata.name),
     warnings: [
-      ...(state.owner ? Object.values(describeOwner(state.owner, target)) : []),
+      ...(state.owner ? describeReturn(state.owner, target) : []),
       ...(release ? warningsOf(release) : []),
       ...(release || state.workloads.ok ? [] : [mayStillRun]),
       ...pipelineWarnings({ atRisk, stashed }),
@@ -127,6 +128,16 @@ export async function planUninstall(
   };
   if (plan.problems.length > 0 || hasSomethingToRemove(plan)) return plan;
   return withNothingInstalled(deps, plan, signal);
+}
+
+/** Warns that the tool which manages the release would bring it back. */
+function describeReturn(owner: Owner, target: Target): string[] {
+  const { message, next } = describeOwner(owner, target);
+  return [
+    message,
+    'If it applies XERV again, the pods lack the Secrets that this uninstall deletes, such as the API key.',
+    next,
+  ];
 }
 
 const mayStillRun =

@@ -147,6 +147,9 @@ describeCluster('an install over a XERV without a record', (cluster) => {
     const upgrade = ['upgrade', '--replicas', '5', '--yes'];
 
     expect(await run(3, ...upgrade)).toContain('suspend helmrelease xerv');
+    expect(await run(3, 'upgrade', '--log-level', 'debug', '--yes')).toMatch(
+      /Flux manages fields that this change would set.*in its Git repository/,
+    );
     await here('patch', 'helmrelease/xerv', '--type=merge', '-p', '{"spec":{"suspend":true}}');
     expect(await run(0, ...upgrade)).toContain('It is suspended');
 

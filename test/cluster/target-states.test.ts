@@ -119,7 +119,7 @@ function underTool(make: State['make'], tool: RegExp): State {
       install: refused,
       'hand-over': [0],
     },
-    never: new RegExp(`${misleads.source}|deploy install|is a copy`),
+    never: new RegExp(`${misleads.source}|deploy install|is a copy|Error:.*XV-102`),
   };
 }
 
@@ -236,7 +236,7 @@ const states: Readonly<Record<string, State>> = {
     },
     usually: [3, /Flux \(HelmRelease \S+\) manages release \S+, which runs in namespace/],
     answers: { list: absent.list },
-    never: /is a copy|--confirm/,
+    never: /is a copy|--confirm|(which runs in).*\1/,
   },
 };
 

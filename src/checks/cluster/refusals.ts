@@ -7,6 +7,7 @@ import {
   type RefusalReason,
   readRefusal,
 } from '../../cluster/failures/refusal.ts';
+import { toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
 import type { currentWorkload } from '../../facts/reads/workload.ts';
@@ -74,6 +75,15 @@ export function describeRefusal(
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));
+  const [tool] = [...message.matchAll(/conflicts? with "([^"]*)"/g)].flatMap(
+    ([, manager = '']) => toolOfManager(manager) ?? [],
+  );
+  // The tool would set the fields again, so no change of them here helps.
+  if (reason === 'conflict' && tool)
+    return fail(`${object}: ${tool.name} manages fields that this change would set.`, {
+      evidence: [message],
+      remedies: [{ text: `Make the change ${whereToEdit(tool)}.` }],
+    });
   return fail(`${object}: ${asClause(why)}.`, {
     evidence: [message],
     ...(reason === 'not-served' && { [about]: groups }),

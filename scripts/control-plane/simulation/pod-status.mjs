@@ -6,7 +6,8 @@
  */
 export function makePodStatus(pod) {
   const { object, startTime, hostIP, podIP, initContainers, containers } = pod;
-  const phase = makePhase(object.spec.restartPolicy, containers);
+  const hasFailedInit = initContainers.some(({ status }) => status.state.terminated?.exitCode);
+  const phase = hasFailedInit ? 'Failed' : makePhase(object.spec.restartPolicy, containers);
   const hasEnded = isFinal({ phase });
   const uninitialized = initContainers.filter(({ status }) => !status.ready);
   const unready = containers.filter(({ status }) => !status.ready);

@@ -17,6 +17,15 @@ const ERROR = {
   lastOutput: 'ERROR xerv: cannot open the data directory: Permission denied (os error 13)',
 };
 
+/** @type {Ending} */
+const START_ERROR = {
+  exitCode: 128,
+  reason: 'StartError',
+  message: 'failed to create containerd task: exec: no such file or directory',
+};
+/** No image has this command, with which a trial only pulls. */
+const MISSING_COMMAND = '/create-xerv-deploy-only-pulls-this-image';
+
 /**
  * The words for what pods can do (see the README), with the ending of those that fail.
  * @type {Record<string, Ending | undefined>}
@@ -86,10 +95,14 @@ export class Pod {
     for (const container of this.initContainers) {
       if (!(await this.#pull(container))) return;
       container.start();
+      const mayFail = this.object.spec.restartPolicy === 'Never';
+      const ending = (mayFail && BEHAVIOURS[this.#wordFor(container)]) || SUCCESS;
       // Those that always restart are sidecars, which stay up.
-      if (container.spec.restartPolicy !== 'Always') container.end(SUCCESS);
-      container.status.ready = true;
+      if (container.spec.restartPolicy !== 'Always') container.end(ending);
+      const hasFailed = !container.isRunning && ending !== SUCCESS;
+      container.status.ready = !hasFailed;
       await this.#report();
+      if (hasFailed) return;
     }
     await Promise.all(this.containers.map((container) => this.#run(container)));
   }
@@ -137,6 +150,10 @@ export class Pod {
       const pipeline = await this.#mountPipeline(container);
       const refusal = await this.#readApiKey(container);
       container.start();
+      if (container.spec.command?.[0] === MISSING_COMMAND) {
+        container.end(START_ERROR);
+        return this.#report();
+      }
       const rejection = pipeline === undefined ? undefined : this.#usePipeline(container, pipeline);
       const ending = refusal ?? rejection ?? BEHAVIOURS[word] ?? SUCCESS;
       this.#event('Normal', 'Started', `Started container ${container.spec.name}`, container);

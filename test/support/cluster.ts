@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, inject, onTestFinished } from 'vitest';
+import { describe, inject, onTestFinished, TestRunner } from 'vitest';
 import { type Client, createClient } from '../../scripts/control-plane/api.mjs';
 import { readKubeconfig } from '../../scripts/control-plane/kubeconfig.mjs';
 import type { Tools } from '../../scripts/tools.mjs';
 import { type CommandResult, runCommand } from './run-command.ts';
+import { makeStrict } from './strict-namespace.ts';
 
 /** The users that the shared control plane knows; see scripts/control-plane/users.mjs. */
 export type ClusterUser = 'admin' | 'viewer' | 'editor' | 'nobody' | 'expired';
@@ -85,13 +86,14 @@ export async function clientOf({ kubeconfigs }: SharedCluster): Promise<Client> 
 }
 
 /**
- * A namespace for the running test, emptied afterwards.
+ * A namespace for the running test, emptied afterwards. A journey gets a strict one.
  * @param labels of the namespace, such as those of Pod Security
  */
 export async function makeNamespace(
   cluster: SharedCluster,
   labels: Readonly<Record<string, string>> = {},
 ): Promise<string> {
+  const isJourney = TestRunner.getCurrentTest()?.tags?.includes('journey');
   const client = await clientOf(cluster);
   const name = `test-${randomBytes(4).toString('hex')}`;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } };
@@ -106,6 +108,7 @@ export async function makeNamespace(
     ];
     await Promise.allSettled(paths.map((path) => client.send('DELETE', path)));
   });
+  if (isJourney) await makeStrict(cluster, name);
   return name;
 }
 

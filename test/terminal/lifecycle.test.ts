@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { it, type TestContext } from 'vitest';
 import { describeCluster, kubectl } from '../support/cluster.ts';
 import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { makeStrict } from '../support/strict-namespace.ts';
 
 describeCluster('the life of a release', (cluster) => {
-  /** A namespace that does not exist yet, and the program, which must succeed and say so. */
+  /** The program, which must succeed and say so. It creates the namespace if that is missing. */
   async function open(
     namespace: string,
     helm: HelmName,
@@ -38,6 +39,7 @@ describeCluster('the life of a release', (cluster) => {
   it.concurrent('the preset redis installs, and an uninstall leaves nothing', {
     tags: 'journey',
   }, async (context) => {
+    await makeStrict(cluster, 'life-redis');
     const { run, get, expectNothingLeft } = await open('life-redis', 'helm4', context);
     const { expect } = context;
     const redis = ['--preset', 'redis', '--redis-url', 'redis://redis.example:6379'];

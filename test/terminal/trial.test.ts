@@ -6,6 +6,7 @@ import { stepsDone, stepsPlanned } from '../support/guided.ts';
 import { type HelmName, openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import { deployPipeline, pipeline } from '../support/pipeline.ts';
 import { apply } from '../support/pods.ts';
+import { makeStrict } from '../support/strict-namespace.ts';
 
 const typo = ['--xerv-version', '0.1.1-unpullable'];
 const tryImage = 'try the new image in a short-lived pod';
@@ -33,8 +34,11 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
   test('keeps XERV up after a typo, and the rollback of a script undoes nothing', {
     tags: 'journey',
   }, async () => {
-    const place = await install(['--persistence']);
+    const place = await install(['--persistence', '--set=commonLabels.team=orders']);
     const { run, namespace } = place;
+    // Every journey's namespace is strict. This one also demands a label of the user's.
+    expect(await namesOf(place, 'limitranges')).toEqual(['limitrange/strict']);
+    await makeStrict(cluster, namespace, 'team');
     expect(await run(['upgrade', '--log-level', 'debug', '--yes'])).toMatchObject({ code: 0 });
     await deployPipeline(cluster, namespace, 'services/xerv:http');
     const before = await stateOf(place);

@@ -62,12 +62,40 @@ const split = '--set=serviceMesh.linkerd.trafficSplit';
 export const canary = `--mesh=linkerd ${split}.enabled=true`;
 /** Raft gets no canary. Without a tag of its own, the canary runs the release's image. */
 const withCanary = line(canary, oneOf('', `${split}.canary.image.tag=0.1.6`));
+
+/** Adds a container that restricted Pod Security admits. Only XERV's image is from another registry. */
+export function ownContainer(list: 'extraContainers' | 'initContainers', tag: string): string {
+  const fields = [
+    `name=${list === 'initContainers' ? 'prepare' : 'helper'}`,
+    `image=docker.io/library/busybox:${tag}`,
+    'securityContext.allowPrivilegeEscalation=false',
+    'securityContext.capabilities.drop[0]=ALL',
+  ];
+  return `--set=${fields.map((field) => `${list}[0].${field}`).join(',')}`;
+}
+export const bundledImage = (name: string, tag: string): string =>
+  `--backend=${name} --${name}-bundled --set=dispatch.${name}.bundled.image=docker.io/library/${name}:${tag}`;
+/** Without this, a canary waits for its successor, and needs no trial. */
+export const recreate = '--set=updateStrategy.type=Recreate';
+export const canaryImage = (tag: string): string => `${canary} ${split}.canary.image.tag=${tag}`;
+/** A new image for a container other than XERV's in the stable pods. */
+const otherImage = (tag: string) =>
+  oneOf(
+    ownContainer('extraContainers', tag),
+    ownContainer('initContainers', tag),
+    canaryImage(tag),
+    `${canaryImage(tag)} ${recreate}`,
+    bundledImage('redis', tag),
+    bundledImage('nats', tag),
+    `--require-api-key --set=auth.image=docker.io/library/haproxy:${tag}`,
+  );
 const answer = weighted(
   [6, fc.oneof(...questions.map((question) => oneOf(...flagsFor(question))))],
   // These lead to steps of their own, or restart pods.
   [3, size],
   [2, flag('replicas', 1, 3, 5)],
   [2, goodImage],
+  [2, otherImage('0.1.7')],
   [2, oneOf('--pipeline=$PIPELINE', '--pipeline=$SAVED', '--no-pipeline')],
   [2, oneOf('--require-api-key', '--no-require-api-key')],
   [1, flag('log-level', 'debug', 'warn')],
@@ -85,6 +113,7 @@ export const install = line(
     [1, constant('--backend=raft')],
     [3, oneOf('', '--persistence', ...urls('redis', 6379))],
     [2, withCanary],
+    [1, constant('--backend=redis --redis-bundled')],
   ),
   oneOf('', '--pipeline=$PIPELINE'),
   weighted([2, constant('')], [1, crateImage]),
@@ -94,7 +123,7 @@ export const install = line(
 const upgrade = line('upgrade', answer, manualChanges, onFailure, consent);
 const failingUpgrade = line(
   'upgrade',
-  failingImage,
+  weighted([3, failingImage], [2, otherImage('0.1.8-unpullable')]),
   weighted([3, constant('')], [1, size], [1, flag('replicas', 3, 5)]),
   consent,
 );
@@ -156,7 +185,7 @@ const kubectl = fc.oneof(
     `${edit} WORKLOAD -p {"spec":{"template":{"spec":{"terminationGracePeriodSeconds":77}}}}`,
     `${edit} service/xerv -p {"spec":{"type":"NodePort"}}`,
     'set env WORKLOAD BY_HAND=1',
-    'set resources WORKLOAD --limits=memory=3Gi',
+    'set resources WORKLOAD --containers=xerv --limits=memory=3Gi',
   ),
 );
 

@@ -28,6 +28,8 @@ export interface Change {
   readonly replicas?: number;
   readonly isReady: boolean;
   readonly isStopping: boolean;
+  /** Whether each container of a pod has succeeded, or has its image and lacks only its command. */
+  readonly hasAnswered: boolean;
 }
 
 export type AuditedCluster = Awaited<ReturnType<typeof startAuditedCluster>>;
@@ -65,6 +67,7 @@ export async function startAuditedCluster(programs: string) {
           ...(spec.template && { replicas: isStopping ? 0 : spec.replicas }),
           isReady: !isStopping && (status.conditions ?? []).some(saysReady),
           isStopping,
+          hasAnswered: status.containerStatuses?.every(hasAnswered) ?? false,
         });
       },
       watching.signal,
@@ -127,6 +130,9 @@ export async function startAuditedCluster(programs: string) {
 
 const saysReady = ({ type, status }: Record<string, string>): boolean =>
   type === 'Ready' && status === 'True';
+
+const hasAnswered = ({ state }: { state: { terminated?: { reason: string } } }): boolean =>
+  ['Completed', 'StartError'].includes(state.terminated?.reason ?? '');
 
 function followAuditLog(path: string) {
   const file = openSync(path, 'r');

@@ -3,7 +3,7 @@ import { type Evidence, onlyReads } from './model.ts';
 import { type LiveObject, type State, workloadsOf } from './observe.ts';
 import { withoutConsent } from './program.ts';
 import { gone } from './unannounced.ts';
-import { chart, runTool, type World } from './world.ts';
+import { accessOf, chart, runTool, type World } from './world.ts';
 
 const standIns = {
   'Argo CD': applyAsArgoCd,
@@ -25,8 +25,7 @@ export async function sync(world: World, tool: Tool): Promise<void> {
     values: await read('values', '--output=yaml'),
     manifest: await read('manifest'),
   };
-  const access = { tools: cluster.tools, kubeconfigs: { admin: cluster.kubeconfig } };
-  const result = await standIns[tool](access, git).then(
+  const result = await standIns[tool](accessOf(cluster), git).then(
     () => 'applies XERV',
     (error) => `fails: ${error}`,
   );

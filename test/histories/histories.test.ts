@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { cacheDirectory } from '../../scripts/cache.mjs';
 import { ensureControlPlane } from '../../scripts/control-plane/programs.mjs';
-import { canary, growOnRestart } from './arbitrary-moves.ts';
+import {
+  bundledImage,
+  canary,
+  canaryImage,
+  growOnRestart,
+  ownContainer,
+} from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import {
   describeResult,
@@ -126,6 +132,17 @@ const known: Readonly<Record<string, History>> = {
       ['run', `install ${canary} --yes`],
       ['savedPlan', '--pipeline=$PIPELINE', ['SIGKILL', 1]],
       ['handOver', 'Argo CD', 'install --yes', ['SIGKILL', 2]],
+    ],
+  },
+  'typos in the images of other containers, in a strict namespace': {
+    helm: 'helm3',
+    isStrict: true,
+    moves: [
+      ['run', `install --backend=redis --redis-bundled --replicas=1 --persistence ${canary} --yes`],
+      ['run', `upgrade ${ownContainer('initContainers', 'unpullable')} --yes`],
+      ['run', `upgrade ${bundledImage('redis', 'unpullable')} --confirm=xerv`],
+      ['run', `upgrade ${ownContainer('extraContainers', '1')} --confirm=xerv`],
+      ['run', `upgrade ${canaryImage('unpullable')} --timeout=2s --yes`],
     ],
   },
   'a team with secrets in its files, whose commands overlap': {

@@ -14,9 +14,9 @@ import {
   type Turn,
   team,
 } from './stage.ts';
-import type { HelmSetup } from './world.ts';
+import type { Setup } from './world.ts';
 
-export type History = HelmSetup &
+export type History = Setup &
   ({ readonly moves: readonly Move[] } | { readonly turns: readonly Turn[] });
 
 export interface Result {
@@ -31,7 +31,7 @@ interface Kind<Step> {
   readonly start: Arbitrary<readonly Step[]>;
   /** A step, and the step that takes its place while nothing is installed. */
   readonly next: Arbitrary<[Step, Step]>;
-  readonly historyOf: (setup: HelmSetup, steps: readonly Step[]) => History;
+  readonly historyOf: (setup: Setup, steps: readonly Step[]) => History;
 }
 
 export const onePerson: Kind<Move> = {
@@ -66,7 +66,7 @@ function command<Step>(step: Step, ifAbsent = step): Command<Step> {
 
 async function live<Step>(
   cluster: AuditedCluster,
-  setup: HelmSetup,
+  setup: Setup,
   kind: Kind<Step>,
   commands: Iterable<Command<Step>>,
 ): Promise<Result> {
@@ -88,7 +88,8 @@ async function live<Step>(
 const commandsOf = <Step>(steps: readonly Step[]) => steps.map((step) => command(step));
 
 export function replay(cluster: AuditedCluster, history: History): Promise<Result> {
-  const setup = { helm: history.helm, historyMax: history.historyMax };
+  const { helm, historyMax } = history;
+  const setup = { helm, historyMax, isStrict: settings.isAllStrict || history.isStrict };
   if ('turns' in history) return live(cluster, setup, twoPeople, commandsOf(history.turns));
   return live(cluster, setup, onePerson, commandsOf(history.moves));
 }
@@ -103,9 +104,10 @@ export async function explore<Step>(
   kind: Kind<Step>,
   seed: number,
 ): Promise<Result[]> {
-  const setup: HelmSetup = {
+  const setup: Setup = {
     helm: seed % 2 === 0 ? 'helm4' : 'helm3',
     historyMax: [undefined, 1, 2][seed % 3],
+    isStrict: settings.isAllStrict || seed % 4 >= 2,
   };
   const { maxMoves, shrinkSeconds } = settings;
   const start = kind.start.map(commandsOf);
@@ -136,7 +138,7 @@ function brokenBy({ error }: Result): number | undefined {
 export function describeResult({ history, transcript, error }: Result): string {
   const problem = error instanceof Error && !(error instanceof BrokenPromise) ? error.stack : error;
   return [
-    `With ${history.helm}${history.historyMax ? ` and HELM_MAX_HISTORY=${history.historyMax}` : ''}:`,
+    `With ${history.helm}${history.historyMax ? ` and HELM_MAX_HISTORY=${history.historyMax}` : ''}${history.isStrict ? ', in a strict namespace' : ''}:`,
     ...transcript.map((line) => `  ${line}`),
     ...(error ? [String(problem)] : []),
     `Replay: HISTORIES_REPLAY='${JSON.stringify(history)}' npm run test:histories`,

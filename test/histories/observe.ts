@@ -32,13 +32,21 @@ export interface LiveObject extends Fields {
   readonly uid: string;
 }
 
+/** What a workload or pod is for: `stable`, `canary`, or the name of a bundled server. */
+export type Role = string;
+
 /** One of helm's records. */
 export interface Revision {
   readonly uid: string;
   readonly number: number;
   readonly status: string;
   readonly description: string;
+  /** XERV's, in the stable pods. */
   readonly image: string;
+  /** All images of each workload. */
+  readonly images: ReadonlyMap<Role, readonly string[]>;
+  /** Whether one of them keeps its pod from becoming ready. */
+  readonly isFailing: boolean;
   /** Whether an upgrade has marked it, because it failed without touching XERV. */
   readonly isUntouched: boolean;
   /** Values, manifest and notes. */
@@ -82,11 +90,20 @@ const isCanary = ({ metadata }: LiveObject): boolean =>
 /** Whether it runs the release's image, with the release's number of replicas. */
 export const isStable = (object: LiveObject): boolean => isXerv(object) && !isCanary(object);
 
+export const roleOf = (object: LiveObject): Role =>
+  bundledServerOf(object) ?? (isCanary(object) ? 'canary' : 'stable');
+
 export const hasCondition = ({ status }: LiveObject, type: string): boolean =>
   (status.conditions ?? []).some((one: Fields) => one.type === type && one.status === 'True');
 
 export const imageOf = ({ spec }: LiveObject): string =>
   (spec.template?.spec ?? spec).containers[0].image;
+
+/** Those of all containers and init containers. */
+function imagesOf({ spec }: LiveObject): string {
+  const { containers, initContainers = [] } = spec.template?.spec ?? spec;
+  return [...containers, ...initContainers].map(({ image }) => image).join(' ');
+}
 
 export async function list(world: World, ...wanted: Kind[]): Promise<LiveObject[]> {
   const { cluster, namespace } = world;
@@ -172,18 +189,13 @@ function isAtRest(objects: readonly LiveObject[]): boolean {
   const workloads = workloadsOf(objects);
   const [scaler] = ofKind(objects, 'HorizontalPodAutoscaler');
   const podsOf = (workload: LiveObject) =>
-    pods.filter(
-      (pod) =>
-        ownerKind(pod) === workload.kind &&
-        bundledServerOf(pod) === bundledServerOf(workload) &&
-        isCanary(pod) === isCanary(workload),
-    );
+    pods.filter((pod) => ownerKind(pod) === workload.kind && roleOf(pod) === roleOf(workload));
   // A stuck pod blocks a StatefulSet even after its template is repaired.
   const isBlocked = (workload: LiveObject) =>
     podsOf(workload).some((pod) =>
       isTurnedUnready(pod)
         ? waitsFor(workload, pod, podsOf(workload))
-        : isStuck(pod) && (workload.kind === 'StatefulSet' || imageOf(pod) === imageOf(workload)),
+        : isStuck(pod) && (workload.kind === 'StatefulSet' || imagesOf(pod) === imagesOf(workload)),
     );
   // The status lags behind a pod that has just been evicted.
   const isComplete = (one: LiveObject) =>
@@ -222,7 +234,7 @@ function ownerKind({ metadata }: LiveObject): string | undefined {
 
 function isStuck(pod: LiveObject): boolean {
   return (
-    isFailingImage(imageOf(pod)) ||
+    isFailingImage(imagesOf(pod)) ||
     isTurnedUnready(pod) ||
     pod.lacksSecret ||
     /ConfigError/.test(JSON.stringify(pod.status))
@@ -243,19 +255,32 @@ function decode({ uid, data, metadata }: LiveObject): Revision {
   const { version, info, config, manifest } = JSON.parse(
     gunzipSync(Buffer.from(atob(data.release), 'base64')).toString(),
   );
-  const stable = manifest
-    .split(/^---/m)
-    .filter((text: string) => !/xerv\.io\/track"?: "?canary/.test(text))
-    .join('');
+  const images = imagesIn(manifest);
   return {
     uid,
     number: version,
     status: info.status,
     description: info.description,
-    image: /^ +image: "?(?!"?docker\.io\/library)([^"\s]+)/m.exec(stable)?.[1] ?? '',
+    image: images.get('stable')?.find((one) => !one.startsWith('docker.io/library')) ?? '',
+    images,
+    isFailing: [...images.values()].flat().some(isFailingImage),
     isUntouched: metadata.labels['create-xerv-deploy/untouched-revision'] === String(version),
     text: JSON.stringify([config, manifest, info]),
   };
+}
+
+/** Reads the text, because parsing every record after every command would take too long. */
+function imagesIn(manifest: string): Map<Role, string[]> {
+  const workloads = manifest
+    .split(/^---/m)
+    .filter((text) => /^kind: "?(Deployment|StatefulSet)/m.test(text));
+  return new Map(
+    workloads.map((text) => [
+      /xerv\.io\/bundled"?: "?(\w+)/.exec(text)?.[1] ??
+        (/xerv\.io\/track"?: "?canary/.test(text) ? 'canary' : 'stable'),
+      text.match(/(?<=^[ -]+image: "?)[^"\s]+/gm) ?? [],
+    ]),
+  );
 }
 
 export const servingPods = ({ objects }: State): LiveObject[] =>

@@ -17,6 +17,7 @@ export interface Review {
   readonly data: readonly { claim: string; fate: string }[];
   readonly disruption: readonly { restarts: number; message: string }[];
   readonly steps: readonly { step: string; writes?: boolean; stops?: readonly string[] }[];
+  readonly untried?: readonly string[];
   readonly wayBack?: string;
   readonly lostMajority?: { readonly message: string };
 }
@@ -32,6 +33,8 @@ export interface Run {
   readonly valuesBefore: string;
   /** The steps that have started. */
   readonly steps: string[];
+  /** The steps that have ended, with or without a tick. */
+  readonly ends: { readonly step: string; readonly state: string }[];
   output: string;
   review?: Review;
   /** What `uninstall` announced, each as `Kind name`. */
@@ -121,14 +124,14 @@ export async function startProgram(
       // Neither a slow machine nor a skipped minute may end a request.
       XERV_DEPLOY_REQUEST_TIMEOUT: '10m',
       // Lets an autoscaler in, which keeps its bounds even without metrics, and a canary without Linkerd.
-      XERV_DEPLOY_SKIP_CHECK: 'XV-410=simulated\nXV-520=simulated',
+      XERV_DEPLOY_SKIP_CHECK: 'XV-410=simulated\nXV-520=simulated\nXV-541=simulated',
       ...Object.fromEntries(words.filter(isVariable).map((word) => word.split('='))),
     },
   });
   // A program that is killed early has not read its input.
   child.stdin.on('error', () => {}).end(stdin);
   const [command = ''] = args;
-  const run: Run = { world, line, command, writes, valuesBefore, steps: [], output: '' };
+  const run: Run = { world, line, command, writes, valuesBefore, steps: [], ends: [], output: '' };
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (text) => record(run, text));
   const closed = once(child, 'close').then(([code, signal]) => {
@@ -202,6 +205,7 @@ function record(run: Run, text: string): void {
   if (event.type === 'uninstall-plan')
     run.removes = [...event.removes, ...event.secrets.map((name: string) => `Secret ${name}`)];
   if (event.type === 'step' && event.state === 'started') run.steps.push(event.step);
+  if (event.type === 'step' && event.state !== 'started') run.ends.push(event);
 }
 
 /** `--rollback-on-failure` shows a second review. Nobody consents to its `data`. */

@@ -215,7 +215,7 @@ const promises: Readonly<Record<number, Rule>> = {
   },
   15: {
     promise:
-      'An image that cannot be pulled stops no ready pod where a trial is due. The trial leaves nothing behind.',
+      'No image that cannot be pulled stops a ready pod, unless the review says so. A listed trial happens, gets a tick only with an answer, and leaves nothing behind.',
     breaches: wrongTrials,
   },
   16: {

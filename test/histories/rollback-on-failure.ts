@@ -5,7 +5,7 @@ import {
   madeRevisions,
   runningRevision,
 } from './model.ts';
-import { isFailingImage, isTurnedUnready } from './observe.ts';
+import { isTurnedUnready } from './observe.ts';
 
 /** Yields each way in which `--rollback-on-failure` did too much or too little. */
 export function* wrongRollbacks(evidence: Evidence): Iterable<string> {
@@ -43,6 +43,6 @@ function* wrongResult(evidence: Evidence): Iterable<string> {
   const isLeft = run.code === 4 && result !== 'restored' && revision === undefined;
   const hasFailed =
     made.length > 0 || (hasFailedTrial(run) && !run.output.includes('was cancelled'));
-  if (isLeft && ran && hasFailed && !isFailingImage(ran.image))
+  if (isLeft && ran && hasFailed && !ran.isFailing)
     yield `It did not return to revision ${ran.number}.`;
 }

@@ -13,5 +13,6 @@ export const settings = {
   checkout: resolve(env.HISTORIES_CHECKOUT ?? join(import.meta.dirname, '../..')),
   promises: env.HISTORIES_PROMISES?.split(',').map(Number),
   replay: env.HISTORIES_REPLAY,
+  isAllStrict: Boolean(env.HISTORIES_STRICT),
   isVerbose: Boolean(env.HISTORIES_VERBOSE),
 };

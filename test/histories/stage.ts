@@ -7,7 +7,7 @@ import { type Move, play } from './moves.ts';
 import { observe } from './observe.ts';
 import { readPipelines, readSavedFiles, writeSource } from './pipelines.ts';
 import { createClones, type Environment, environments, writeSecret } from './team-files.ts';
-import { type HelmSetup, openNamespace, usersComment, usersEdit, type World } from './world.ts';
+import { openNamespace, type Setup, usersComment, usersEdit, type World } from './world.ts';
 
 export const people = ['ana', 'ben'] as const;
 type Person = (typeof people)[number];
@@ -24,14 +24,14 @@ export interface Stage<Step> {
 }
 
 /** What all scenes of a history share. */
-interface Ground extends HelmSetup, Pick<World, 'cluster' | 'directory' | 'transcript'> {
+interface Ground extends Setup, Pick<World, 'cluster' | 'directory' | 'transcript'> {
   /** The namespaces to delete afterwards. */
   readonly namespaces: string[];
 }
 
 export type OpenStage<Step> = (ground: Ground) => Promise<Stage<Step>>;
 
-export async function openGround(cluster: AuditedCluster, setup: HelmSetup): Promise<Ground> {
+export async function openGround(cluster: AuditedCluster, setup: Setup): Promise<Ground> {
   const directory = await mkdtemp(join(tmpdir(), 'xerv-history-'));
   return { ...setup, cluster, directory, transcript: [], namespaces: [] };
 }

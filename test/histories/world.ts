@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { HelmName } from '../support/on-cluster.ts';
 import { type CommandResult, runCommand } from '../support/run-command.ts';
 import { showsSecret } from '../support/secrets.ts';
+import { makeStrict } from '../support/strict-namespace.ts';
 import type { AuditedCluster } from './audited-cluster.ts';
 import { settings } from './settings.ts';
 import { teamSecret } from './team-files.ts';
@@ -20,8 +21,8 @@ export const usersComment = '# Uses redis://cache:6379, ask ops@example.com firs
 export const usersEdit = 'example.com/edited: by-hand';
 export const chart = join(settings.checkout, 'charts/xerv.tgz');
 
-/** How helm works throughout a history. */
-export type HelmSetup = Pick<World, 'helm' | 'historyMax'>;
+/** How helm and the namespaces work throughout a history. */
+export type Setup = Pick<World, 'helm' | 'historyMax' | 'isStrict'>;
 
 /** Where a move happens. */
 export interface World {
@@ -29,6 +30,8 @@ export interface World {
   readonly helm: HelmName;
   /** The program's HELM_MAX_HISTORY. */
   readonly historyMax?: number | undefined;
+  /** Whether the namespace has a company's rules for pods. */
+  readonly isStrict?: boolean | undefined;
   readonly namespace: string;
   readonly directory: string;
   /** In a team, the other person's clone. */
@@ -60,12 +63,19 @@ export async function readValuesFile({ directory }: World): Promise<string> {
 export const rivalOf = (world: World): World =>
   world.colleague ? { ...world, directory: world.colleague, colleague: world.directory } : world;
 
+/** The cluster as the helpers of `test/support` take it. */
+export const accessOf = ({ tools, kubeconfig }: AuditedCluster) => ({
+  tools,
+  kubeconfigs: { admin: kubeconfig },
+});
+
 /** Makes a namespace with the neighbour, and with the objects that answers refer to. */
 export async function openNamespace(place: Omit<World, 'namespace' | 'apiKeys'>): Promise<World> {
   const namespace = `history-${randomBytes(4).toString('hex')}`;
   const world = { ...place, namespace, apiKeys: [] };
   const { cluster } = world;
   await cluster.request('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
+  if (world.isStrict) await makeStrict(accessOf(cluster), namespace);
   const create = (resource: string, name: string, body: object) =>
     cluster.request('POST', `/api/v1/namespaces/${namespace}/${resource}`, {
       metadata: { name },

@@ -58,6 +58,16 @@ describeCluster('simulated pods', (cluster) => {
     ]);
   });
 
+  test('fail with an init container, if they never restart', async () => {
+    const initContainers = [{ name: 'prepare', image: 'registry.example/prepare:1-failed' }];
+    const namespace = await makePod({ spec: { initContainers, restartPolicy: 'Never' } });
+
+    expect(await waitForPod(namespace, ({ phase }) => phase === 'Failed')).toMatchObject({
+      initContainerStatuses: [{ state: { terminated: { exitCode: 1 } } }],
+      containerStatuses: [{ state: { waiting: { reason: 'PodInitializing' } } }],
+    });
+  });
+
   test('do not start with an unknown behaviour, and list the known ones', async () => {
     const namespace = await makePod({ labels: { 'test.xerv.io/behaviour': 'crash-lop' } });
 

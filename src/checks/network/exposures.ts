@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { service } from '../../cluster/objects/objects.ts';
+import { isCanary } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { getNode } from '../../values/tree.ts';
 
@@ -39,13 +40,17 @@ export interface ApiService {
   readonly port: number;
 }
 
-/** Skips the headless Service, which is for raft members, and the one for metrics. */
+/**
+ * Finds the Service of the main workload. Skips the canary's, the headless one for raft members, and the
+ * one for metrics. The user may add more, so the Service with the workload's name wins.
+ */
 export function findApi(objects: readonly ManifestObject[]): ApiService | undefined {
-  for (const object of objects) {
+  const services = objects.flatMap((object): ApiService[] => {
     const { data } = object.kind === 'Service' ? z.safeParse(service, object) : {};
     const port = data?.spec.ports.find(({ name }) => name === 'http')?.port;
-    if (data && port !== undefined && data.spec.clusterIP !== 'None')
-      return { name: data.metadata.name, port };
-  }
-  return undefined;
+    if (!data || port === undefined || data.spec.clusterIP === 'None' || isCanary(data)) return [];
+    return [{ name: data.metadata.name, port }];
+  });
+  const [main] = workloadsOf(objects);
+  return services.find(({ name }) => name === main?.name) ?? services[0];
 }

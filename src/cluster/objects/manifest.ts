@@ -8,6 +8,7 @@ import {
   workload,
 } from './objects.ts';
 import { mapOf, text } from './parts.ts';
+import { isCanary } from './xerv-workloads.ts';
 
 const manifestObject = z.looseObject({
   apiVersion: z.string(),
@@ -67,7 +68,7 @@ export interface ManifestWorkload {
   readonly object: Workload;
 }
 
-/** The workloads that run XERV, the main one first: a canary beside it has a longer name. */
+/** The workloads that run XERV, the main one first and a canary last. */
 export function workloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
   return parseWorkloads(objects.filter((object) => !bundledServerOf(object)));
 }
@@ -85,7 +86,11 @@ function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] 
       if (!parsed.success) return [];
       return [{ kind: object.kind, name: object.metadata.name, object: parsed.data }];
     })
-    .sort((one, other) => one.name.length - other.name.length);
+    .sort(
+      (one, other) =>
+        Number(isCanary(one.object)) - Number(isCanary(other.object)) ||
+        one.name.length - other.name.length,
+    );
 }
 
 export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeClaim[] {

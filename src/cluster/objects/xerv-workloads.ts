@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { ApiResult, ObjectMetadata } from '../types.ts';
+import type { ApiResult } from '../api/api-result.ts';
 import { listOf, mapOf, optionalText, text } from './parts.ts';
 import type { Pod } from './pods.ts';
 
@@ -71,14 +71,16 @@ export const briefWorkload = z.object({
 export type BriefWorkload = z.infer<typeof briefWorkload>;
 
 /** Uses the chart label, because values can change the name label. */
-export function isOfXervChart({ labels }: Pick<ObjectMetadata, 'labels'>): boolean {
+export function isOfXervChart({ labels }: Labelled['metadata']): boolean {
   return /^xerv-v?\d/.test(labels?.[chartLabel] ?? '');
 }
 
+type Labels = Readonly<Record<string, string>> | null | undefined;
+
 interface Labelled {
-  readonly metadata: Pick<ObjectMetadata, 'labels'>;
+  readonly metadata: { readonly labels?: Labels };
   readonly spec: {
-    readonly selector?: { readonly matchLabels?: ObjectMetadata['labels'] | null } | undefined;
+    readonly selector?: { readonly matchLabels?: Labels } | undefined;
   };
 }
 

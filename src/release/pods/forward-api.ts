@@ -2,7 +2,7 @@ import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import { requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
+import { isCanary, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
 import type { StreamKubectl } from '../../cluster/process/stream-kubectl.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -51,8 +51,12 @@ function describePort(target: CommandTarget, { metadata, spec }: Pod, url: strin
   };
 }
 
+/** A canary is meant to get only its share of the requests, so no port leads to it. */
 const serves = (pod: Pod): boolean =>
-  isPodReady(pod) && !pod.metadata.deletionTimestamp && apiPortOf(pod) !== undefined;
+  isPodReady(pod) &&
+  !isCanary(pod) &&
+  !pod.metadata.deletionTimestamp &&
+  apiPortOf(pod) !== undefined;
 
 /** During a change of the API key, only the newest pod is sure to take the one that `api-key` prints. */
 function choosePod(pods: readonly Pod[]): Pod | undefined {

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
+import { apply } from '../support/pods.ts';
 import { bundledChart, names, runHelm } from '../support/release.ts';
 
 const restricted = { 'pod-security.kubernetes.io/enforce': 'restricted' };
@@ -32,6 +34,37 @@ describeCluster('helm test', (cluster) => {
 
     await helm('uninstall', '--wait');
     expect(await names(cluster, 'configmaps', namespace)).toEqual(['kube-root-ca.crt']);
+  });
+
+  test.each([
+    [
+      'refuses XERV, too',
+      3,
+      { min: { cpu: '100m', memory: '90Mi' }, max: { cpu: '500m', memory: '512Mi' } },
+    ],
+    ['refuses only the test', 0, { maxLimitRequestRatio: { memory: '1.5' } }],
+  ])('passes with the printed flags if a LimitRange %s', async (_, code, bounds) => {
+    const namespace = await makeNamespace(cluster);
+    const { run } = await openWorkplace(cluster, namespace);
+    await apply(cluster, namespace, {
+      apiVersion: 'v1',
+      kind: 'LimitRange',
+      metadata: { name: 'tenant' },
+      spec: { limits: [{ type: 'Container', ...bounds }] },
+    });
+    const fitting = ['--set=resources.requests.memory=1Gi,resources.limits.memory=1Gi'];
+    const install = ['install', '--yes', ...(code === 0 ? fitting : ['--require-api-key'])];
+
+    const first = await run(install);
+    expect(first.code, first.stderr).toBe(code);
+    const flags = (first.stdout + first.stderr).match(/--set\S* \S*resources\.\S+/g) ?? [];
+    const fixed = await run([...install, ...flags.flatMap((flag) => flag.split(' '))]);
+
+    expect(fixed.code, fixed.stderr).toBe(0);
+    expect(fixed.stdout).not.toContain('XV-803');
+    expect(await runHelm(cluster, 'helm4', ['test', 'xerv', '-n', namespace])).toContain(
+      'Succeeded',
+    );
   });
 
   test('the Service sends no requests to the pod of the test', async () => {

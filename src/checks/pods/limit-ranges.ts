@@ -6,19 +6,22 @@ import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
-import { amountText } from '../shared/amounts.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
+import { amountText, roundAmount } from '../shared/amounts.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
 import {
   hasPods,
+  isMeshProxy,
   ownContainer,
   type Resources,
   resourceChanges,
+  withDefaults,
   withResources,
   workloadsWithDefaults,
 } from '../shared/workloads.ts';
 import { storageClassPath } from '../storage/claims.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
+import { testContainer, testContainerOf, testResources } from './test-pod.ts';
 
 type LimitRanges = ValueOf<typeof limitRanges>;
 
@@ -28,9 +31,10 @@ export const limitRangeChecks: readonly Check[] = [
     id: 'XV-803',
     category: 'pods',
     title: 'The pods fit the namespace’s limit ranges',
-    why: 'A LimitRange bounds what a container, a pod or a PVC may request. The API server accepts the workload, then refuses its pods.',
+    why: 'A LimitRange bounds what a container, a pod or a PVC may request. The API server accepts the workload, then refuses its pods. If it refuses only the pod of `helm test`, that is a warning.',
     fix: 'Keep --cpu, --memory and the volumes’ size within the LimitRange, or ask the namespace’s owner to change it.',
-    reads: 'the namespace’s limit ranges; the rendered pods and PVCs, with mesh sidecars',
+    reads:
+      'the namespace’s limit ranges; the rendered pods and PVCs, with mesh sidecars; the resources of `helm test`',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
       const [ranges, workloads] = await awaitAll([
@@ -50,7 +54,9 @@ function checkLimitRanges(
 ): CheckResult {
   const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
   const claims = findForbiddenClaims(input, ranges);
-  if (breaches.length + claims.length === 0) return pass('The pods are within them.');
+  const test = judgeTestPod(input, workloads, ranges);
+  if (breaches.length + claims.length === 0)
+    return test.evidence.length > 0 ? warnOfTestPod(test) : pass('The pods are within them.');
   // A canary has the resources of the main workload.
   const settable = workloads.filter(({ server }, index) => index === 0 || server);
   // The key's container goes first, so that XERV's makes up for it in the bounds of the whole pod.
@@ -64,12 +70,12 @@ function checkLimitRanges(
       return containersOf(one).flatMap((name) => resourceChanges(one, moved, name));
     }),
     ...claims.flatMap(({ change }) => change),
+    ...test.changes,
   ];
-  const words = changes.map(({ path, value }) => `${path.join('.')} ${value}`).join(', ');
   const others = new Set(breaches.flatMap(({ container }) => container ?? []));
   for (const name of settable.flatMap(containersOf)) others.delete(name);
   const remedies: Remedy[] = [
-    ...(changes.length > 0 ? [{ text: `Stay within the LimitRange: ${words}.`, changes }] : []),
+    ...stayWithin(changes),
     ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),
     { text: 'Or ask the namespace’s owner to change the LimitRange.' },
   ];
@@ -80,10 +86,58 @@ function checkLimitRanges(
   return (mayWork ? warn : fail)(
     'A LimitRange in the namespace refuses the pods or their volumes.',
     {
-      evidence: [...new Set([...breaches.map(describe), ...claims.map(({ text }) => text)])],
+      evidence: [
+        ...new Set([
+          ...breaches.map((one) => describe(one)),
+          ...claims.map(({ text }) => text),
+          ...test.evidence,
+        ]),
+      ],
       remedies,
     },
   );
+}
+
+function stayWithin(changes: readonly ValueChange[]): Remedy[] {
+  const words = changes.map(({ path, value }) => `${path.join('.')} ${value}`).join(', ');
+  return changes.length > 0 ? [{ text: `Stay within the LimitRange: ${words}.`, changes }] : [];
+}
+
+/** The bounds that the pod of `helm test` violates, and the values that make it fit. */
+interface TestPodResult {
+  readonly evidence: readonly string[];
+  readonly changes: readonly ValueChange[];
+}
+
+function judgeTestPod(
+  input: CheckInput,
+  [main]: readonly ScheduledWorkload[],
+  ranges: LimitRanges,
+): TestPodResult {
+  const container = testContainerOf(input);
+  if (!container || !main) return { evidence: [], changes: [] };
+  // The pod joins a mesh as XERV's pods do.
+  const containers = [container, ...main.pod.containers.filter(isMeshProxy)];
+  const test = withDefaults({ ...main, pod: { ...main.pod, containers } }, ranges);
+  const moved = moveWithin(test, testContainer, ranges, testContainer);
+  return {
+    evidence: breachesOf(test, ranges)
+      .filter(({ container = testContainer }) => container === testContainer)
+      .map((breach) => describe(breach, 'the pod of helm test')),
+    changes: resourceChanges(test, moved, testContainer, testResources),
+  };
+}
+
+/** XERV runs without that pod, so this never fails. */
+function warnOfTestPod({ evidence, changes }: TestPodResult): CheckResult {
+  const fixes = stayWithin(changes);
+  return warn('A LimitRange in the namespace refuses the pod of helm test.', {
+    evidence,
+    remedies: [
+      ...(fixes.length > 0 ? fixes : [{ text: 'Set tests.resources within the LimitRange.' }]),
+      { ...orElse('turn the test off.'), changes: [{ path: ['tests', 'enabled'], value: false }] },
+    ],
+  });
 }
 
 const hasRange = (objects: CheckInput['objects'], name: string): boolean =>
@@ -149,19 +203,33 @@ function breachesOfOne(
   for (const [resource, limit] of Object.entries(amountsOf(maxLimitRequestRatio))) {
     const ratio = (limits[resource] ?? Infinity) / (requests[resource] ?? 0);
     const is = Number.isFinite(ratio) ? ratio : undefined;
-    add(!(ratio <= limit), { resource, limit, bound: 'maxLimitRequestRatio', what: 'ratio', is });
+    // A division such as 2.1 / 0.7 ends just above the exact ratio.
+    add(!(ratio <= limit + 1e-9), {
+      resource,
+      limit,
+      bound: 'maxLimitRequestRatio',
+      what: 'ratio',
+      is,
+    });
   }
   return found;
 }
 
-/** Moves the resources of a container into the bounds, one violation at a time. */
-function moveWithin(main: ScheduledWorkload, name: string, ranges: LimitRanges): ScheduledWorkload {
-  const own = ownContainer(main);
+/**
+ * Moves the resources of a container into the bounds, one violation at a time.
+ * @param own the container that makes up for a violation by the whole pod
+ */
+function moveWithin(
+  main: ScheduledWorkload,
+  name: string,
+  ranges: LimitRanges,
+  own = ownContainer(main),
+): ScheduledWorkload {
   let now = main;
   for (let round = 0; round < 10; round += 1) {
     const breach = breachesOf(now, ranges).find(({ container = own }) => container === name);
     if (!breach) return now;
-    now = moveTo(now, breach);
+    now = moveTo(now, { ...breach, container: name });
   }
   // The bounds contradict each other.
   return main;
@@ -169,18 +237,19 @@ function moveWithin(main: ScheduledWorkload, name: string, ranges: LimitRanges):
 
 const moveTo = (
   workload: ScheduledWorkload,
-  { container, what, resource, limit, is = 0 }: Breach,
+  { container, what, resource, bound, limit, is = 0 }: Breach,
 ): ScheduledWorkload =>
   withResources(
     workload,
     (now) => {
       const next = { requests: { ...now.requests }, limits: { ...now.limits } };
       if (what === 'ratio') {
-        next.requests[resource] = Math.ceil(((next.limits[resource] ?? 0) / limit) * 1000) / 1000;
+        next.requests[resource] = roundAmount(resource, (next.limits[resource] ?? 0) / limit, 'up');
         return next;
       }
-      // If the whole pod violates the bound, XERV's container changes by the difference.
-      const moved = Math.max(0, (next[what][resource] ?? 0) + limit - is);
+      // If the whole pod violates the bound, the container changes by the difference.
+      const exact = Math.max(0, (next[what][resource] ?? 0) + limit - is);
+      const moved = roundAmount(resource, exact, bound === 'min' ? 'up' : 'down');
       next[what][resource] = moved;
       // A request must not exceed its limit.
       if ((next.requests[resource] ?? 0) > (next.limits[resource] ?? Infinity))
@@ -190,12 +259,15 @@ const moveTo = (
     container,
   );
 
-function describe({ range, container, what, resource, bound, limit, is }: Breach): string {
+function describe(
+  { range, container, what, resource, bound, limit, is }: Breach,
+  subject = container ? `container ${container}` : 'the pod',
+): string {
   const field =
     what === 'ratio' ? `limits.${resource} / requests.${resource}` : `${what}.${resource}`;
   const text = (amount: number) =>
     what === 'ratio' ? String(Math.round(amount * 100) / 100) : amountText(resource, amount);
-  return `LimitRange ${range}: ${bound} ${resource} ${text(limit)}; ${container ? `container ${container}` : 'the pod'} has ${field} ${is === undefined ? 'not set' : text(is)}`;
+  return `LimitRange ${range}: ${bound} ${resource} ${text(limit)}; ${subject} has ${field} ${is === undefined ? 'not set' : text(is)}`;
 }
 
 /** PVCs whose size a LimitRange forbids. */

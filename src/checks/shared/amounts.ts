@@ -10,7 +10,17 @@ export function bytesText(bytes: number): string {
   return mebibytes !== 0 && mebibytes % 1024 === 0 ? `${mebibytes / 1024}Gi` : `${mebibytes}Mi`;
 }
 
+/** Rounds to an amount that {@link amountText} prints without a loss. */
+export function roundAmount(resource: string, amount: number, direction: 'up' | 'down'): number {
+  const round = (units: number) =>
+    direction === 'up' ? Math.ceil(units - 1e-6) : Math.floor(units + 1e-6);
+  if (resource.endsWith('cpu')) return round(amount * 1000) / 1000;
+  return isBytes(resource) ? round(amount / 2 ** 20) * 2 ** 20 : round(amount);
+}
+
+const isBytes = (resource: string): boolean => /memory$|storage$/.test(resource);
+
 export function amountText(resource: string, amount: number): string {
   if (resource.endsWith('cpu')) return cpuText(amount);
-  return /memory$|storage$/.test(resource) ? bytesText(amount) : String(Math.floor(amount));
+  return isBytes(resource) ? bytesText(amount) : String(Math.floor(amount));
 }

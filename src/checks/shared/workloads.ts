@@ -3,7 +3,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { requestedRevision } from '../../facts/reads/istio.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import {
   type Amounts,
   amountsOf,
@@ -32,10 +32,7 @@ export async function workloadsIn(
   });
 }
 
-/**
- * The same, with the defaults that LimitRanges set for containers without resources.
- * Source: https://kubernetes.io/docs/concepts/policy/limit-range/
- */
+/** The same, with the defaults that LimitRanges set for containers without resources. */
 export async function workloadsWithDefaults(
   objects: CheckInput['objects'],
   cluster: Cluster,
@@ -44,17 +41,23 @@ export async function workloadsWithDefaults(
     workloadsIn(objects, cluster),
     cluster.ifKnown(limitRanges),
   ]);
+  return workloads.map((workload) => withDefaults(workload, ranges));
+}
+
+/** Source: https://kubernetes.io/docs/concepts/policy/limit-range/ */
+export function withDefaults(
+  workload: ScheduledWorkload,
+  ranges: ValueOf<typeof limitRanges>,
+): ScheduledWorkload {
   const all = ranges.flatMap(({ limits }) => limits.filter(({ type }) => type === 'Container'));
   const limits: Amounts = Object.assign({}, ...all.map((one) => amountsOf(one.default)));
   const requests: Amounts = Object.assign({}, ...all.map((one) => amountsOf(one.defaultRequest)));
-  return workloads.map((workload) => {
-    const containers = workload.pod.containers.map((one) => ({
-      ...one,
-      limits: { ...limits, ...one.limits },
-      requests: { ...limits, ...requests, ...one.requests },
-    }));
-    return { ...workload, pod: { ...workload.pod, containers } };
-  });
+  const containers = workload.pod.containers.map((one) => ({
+    ...one,
+    limits: { ...limits, ...one.limits },
+    requests: { ...limits, ...requests, ...one.requests },
+  }));
+  return { ...workload, pod: { ...workload.pod, containers } };
 }
 
 /**
@@ -94,6 +97,9 @@ function proxiesOf(
       : []),
   ];
 }
+
+export const isMeshProxy = ({ name }: Container): boolean =>
+  name === 'istio-proxy' || name === 'linkerd-proxy';
 
 export type Resources = Pick<Container, 'requests' | 'limits'>;
 
@@ -135,8 +141,8 @@ export function resourceChanges(
   before: ScheduledWorkload,
   after: ScheduledWorkload,
   container = ownContainer(before),
+  path: Path = container === authContainer ? authResources : resourcesPath(before.server),
 ): readonly ValueChange[] {
-  const path = container === authContainer ? authResources : resourcesPath(before.server);
   return (['requests', 'limits'] as const).flatMap((what) =>
     Object.entries(serverResources(after, container)[what]).flatMap(([resource, amount]) =>
       serverResources(before, container)[what][resource] === amount

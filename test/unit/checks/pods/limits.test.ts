@@ -10,6 +10,7 @@ describe('XV-803: limit ranges', () => {
     ['above the maximum of a request', range('Container', { max: { cpu: '400m' } })],
     ['above the maximum of a limit', range('Container', { max: { memory: '768Mi' } })],
     ['below the minimum', range('Container', { min: { memory: '1Gi' } })],
+    ['below a minimum that is no whole Mi', range('Container', { min: { memory: '600M' } })],
     ['above the maximum of the pod', range('Pod', { max: { cpu: '800m' } })],
     [
       'a limit too far above the request',
@@ -21,15 +22,32 @@ describe('XV-803: limit ranges', () => {
     expect(result?.status).toBe('fail');
     expect(result?.evidence?.[0]).toMatch(/^LimitRange bounds: /);
     const workload = fixed(half, result);
-    expect((await judge('XV-803', { ranges: [one], workload }))?.status).toBe('pass');
+    const values = fix(result, {});
+    expect((await judge('XV-803', { ranges: [one], workload, values }))?.status).toBe('pass');
   });
 
   test.each<[string, FactValue<'limitRanges'>]>([
     ['none', []],
-    ['within', [range('Container', { min: { cpu: '100m' }, max: { cpu: '2' } })]],
+    ['within', [range('Container', { min: { cpu: '10m' }, max: { cpu: '2' } })]],
     ['of another resource', [range('PersistentVolumeClaim', { max: { storage: '1Gi' } })]],
   ])('%s', async (_, ranges) => {
     expect((await judge('XV-803', { ranges }))?.status).toBe('pass');
+  });
+
+  test.each<[string, FactValue<'limitRanges'>[number]]>([
+    ['a minimum', range('Container', { min: { cpu: '200m', memory: '90Mi' } })],
+    ['a minimum of the pod', range('Pod', { min: { memory: '100M' } })],
+    [
+      'a ratio, with the chart’s CPU limit',
+      range('Container', { maxLimitRequestRatio: { cpu: '3' } }),
+    ],
+  ])('only warns if the pod of helm test breaks %s', async (_, one) => {
+    const statusWith = async (values: Tree) =>
+      (await judge('XV-803', { ranges: [one], values }))?.status;
+    const result = await judge('XV-803', { ranges: [one] });
+    expect(result).toMatchObject({ status: 'warn', message: expect.stringContaining('helm test') });
+    expect(await statusWith(fix(result, {}))).toBe('pass');
+    expect(await statusWith({ tests: { enabled: false } })).toBe('pass');
   });
 
   test('for claims', async () => {
@@ -77,6 +95,7 @@ describe('the API key container', () => {
     const ranges = [range('Container', { min: { memory: '64Mi' } })];
     expect(fix(await judge('XV-803', { ranges, values, workload: small }), {})).toEqual({
       auth: { resources: { requests: { memory: '64Mi' } } },
+      tests: { resources: { requests: { memory: '64Mi' } } },
     });
   });
 });

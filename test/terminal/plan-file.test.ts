@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { pipeline } from '../support/pipeline.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 const password = 'canary-s3cret';
@@ -134,6 +135,33 @@ describeCluster('a saved plan', (cluster) => {
     });
     expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('Make a new plan') });
     expect(outcomeOf(await run(install, secret))).toMatchObject({ outcome: 'done' });
+  });
+
+  test.each([
+    ['a NATS password', ['--backend=nats']],
+    ['a bundled server', ['--backend=redis', '--redis-bundled']],
+  ])('with %s runs again after kill -9 just before helm', async (_, backend) => {
+    const namespace = `${await makeNamespace(cluster)}-new`;
+    const { run, kubectl, directory } = await openWorkplace(cluster, namespace);
+    const killingHelm = join(directory, 'helm');
+    const script = `[ "$1" = upgrade ] && exec kill -9 $PPID\nexec '${cluster.tools.helm4}' "$@"`;
+    await writeFile(killingHelm, `#!/bin/sh\n${script}`, { mode: 0o755 });
+    await writeFile(join(directory, 'hello.yaml'), pipeline);
+    const natsUrl = `nats://user:${password}@nats.example:4222`;
+    const env = backend.includes('--backend=nats') ? { XERV_DEPLOY_NATS_URL: natsUrl } : {};
+    const flags = [...backend, '--pipeline=hello.yaml', '--require-api-key', '--out=plan.json'];
+    expect(await run(['plan', ...flags], { env })).toMatchObject({ code: 0 });
+    const secrets = async () =>
+      (await kubectl('get', 'secrets', '-l', 'owner!=helm', '-o', 'jsonpath={..uid}')).stdout;
+
+    const install = ['install', '--plan', 'plan.json', '--yes', '-o', 'json'];
+    await run(install, { env: { ...env, XERV_DEPLOY_HELM: killingHelm } });
+    const left = await secrets();
+    const again = await run(install, { env });
+
+    expect(left.split(' ')).toHaveLength(3);
+    expect(again.code, again.stderr).toBe(0);
+    expect(await secrets()).toBe(left);
   });
 
   test('is not saved if a check fails', async () => {

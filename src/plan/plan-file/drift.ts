@@ -77,7 +77,9 @@ export function findPlanDrift(
   const isOtherVersion = planned.kubernetes !== binding.kubernetes;
   if (isOtherVersion)
     drifted(`The cluster ran Kubernetes ${planned.kubernetes}, now it runs ${binding.kubernetes}.`);
-  if (planned.namespace !== binding.namespace)
+  // A killed run of this plan may have created the namespace. The checks have judged it as it is now.
+  const isCreated = planned.namespace === 'absent' && binding.namespace === 'present';
+  if (planned.namespace !== binding.namespace && !isCreated)
     drifted(
       `Namespace ${planned.target.namespace} was ${planned.namespace}, now it is ${binding.namespace}.`,
     );

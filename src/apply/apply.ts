@@ -9,7 +9,7 @@ import type { ReleaseWriter } from '../release/types.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly } from './end-early.ts';
 import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
-import { markUntouched, reachesPods } from './mark-untouched.ts';
+import { clearingMark, markUntouched, reachesPods } from './mark-untouched.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
@@ -33,7 +33,10 @@ export async function* applyRelease(
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const conflict = await findConflictWithSteps(deps, plan, plan.steps);
+  const [conflict, clearing] = await Promise.all([
+    findConflictWithSteps(deps, plan, plan.steps),
+    clearingMark(deps, plan),
+  ]);
   if (conflict)
     return yield* concludeConflict(
       deps,
@@ -48,7 +51,7 @@ export async function* applyRelease(
     reservation: newReservation(),
     progress: newProgress(),
   };
-  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps, clearing));
   const ended = await markUntouched(change, outcomeOfSteps);
   await endReservations(change);
   const { event, exitCode } = afterSteps ? yield* afterSteps(change, ended) : ended;
@@ -56,16 +59,18 @@ export async function* applyRelease(
   return { outcome: event.outcome, exitCode };
 }
 
+/** @param clearing the access for the steps that make the change itself: see {@link clearingMark} */
 async function* runSteps(
   change: StepContext,
   steps: readonly Step[],
+  clearing: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
     // An abort counts only between steps, so that every write gets its answer.
     const cancellation = findCancellation(change, steps.slice(index));
     if (cancellation) return yield* endEarly(change, cancellation);
 
-    const end = yield* runStep(change, step);
+    const end = yield* runStep(change, step, step.isTrial ? change.deps : clearing);
     if (end) return yield* endEarly(change, end);
 
     // A trial takes time, in which someone else may have changed the release.
@@ -90,13 +95,14 @@ function findCancellation(
 async function* runStep(
   change: StepContext,
   step: Step,
+  deps: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, EarlyEnd | undefined> {
   const problem = await reserveSecrets(change, step.reserves ?? []);
   if (problem) return { kind: 'secret-missing', problem };
 
   yield stepEvent(step.step, 'started');
   if (reachesPods(step)) change.progress.reachedPods = true;
-  const running = step.run(change);
+  const running = step.run({ ...change, deps });
   const end = running instanceof Promise ? await running : yield* running;
   if (end && end.kind !== 'unfinished') return end;
   yield end ? stepEvent(step.step, 'unfinished') : stepEvent(step.step, 'done', step.result);

@@ -1,5 +1,7 @@
 import { exitCodes } from '../base/exit-codes.ts';
+import type { ApiResult } from '../cluster/types.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
+import type { ReleaseWriter } from '../release/types.ts';
 import { runHelm } from './steps/run-helm.ts';
 import { helmMayHaveChangedRelease, type Step, type StepContext } from './steps/step.ts';
 
@@ -28,4 +30,37 @@ export async function markUntouched(
   const newest = read.ok ? read.value?.newest : plan.live;
   if (newest) await releases.mark({ ...release, revision: newest.revision }, 'untouched');
   return { ...ended, event: { ...ended.event, untouched: true } };
+}
+
+/**
+ * Returns an access that clears an earlier upgrade's mark with the first write that the cluster accepts.
+ * A change that is refused thus still writes nothing, and a mark that another command sets later stays.
+ * helm needs no such access, because a mark counts only on the newest revision.
+ */
+export async function clearingMark(
+  deps: ReleaseWriter,
+  { live }: StepContext['plan'],
+): Promise<ReleaseWriter> {
+  if (!live) return deps;
+  const { api, releases } = deps;
+  const { namespace, name, revision } = live;
+  const read = await releases.history({ namespace, name, expected: revision });
+  if (!read.ok || !read.value?.isUntouched) return deps;
+  let cleared: Promise<void> | undefined;
+  const thenClear = async <T>(write: Promise<ApiResult<T>>) => {
+    const result = await write;
+    if (result.ok) cleared ??= releases.unmark(live, 'untouched');
+    await cleared;
+    return result;
+  };
+  return {
+    ...deps,
+    api: {
+      ...api,
+      post: (...args) => thenClear(api.post(...args)),
+      patch: (...args) => thenClear(api.patch(...args)),
+      apply: (...args) => thenClear(api.apply(...args)),
+      delete: (...args) => thenClear(api.delete(...args)),
+    },
+  };
 }

@@ -3,7 +3,8 @@ import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readDescription } from '../plan/input/description.ts';
 import { readSkips } from '../plan/input/skips.ts';
-import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
+import type { LiveState } from '../plan/live-state.ts';
+import { makeRollbackPlan, readSettled } from '../plan/rollback/rollback.ts';
 import { findUntouchedRevision } from '../plan/rollback/untouched.ts';
 import { openSession } from '../plan/session.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
@@ -20,16 +21,20 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
   const description = readDescription(context.flags);
   const session = await openSession(context, problems);
   try {
-    const nothingToDo = await findUntouchedRevision(session, revision, context.signal);
+    const onWait = (message: string) => context.showOnStderr(`${message}\n`);
+    let liveState: LiveState | undefined = await readSettled(session, context.signal, onWait);
+    const nothingToDo = await findUntouchedRevision(session, liveState, revision, context.signal);
     if (nothingToDo) {
       const reporter = createReporter(context);
       reporter.event({ type: 'target', target: session.target, action: 'rollback' });
       return await reportAll(context, reporter, nothingToDo);
     }
-    const onWait = (message: string) => context.showOnStderr(`${message}\n`);
-    const plan = await planWithPrompts(context, (manualChanges) =>
-      makeRollbackPlan(context, session, { revision, manualChanges, skips, description, onWait }),
-    );
+    const plan = await planWithPrompts(context, (manualChanges) => {
+      const request = { revision, manualChanges, skips, description, onWait, liveState };
+      // A plan after a question or a repair must read the release again.
+      liveState = undefined;
+      return makeRollbackPlan(context, session, request);
+    });
     return await confirmAndApply(context, plan);
   } finally {
     await session.close();

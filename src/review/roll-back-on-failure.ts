@@ -12,9 +12,11 @@ import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
 import { readSkips } from '../plan/input/skips.ts';
+import { readLiveState } from '../plan/live-state.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { OnFailure } from '../plan/rollback/on-failure.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
+import { findFault, revisionBefore } from '../plan/rollback/untouched.ts';
 import { type TypedName, typedNameFor, uninstallEffects } from '../plan/typed-name.ts';
 import { planUninstall } from '../plan/uninstall.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
@@ -87,7 +89,7 @@ async function* undoChange(
 ): AsyncGenerator<ReleaseEvent, HeldOutcome> {
   const decision = await decide(failed, onFailure, ended);
   if (decision.kind === 'skipped') return notUndone(ended, decision.why);
-  if (decision.kind === 'still-runs') return stillRuns(ended, decision.revision);
+  if (decision.kind === 'still-runs') return confirmStillRuns(failed, ended, decision.revision);
 
   const { message, diagnoses, problems } = ended.event;
   yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
@@ -127,6 +129,30 @@ async function decide(
   if (!(await isOnlyChange(change, revision))) return possibleConflict;
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
   return { kind: 'undo', action: onFailure };
+}
+
+/** Like `rollback`, this neither reports success over a failing release, nor undoes an earlier change. */
+async function confirmStillRuns(
+  { plan: { session }, change }: FailedChange,
+  ended: HeldOutcome,
+  revision: number,
+): Promise<HeldOutcome> {
+  const { signal } = change;
+  try {
+    const liveState = await readLiveState(session, signal);
+    const fault = await findFault(session, liveState, signal);
+    if (!fault) return stillRuns(ended, revision);
+    const { history } = liveState.state;
+    const previous = history && revisionBefore(history);
+    if (previous === undefined)
+      return notUndone(ended, `revision ${revision} is failing, and no earlier one ran`);
+    const undo = { action: 'rollback', revision: previous } as const;
+    return refusedUndo(ended, change, undo, [fault]);
+  } catch (error) {
+    if (signal.aborted) return cancelledBeforeUndo(ended);
+    if (error instanceof DeployError) return notUndone(ended, 'the cluster does not answer');
+    throw error;
+  }
 }
 
 /** An uninstall counts as a return to revision 0, the state before the first install. */

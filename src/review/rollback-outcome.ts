@@ -11,9 +11,14 @@ import { causeLines, withoutPodAdvice } from './undone-cause.ts';
 
 export type UndoAction = Exclude<OnFailure, { action: 'none' }>;
 
+/** Where an undo leads. */
+type UndoGoal =
+  | { readonly action: 'rollback'; readonly revision: number }
+  | { readonly action: 'uninstall' };
+
 const sentences = (...texts: string[]) => texts.filter(Boolean).join(' ');
 const seeState = (target: CommandTarget) => `See the state: ${ownCommand(target, 'status')}`;
-const revisionOf = (undo: UndoAction) => undo.action === 'rollback' && { revision: undo.revision };
+const revisionOf = (undo: UndoGoal) => undo.action === 'rollback' && { revision: undo.revision };
 
 /** Says why nothing is undone. The failed pods stay, and so does the advice about them. */
 export function notUndone({ event, exitCode }: HeldOutcome, why: string): HeldOutcome {
@@ -45,7 +50,7 @@ export function cancelledBeforeUndo({ event }: HeldOutcome): HeldOutcome {
 export function refusedUndo(
   ended: HeldOutcome,
   { plan: { target }, progress }: StepContext,
-  undo: UndoAction,
+  undo: UndoGoal,
   problems: readonly Problem[],
 ): HeldOutcome {
   const { event, exitCode } = notUndone(ended, 'it needs your decision');

@@ -1,5 +1,5 @@
 import { type Evidence, isIdleRollback, madeRevisions, runningRevision } from './model.ts';
-import { isFailingImage, servingPods } from './observe.ts';
+import { imageOf, isFailingImage, ofKind, servingPods } from './observe.ts';
 import { adviceOf } from './program.ts';
 import { stoppedPods } from './unannounced.ts';
 
@@ -54,9 +54,14 @@ function* wrongMark(evidence: Evidence): Iterable<string> {
   const { run, before, after } = evidence;
   const [newest] = after.revisions;
   if (!newest?.isUntouched || run.writes().length === 0) return;
-  if (before.revisions.some(({ uid, isUntouched }) => uid === newest.uid && isUntouched)) return;
+  // A killed run may have ended between its first write and the one that clears an earlier mark.
+  const wasMarked = before.revisions.some((one) => one.uid === newest.uid && one.isUntouched);
+  const mustClear =
+    typeof run.code === 'number' && !['uninstall', 'hand-over'].includes(run.command);
+  if (wasMarked && !mustClear) return;
   const hasTouched = madeRevisions(evidence).length + stoppedPods(run, before, after).length > 0;
-  if (hasTouched || run.code === 0) yield `It marked revision ${newest.number} as untouched.`;
+  if (hasTouched || run.code === 0)
+    yield `It leaves revision ${newest.number} marked as untouched.`;
 }
 
 function* wrongAfterMark({ run, before }: Evidence): Iterable<string> {
@@ -65,8 +70,15 @@ function* wrongAfterMark({ run, before }: Evidence): Iterable<string> {
   const { number, isUntouched, image } = newest;
   const wanted = Number(/^rollback (\d+)/.exec(run.line)?.[1] ?? number);
   const isSpared = isUntouched && wanted === number;
-  if (isIdleRollback(run)) {
-    if (!isSpared || isFailingImage(image) || servingPods(before).length === 0)
+  const isRefused = run.output.includes('is failing for another reason');
+  const hasBrokenPod = ofKind(before.objects, 'Pod').some((pod) =>
+    /unpullable|crash-loop/.test(imageOf(pod)),
+  );
+  if (isRefused) {
+    if (!isSpared || servingPods(before).length === 0) yield 'It refuses without a reason.';
+    if (run.code !== 3) yield `It refuses with exit code ${run.code}.`;
+  } else if (isIdleRollback(run)) {
+    if (!isSpared || isFailingImage(image) || hasBrokenPod || servingPods(before).length === 0)
       yield `It stays at revision ${number} without a reason.`;
     if (run.writes().length > 0) yield 'It has nothing to roll back, but writes.';
   } else if (isSpared && runningRevision(before) && run.code !== 130)

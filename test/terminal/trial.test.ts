@@ -86,14 +86,17 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
     expect(await stateOf(place)).toEqual(before);
     expect(await run(['upgrade', '--pipeline', 'hello.yaml', '--yes'])).toMatchObject({ code: 0 });
 
-    // If the newest revision does not run, a failed trial leaves the way back as it is.
+    // If the newest revision does not run, the way back after a failed trial must be named.
     const crash = await run(['upgrade', '--xerv-version', '0.1.1-crash-loop', '--yes']);
     expect(crash.code).toBe(4);
     expect(crash.stdout).toContain(
       "continues without the trial's answer: its container xerv exited",
     );
     expect(await run(['upgrade', ...typo, '--yes'])).toMatchObject({ code: 4 });
-    expect((await run(['rollback', '--dry-run'])).stdout).toContain('helm rollback xerv');
+    expect(await run(['rollback', '--yes'])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('create-xerv-deploy rollback 2 '),
+    });
     const atomic = await run(['upgrade', ...typo, '--rollback-on-failure', '--yes', '-o', 'json']);
     expect(outcomeOf(atomic)).toMatchObject({ rollback: { result: 'restored', revision: 2 } });
     const ready = await kubectl('get', 'sts', 'xerv', '-o', 'jsonpath={.status.readyReplicas}');

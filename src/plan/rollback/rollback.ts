@@ -66,6 +66,8 @@ interface RollbackRequest {
   readonly description?: string | undefined;
   /** Called once if the plan has to wait for a running helm, for up to a minute. */
   readonly onWait?: (message: string) => void;
+  /** The result of {@link readSettled}, if the caller has just read it. */
+  readonly liveState?: LiveState | undefined;
   /** Set for `--rollback-on-failure`: what the failed change had planned. */
   readonly failed?: Pick<Plan, 'valuesFile' | 'live'> & { readonly kept: Tree | undefined };
 }
@@ -77,11 +79,11 @@ interface RollbackRequest {
 export async function makeRollbackPlan(
   context: CommandContext,
   session: Session,
-  { revision, manualChanges, skips, description, onWait, failed }: RollbackRequest,
+  { revision, manualChanges, skips, description, onWait, liveState, failed }: RollbackRequest,
 ): Promise<Plan> {
   const { signal } = context;
   const { target } = session;
-  const { api, state, served } = await readSettled(session, signal, onWait);
+  const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
   refuseProblems(exitCodes.unfit, state.problems);
   if (!isInstalled(state.history)) {
     const problem = await notInstalledProblem(session, target, state, 'rollback', signal);
@@ -222,7 +224,7 @@ function isRestored(history: Revisions, { revision, values }: StoredRelease): bo
 const maxOrphanAge = 60_000;
 
 /** Reads the release after a recently started helm had time to end. */
-async function readSettled(
+export async function readSettled(
   session: Session,
   signal: AbortSignal,
   onWait: RollbackRequest['onWait'],

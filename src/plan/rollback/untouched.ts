@@ -1,50 +1,88 @@
 // Scripts run `rollback` after exit code 4. If the failed upgrade made no revision, that would undo
 // the last good change.
 
+import { DeployError, type Problem } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
+import type { ReleaseHistory } from '../../cluster/types.ts';
 import { concludeDone } from '../../release/outcome.ts';
+import { isInstalled } from '../../release/record/release-state.ts';
 import {
   currentRevision,
   ranBefore,
   readRevisions,
+  stateOf,
 } from '../../release/record/working-revisions.ts';
 import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, xervWorkloads } from '../../release/rollout/snapshot.ts';
+import { readStatusOf } from '../../release/status/status.ts';
+import type { LiveState } from '../live-state.ts';
 import type { Session } from '../session.ts';
 
 /**
  * Finds out whether the last upgrade failed without touching a revision that still runs.
  * @param requested the revision that the user names
  * @returns the outcome of a rollback with nothing to do, or undefined to roll back as usual
+ * @throws DeployError (3) if that revision still serves, but fails: only the user knows what to undo
  */
 export async function findUntouchedRevision(
   session: Session,
+  liveState: LiveState,
   requested: number | undefined,
   signal: AbortSignal,
 ): Promise<ReturnType<typeof concludeDone> | undefined> {
-  const { api, releases, target } = session;
-  const { namespace, release: name } = target;
-  const read = await releases.history({ namespace, name }, signal);
-  if (!read.ok || !read.value?.isUntouched) return undefined;
-  const { revision, manifest, status } = read.value.newest;
-  if (status !== 'deployed' || (requested ?? revision) !== revision) return undefined;
+  const { target } = session;
+  const { history } = liveState.state;
+  if (!isInstalled(history) || !history.isUntouched) return undefined;
+  const { revision, manifest, status } = history.newest;
+  if ((requested ?? revision) !== revision) return undefined;
 
-  const live = await readSnapshot(api, namespace, releaseShape(manifest.objects), signal);
+  const shape = releaseShape(manifest.objects);
+  const live = await readSnapshot(liveState.api, target.namespace, shape, signal);
   if (!live.ok) return undefined;
-  const revisions = await readRevisions(session, read.value, signal, live.value);
   const [main] = xervWorkloads(live.value);
-  const isDown = !main || (main.replicas > 0 && !main.pods.some(isPodReady));
-  if (isDown || currentRevision(revisions) !== revision) return undefined;
+  if (!main || (main.replicas > 0 && !main.pods.some(isPodReady))) return undefined;
 
-  const previous = ranBefore(revisions) ?? revisions.revisions[1]?.revision;
-  return concludeDone({
-    message: `Nothing to roll back: revision ${revision} still runs.`,
-    state: 'The last upgrade failed before it touched XERV, and made no revision.',
-    next:
-      previous === undefined
-        ? []
-        : [
-            `To undo revision ${revision} itself: ${ownCommand(target, 'rollback', String(previous))}`,
-          ],
-  });
+  const [revisions, fault] = await Promise.all([
+    readRevisions(session, history, signal, live.value),
+    findFault(session, liveState, signal),
+  ]);
+  const previous = revisionBefore(revisions);
+  const undo =
+    previous === undefined
+      ? []
+      : [`To undo revision ${revision} itself: ${ownCommand(target, 'rollback', `${previous}`)}`];
+  const state = 'The last upgrade failed before it touched XERV, and made no revision.';
+  if (fault)
+    throw new DeployError(exitCodes.unfit, {
+      message: `Nothing was rolled back. ${state} ${fault.message}`,
+      why: fault.why,
+      next: [`See the state: ${ownCommand(target, 'status')}`, ...undo].join('\n'),
+    });
+  if (status !== 'deployed' || currentRevision(revisions) !== revision) return undefined;
+  const message = `Nothing to roll back: revision ${revision} still runs.`;
+  return concludeDone({ message, state, next: undo });
+}
+
+/** Says what is wrong with a release that a failed upgrade has not touched, if `status` finds it failing. */
+export async function findFault(
+  session: Session,
+  { api, state }: LiveState,
+  signal: AbortSignal,
+): Promise<Required<Pick<Problem, 'message' | 'why'>> | undefined> {
+  const located = { target: session.target, state };
+  const status = await readStatusOf({ ...session, api }, located, signal);
+  signal.throwIfAborted();
+  if (status.health !== 'failing') return undefined;
+  const causes = [...status.diagnoses, ...status.problems].map(({ message }) => message);
+  return {
+    message: `Revision ${state.history?.newest.revision} is failing for another reason.`,
+    why: [status.summary, ...causes].join('\n'),
+  };
+}
+
+/** The revision that undoes the newest: the last that ran, or else the last that is not known to have failed. */
+export function revisionBefore(history: ReleaseHistory): number | undefined {
+  const earlier = history.revisions.slice(1).map(({ revision }) => revision);
+  return ranBefore(history) ?? earlier.find((revision) => stateOf(history, revision) !== 'failed');
 }

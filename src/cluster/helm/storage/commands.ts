@@ -142,6 +142,7 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
     noteInputs: async () => {},
     noteFiles: async () => {},
     mark: async () => {},
+    unmark: async () => {},
     rememberMarks: async () => async () => {},
     async list({ namespace, chartName }, signal) {
       const scope = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;

@@ -94,10 +94,13 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
       : unreadable(revision);
   };
 
-  const mark: ReleaseStorage['mark'] = async (revision, how) => {
-    const body = { metadata: { labels: { [labelOf(how)]: String(revision.revision) } } };
+  const setLabel = async (revision: RevisionName, label: string, value: string | null) => {
+    const body = { metadata: { labels: { [label]: value } } };
     await api.patch(pathOf(toObject(revision)), body, labelled);
   };
+
+  const mark: ReleaseStorage['mark'] = (revision, how) =>
+    setLabel(revision, labelOf(how), String(revision.revision));
 
   return {
     async revision(wanted, signal) {
@@ -164,6 +167,7 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
       return { ok: true, value: undefined };
     },
     mark,
+    unmark: (revision, how) => setLabel(revision, labelOf(how), null),
     async noteInputs(revision, digests) {
       if (kind !== 'secrets' || Object.keys(digests).length === 0) return;
       const body = { stringData: { [inputsKey]: JSON.stringify(digests) } };

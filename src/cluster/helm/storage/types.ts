@@ -70,7 +70,7 @@ export interface ReleaseHistory {
   readonly unwritableRevisions: readonly number[];
   /** Revisions that are the first of two in one upgrade. */
   readonly halfwayRevisions?: readonly number[];
-  /** Set if an upgrade of the newest revision failed before it touched XERV. */
+  /** Set if an upgrade of the newest revision failed before it touched XERV, and no change has begun since. */
   readonly isUntouched?: true;
   /** Newest first. */
   readonly revisions: readonly ReleaseRevision[];
@@ -131,6 +131,7 @@ export interface ReleaseStorage {
    * as the objects are applied. Does nothing if helm stores releases outside the cluster.
    */
   mark(revision: RevisionName, mark: RevisionMark): Promise<void>;
+  unmark(revision: RevisionName, mark: RevisionMark): Promise<void>;
   /**
    * Keeps the digests beside helm's record until helm next writes it. They derive from passwords, so
    * this does nothing unless the record is a Secret.

@@ -8,7 +8,7 @@ import { isInstalled } from '../release/record/release-state.ts';
 import type { ReleaseName } from '../release/target.ts';
 import type { ChangePlan, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { reservationsOf } from './reserve-secrets.ts';
-import type { StepContext } from './steps/step.ts';
+import { type StepContext, type StepResult, unfinished } from './steps/step.ts';
 
 /** What became of a Secret. It is `left` if a request failed. */
 type Fate = 'removed' | 'used' | 'reserved' | 'left';
@@ -104,11 +104,14 @@ export async function findSupersededSecrets(
 export async function* removeSupersededSecrets(
   { deps, plan: { target }, reservation }: StepContext,
   names: readonly string[],
-): AsyncGenerator<ReleaseEvent, undefined> {
-  const { removed, left } = await deleteUnusedSecrets(deps, target, names, {
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  const { removed, used, reserved, left } = await deleteUnusedSecrets(deps, target, names, {
     ignoredReservations: [reservation],
   });
   for (const name of removed) yield { type: 'removed', object: `Secret ${name}` };
+  for (const name of used) yield notice(`A stored revision uses Secret ${name}, so it stays.`);
+  for (const name of reserved)
+    yield notice(`Another command has reserved Secret ${name}, so it stays.`);
   if (left.length > 0) yield notice(`Former Secrets could not be removed: ${left.join(', ')}`);
-  return undefined;
+  return removed.length === names.length ? undefined : unfinished;
 }

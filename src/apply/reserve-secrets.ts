@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Problem } from '../base/errors.ts';
 import { paths } from '../cluster/api/paths.ts';
-import { fieldManager } from '../cluster/objects/field-managers.ts';
+import { reservationManager } from '../cluster/objects/field-managers.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { ObjectMetadata } from '../cluster/types.ts';
 import type { StepContext } from './steps/step.ts';
@@ -60,8 +60,7 @@ export async function endReservations(change: StepContext): Promise<void> {
   await Promise.all(names.map((name) => annotate(change, name, { [change.reservation]: null })));
 }
 
-/** Uses a field manager of its own, so that the write does not look like a change of the content. */
 function annotate({ deps, plan }: StepContext, name: string, annotations: object) {
-  const path = `${paths.secrets(plan.target.namespace)}/${name}?fieldManager=${fieldManager}-reservation`;
+  const path = `${paths.secrets(plan.target.namespace)}/${name}?fieldManager=${reservationManager}`;
   return deps.api.patch(path, { metadata: { annotations } }, anyObject);
 }

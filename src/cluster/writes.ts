@@ -1,4 +1,5 @@
 import { getNode } from '../values/tree.ts';
+import { reservationManager } from './objects/field-managers.ts';
 import type { RunInPod } from './process/run-in-pod.ts';
 import type { Api, ApiResult, Helm, HelmFailure, HelmResult, ReleaseStorage } from './types.ts';
 
@@ -74,6 +75,8 @@ function objectAt(path: string, body?: unknown): string {
     .replace(/\?.*/, '')
     .replace(/^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/[^/]+\/)?/, '')
     .split('/');
+  if (path.endsWith(`fieldManager=${reservationManager}`))
+    return `a temporary reservation of ${resource}/${name}`;
   return String(name).startsWith('sh.helm.release.') ? 'helm’s record' : `${resource}/${name}`;
 }
 

@@ -14,6 +14,7 @@ export function restartStep(
   return {
     step: `restart the pods of ${kind} ${name}`,
     why: 'pods read Secrets and ConfigMaps only when they start',
+    ...(rollsByItself(workload) && { result: `${kind} ${name} is told to restart its pods` }),
     writes: true,
     stops: stopping.map(({ metadata }) => metadata.name),
     members: effectOf(workload),

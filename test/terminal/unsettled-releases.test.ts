@@ -84,4 +84,25 @@ describeCluster('a release in a namespace that is being deleted', (cluster) => {
       /data is still there|used again by a later install/,
     );
   });
+
+  it('the removal gets no tick while a finalizer holds an object', async () => {
+    const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
+    expect((await run(['install', '--yes'])).code).toBe(0);
+    const hold = (finalizers: readonly string[]) =>
+      kubectl(
+        'patch',
+        'service',
+        'xerv',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ metadata: { finalizers } }),
+      );
+    await hold(['example.com/hold']);
+    onTestFinished(async () => void (await hold([])));
+
+    const { stdout } = await run(['uninstall', '--yes']);
+
+    expect(stdout).toContain('not all of its objects');
+    expect(stdout).not.toContain('objects removed by helm');
+  });
 });

@@ -125,15 +125,19 @@ export async function writeStash(
   return created.ok || (await api.patch(path, content, anyObject)).ok;
 }
 
-/** Replaces the saved pipelines of these XERV processes. Pipelines that another command has added stay. */
+/**
+ * Replaces the saved pipelines of these XERV processes. Pipelines that another command has added stay.
+ * @returns whether the Secret is gone, because no pipeline is left in it
+ */
 export async function replaceInStash(
   api: Api,
   target: ReleaseName,
   processes: readonly string[],
   pipelines: readonly SavedPipeline[],
-): Promise<void> {
+): Promise<boolean> {
   const stash = await readStash(api, target);
-  if (stash.unreadable) return;
+  if (stash.unreadable) return false;
   const kept = stash.pipelines.filter(({ process }) => !processes.includes(process));
-  await writeStash(api, target, [...kept, ...pipelines]);
+  const left = [...kept, ...pipelines];
+  return (await writeStash(api, target, left)) && left.length === 0;
 }

@@ -3,7 +3,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
-import type { Step, StepContext } from './step.ts';
+import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
 
 /**
  * While an ended pod is still listed, a Deployment with the strategy Recreate does not notice that its
@@ -34,12 +34,13 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
 async function* deletePods(
   { deps, plan }: StepContext,
   pods: readonly Pod[],
-): AsyncGenerator<ReleaseEvent, undefined> {
+): AsyncGenerator<ReleaseEvent, StepResult> {
   for (const { name, uid = '' } of pods.map(({ metadata }) => metadata)) {
     const deleted = await deps.api.delete(`${paths.pods(plan.target.namespace)}/${name}`, { uid });
     if (deleted.ok || deleted.failure.kind === 'not-found') continue;
     const why = deleted.failure.message;
     yield notice(`The new pod may start late. Could not delete pod ${name}: ${why}`, 'warning');
-    return;
+    return unfinished;
   }
+  return undefined;
 }

@@ -1,13 +1,13 @@
 import type { ReleaseEvent } from '../../release/events.ts';
 import { describeRollback } from '../../release/record/description.ts';
-import type { StepContext } from './step.ts';
+import { type StepContext, type StepResult, unfinished } from './step.ts';
 
 /** Adds the description to helm's record, because `helm rollback` takes none. A failure only warns. */
 export async function* recordDescription(
   { deps, plan: { target }, progress }: StepContext,
   text: string,
-): AsyncGenerator<ReleaseEvent, undefined> {
-  if (!progress.createdRevision) return;
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  if (!progress.createdRevision) return unfinished;
   const changed = await deps.releases.change(
     {
       namespace: target.namespace,
@@ -16,7 +16,8 @@ export async function* recordDescription(
     },
     { description: describeRollback(text) },
   );
-  if (changed.ok) return;
+  if (changed.ok) return undefined;
   const message = `The description was not recorded: ${changed.failure.message}`;
   yield { type: 'notice', level: 'warning', message };
+  return unfinished;
 }

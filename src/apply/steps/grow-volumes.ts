@@ -148,7 +148,8 @@ async function* restartPodOfClaim(
   if (!pod) return { kind: 'no-pod' };
   yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);
   const end = await restartPod(change, pod);
-  return end ? { kind: 'failed', end } : { kind: 'restarted' };
+  // After an abort, the wait for the volumes ends the change.
+  return end && end.kind !== 'unfinished' ? { kind: 'failed', end } : { kind: 'restarted' };
 }
 
 /** @param sizeOf reads the requested or the actual size of a PVC */

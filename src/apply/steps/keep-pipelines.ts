@@ -16,7 +16,7 @@ import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { redeploy } from '../pipelines/redeploy.ts';
 import { fetchPipelines, replaceInStash, writeFiles, writeStash } from '../pipelines/save.ts';
-import { type Step, type StepContext, type StepEnd, stepFailed } from './step.ts';
+import { type Step, type StepContext, type StepResult, stepFailed, unfinished } from './step.ts';
 
 export interface PipelineInput {
   /** The pipelines for which a pod will be free, including any that an unfinished change has saved. */
@@ -51,7 +51,7 @@ export function pipelineSteps(
     step: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
     why: 'as soon as the pods are ready',
     writes: true,
-    run: (change) => deployAgain(change, answered),
+    run: (change) => deployAgain(change, { answered, leftOut }),
   };
   return { before: pipelines.length > 0 ? [save] : [], after: [restore] };
 }
@@ -59,7 +59,7 @@ export function pipelineSteps(
 async function* savePipelines(
   { deps, plan: { target, atRisk }, progress }: StepContext,
   answered: readonly string[],
-): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+): AsyncGenerator<ReleaseEvent, StepResult> {
   const [{ fetched, problem }, stash] = await Promise.all([
     fetchPipelines(deps, target.namespace, atRisk?.pipelines ?? []),
     readStash(deps.api, target),
@@ -79,13 +79,13 @@ async function* savePipelines(
     `Secret ${stashName(target)} could not be written, so the pipelines are in ${files}. They may hold passwords: delete them when XERV has them again.`,
     'warning',
   );
-  return undefined;
+  return unfinished;
 }
 
 async function deployAgain(
   { deps, plan, progress }: StepContext,
-  answered: readonly string[],
-): Promise<StepEnd | undefined> {
+  { answered, leftOut }: Pick<PipelineInput, 'answered' | 'leftOut'>,
+): Promise<StepResult> {
   const { target } = plan;
   const { namespace } = target;
   // The plan has no step that saves pipelines if the Secret held only outdated ones at the review.
@@ -108,10 +108,11 @@ async function deployAgain(
     pipeline.failure || !files.has(pipeline.saved) ? pipeline.saved : [],
   );
   const processes = [...answered, ...saved.map(({ process }) => process)];
-  if (isStashed) await replaceInStash(deps.api, target, processes, waiting);
+  const isStashGone = !isStashed || (await replaceInStash(deps.api, target, processes, waiting));
+  const isAsPlanned = isStashGone && waiting.length === 0 && left.length <= leftOut.length;
   progress.savedPipelines = { saved: left, isStashed: isStashed && waiting.length > 0 };
   progress.xervAnswers = await askXerv(deps, namespace, pods);
-  if (failures.length === 0) return undefined;
+  if (failures.length === 0) return isAsPlanned ? undefined : unfinished;
   return stepFailed({
     message: `${listIds(left)} could not be deployed again.`,
     why: failures.join('\n'),

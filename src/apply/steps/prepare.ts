@@ -11,9 +11,7 @@ import { disownFields, ownFields } from '../field-manager.ts';
 import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecret } from '../secrets.ts';
 import { applyAsHelm, takeOver } from '../take-over.ts';
-import { type StepContext, type StepEnd, stepFailed } from './step.ts';
-
-type StepResult = Promise<StepEnd | undefined>;
+import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 /** Ends the change with the API server's error. */
 export function stepFailure(
@@ -28,7 +26,7 @@ export function stepFailure(
  * Creates the namespace ourselves: `helm --create-namespace` fails without permission to create
  * namespaces, even if the namespace exists.
  */
-export async function createNamespace(change: StepContext): StepResult {
+export async function createNamespace(change: StepContext): Promise<StepResult> {
   const { deps, plan, progress } = change;
   const name = plan.target.namespace;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
@@ -41,7 +39,7 @@ export async function createNamespace(change: StepContext): StepResult {
 }
 
 /** Makes objects that no helm release manages part of this release. */
-export async function takeOverObjects(change: StepContext): StepResult {
+export async function takeOverObjects(change: StepContext): Promise<StepResult> {
   const { deps, plan } = change;
   const taker = { ...plan.target, isUnrecorded: plan.unrecorded !== undefined };
   const taken = await takeOver(deps.api, taker, plan.manifest.objects);
@@ -49,14 +47,14 @@ export async function takeOverObjects(change: StepContext): StepResult {
   return undefined;
 }
 
-export async function applyTakenObjects(change: StepContext): StepResult {
+export async function applyTakenObjects(change: StepContext): Promise<StepResult> {
   const { deps, plan, progress } = change;
   progress.podsNeedCreatedSecrets = true;
   const applied = await applyAsHelm(deps.api, plan.target, plan.manifest.objects);
   return applied.ok ? undefined : stepFailure(change, applied.failure, 'apply the objects of XERV');
 }
 
-export async function removeCopiedRecord(change: StepContext): StepResult {
+export async function removeCopiedRecord(change: StepContext): Promise<StepResult> {
   const { release: name, namespace } = change.plan.target;
   const removed = await change.deps.releases.forget({ name, namespace });
   return removed.ok
@@ -65,7 +63,7 @@ export async function removeCopiedRecord(change: StepContext): StepResult {
 }
 
 /** Annotates PVCs that helm would otherwise delete. */
-export async function keepClaims(change: StepContext): StepResult {
+export async function keepClaims(change: StepContext): Promise<StepResult> {
   const { deps, plan } = change;
   const { claimsToKeep = [] } = plan;
   const claims = claimsToKeep.join(', ');
@@ -79,12 +77,14 @@ export async function keepClaims(change: StepContext): StepResult {
  * `rollingUpdate` settings that no field manager owns. A server-side apply (helm 4) keeps them, and
  * the server refuses them together with Recreate. This change alone replaces no pod.
  */
-export async function allowRecreate(change: StepContext): StepResult {
+export async function allowRecreate(change: StepContext): Promise<StepResult> {
   const { deps, plan } = change;
+  let result: StepResult;
   for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
     const path = `${paths.deployments(plan.target.namespace)}/${name}`;
     const found = await optional(deps.api.get(path, workload));
+    if (!found.ok) result = unfinished;
     if (!found.ok || !found.value?.spec.strategy?.rollingUpdate) continue;
     const body = { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } };
     const patched = await deps.api.patch(ownFields(path), body, anyObject);
@@ -92,17 +92,17 @@ export async function allowRecreate(change: StepContext): StepResult {
       return stepFailure(change, patched.failure, 'change how the Deployment replaces its pods');
     await disownFields(deps.api, path);
   }
-  return undefined;
+  return result;
 }
 
-export const makeSecrets = (change: StepContext): StepResult =>
+export const makeSecrets = (change: StepContext): Promise<StepResult> =>
   createSecrets(change, change.plan.secrets);
 
 /** Creates each Secret that does not exist, unless an earlier step has created it. */
 export async function createSecrets(
   change: StepContext,
   secrets: readonly PlannedSecret[],
-): StepResult {
+): Promise<StepResult> {
   const { progress } = change;
   const missing = secrets.filter(
     ({ exists, name }) => !exists && !progress.createdSecrets.includes(name),

@@ -11,7 +11,7 @@ import {
 import type { WatchOptions } from '../../release/rollout/watch.ts';
 import { watchPods } from '../follow-rollout.ts';
 import { evict } from './restart-pods.ts';
-import type { Step, StepContext } from './step.ts';
+import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
 
 /** Returns the outdated StatefulSet pods that are not ready. A StatefulSet may wait for them forever. */
 export const brokenMembers = (outdated: readonly Pod[]): Pod[] =>
@@ -34,10 +34,19 @@ export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[
       writes: true,
       stops: namesOf(stops),
       isAlwaysShown: true,
-      run: (change) =>
-        watchPods(change, { isLast: false, act: deleteWhenBlocking(change, broken) }),
+      run: (change) => unblock(change, broken),
     },
   ];
+}
+
+async function* unblock(
+  change: StepContext,
+  broken: readonly Pod[],
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  const left: Pod[] = [];
+  const act = deleteWhenBlocking(change, broken, left);
+  const end = yield* watchPods(change, { isLast: false, act });
+  return end ?? (left.length > 0 ? unfinished : undefined);
 }
 
 /** If the StatefulSet replaces no pod for this long, it is assumed to wait for the broken pod. */
@@ -46,9 +55,14 @@ const idleMilliseconds = 2000;
 /**
  * Deletes a broken pod only while its StatefulSet makes no progress, because the new revision may be
  * broken, too, and the old pod may still recover.
+ * @param left gets the pods that could not be deleted
  * @returns what the watch does with each snapshot, until no reviewed pod is in the way
  */
-function deleteWhenBlocking(change: StepContext, reviewed: readonly Pod[]): WatchOptions['act'] {
+function deleteWhenBlocking(
+  change: StepContext,
+  reviewed: readonly Pod[],
+  left: Pod[],
+): WatchOptions['act'] {
   const isReviewed = (pod: Pod) =>
     reviewed.some(({ metadata }) => metadata.uid === pod.metadata.uid);
   let idleSince: number | undefined;
@@ -57,7 +71,7 @@ function deleteWhenBlocking(change: StepContext, reviewed: readonly Pod[]): Watc
     const now = change.deps.now();
     idleSince = blocking.length > 0 ? (idleSince ?? now) : undefined;
     if (idleSince !== undefined && now - idleSince >= idleMilliseconds) {
-      for (const pod of blocking) yield* deletePod(change, pod);
+      for (const pod of blocking) if (!(yield* deletePod(change, pod))) left.push(pod);
       return true;
     }
     const isKnown = workloads.every(({ live }) => live && isObserved(live));
@@ -65,14 +79,23 @@ function deleteWhenBlocking(change: StepContext, reviewed: readonly Pod[]): Watc
   };
 }
 
-/** A failed deletion only warns, because the next watch names a pod that still blocks. */
-async function* deletePod(change: StepContext, { metadata }: Pod): AsyncGenerator<ReleaseEvent> {
+/**
+ * A failed deletion only warns, because the next watch names a pod that still blocks.
+ * @returns whether the pod is deleted
+ */
+async function* deletePod(
+  change: StepContext,
+  { metadata }: Pod,
+): AsyncGenerator<ReleaseEvent, boolean> {
   const { name, uid = '' } = metadata;
   const path = `${paths.pods(change.plan.target.namespace)}/${name}`;
   const deleted = await change.deps.api.delete(path, { uid });
-  if (!deleted.ok && ['not-found', 'conflict'].includes(deleted.failure.kind)) return;
+  if (!deleted.ok && ['not-found', 'conflict'].includes(deleted.failure.kind)) return true;
   // Evicting comes second: a disruption budget may protect even a pod that serves nobody.
-  if (deleted.ok || (await evict(change, metadata)).ok)
+  if (deleted.ok || (await evict(change, metadata)).ok) {
     yield notice(`Deleted the broken pod ${name}, because the StatefulSet waited for it.`);
-  else yield notice(`Could not delete pod ${name}: ${deleted.failure.message}`, 'warning');
+    return true;
+  }
+  yield notice(`Could not delete pod ${name}: ${deleted.failure.message}`, 'warning');
+  return false;
 }

@@ -17,7 +17,7 @@ import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import { ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import { type StepContext, type StepEnd, stepFailed } from './step.ts';
+import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 const pauseMilliseconds = 1000;
 
@@ -39,7 +39,7 @@ export const inEvictionOrder = (pods: readonly Pod[]): Pod[] =>
 export async function restartWorkload(
   change: StepContext,
   workload: RunningWorkload,
-): Promise<StepEnd | undefined> {
+): Promise<StepResult> {
   const { deps, plan } = change;
   const { kind, name, pods } = workload;
   if (!rollsByItself(workload)) {
@@ -71,10 +71,7 @@ export function evict({ deps, plan }: StepContext, { name, uid }: Pod['metadata'
 }
 
 /** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
-export async function restartPod(
-  change: StepContext,
-  { metadata }: Pod,
-): Promise<StepEnd | undefined> {
+export async function restartPod(change: StepContext, { metadata }: Pod): Promise<StepResult> {
   const { deps, plan, signal, progress } = change;
   const { name, uid } = metadata;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
@@ -115,7 +112,7 @@ export async function restartPod(
     if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     await deps.sleep(pauseMilliseconds, signal);
   }
-  if (signal.aborted) return undefined;
+  if (signal.aborted) return unfinished;
   const message = isEvicted
     ? `Pod ${name} restarted, but is not ready after ${plan.timeoutSeconds} s`
     : `A disruption budget kept pod ${name} from restarting for ${plan.timeoutSeconds} s`;

@@ -10,7 +10,7 @@ import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import { type StepContext, type StepEnd, stepFailed } from './step.ts';
+import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 /** A cluster of two members cannot lose any, so no step stops at two. */
 const minMembers = 3;
@@ -49,9 +49,7 @@ export function findMemberChange(
 }
 
 /** Adds or removes raft members one at a time, and waits each time until all are ready. */
-export async function* scaleMembers(
-  change: StepContext,
-): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+export async function* scaleMembers(change: StepContext): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, plan, signal, progress } = change;
   const { target, live } = plan;
   const planned = plan.manifest.objects;
@@ -75,7 +73,8 @@ export async function* scaleMembers(
     const members = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
     const staying = after < before ? members : [];
     const end = yield* scaleOnce(change, { name: set.name, replicas, staying, note });
-    if (end || signal.aborted) return end;
+    if (end) return end;
+    if (signal.aborted) return unfinished;
   }
   return undefined;
 }

@@ -113,10 +113,13 @@ export async function* deleteTrialPods(
   { api }: ReleaseWriter,
   namespace: string,
   names: readonly string[],
-): AsyncGenerator<ReleaseEvent, undefined> {
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  let result: StepResult;
   for (const name of names) {
     const deleted = await api.delete(`${paths.pods(namespace)}/${name}`);
-    if (!deleted.ok && deleted.failure.kind !== 'not-found')
-      yield notice(`Could not delete the trial pod ${name}: ${deleted.failure.message}`, 'warning');
+    if (deleted.ok || deleted.failure.kind === 'not-found') continue;
+    yield notice(`Could not delete the trial pod ${name}: ${deleted.failure.message}`, 'warning');
+    result = unfinished;
   }
+  return result;
 }

@@ -1,6 +1,6 @@
 import { ownCommand } from '../../cli/own-command.ts';
 import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
-import type { ReleaseEvent } from '../../release/events.ts';
+import type { ReleaseEvent, StepState } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
 import { describeState, recoveryCommands } from '../../release/record/describe-state.ts';
 import {
@@ -36,19 +36,19 @@ export async function* waitForRemoval(
   }
 }
 
+/** The step is done only when {@link waitForRemoval} has seen every object go. */
+export const removalStep = ({ removes }: UninstallPlan, state: StepState): ReleaseEvent =>
+  step(`${removes.length} objects removed by helm`, state);
+
 /** @returns the outcome if helm failed or was cancelled */
 export async function* uninstallWithHelm(
   deps: ReleaseWriter,
-  { target, removes }: UninstallPlan,
+  { target }: UninstallPlan,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome | undefined> {
-  yield step(`${removes.length} objects removed by helm`, 'started');
   const { release, namespace } = target;
   const result = await deps.helm.uninstall({ release, namespace, signal });
-  if (result.ok) {
-    yield step(`${removes.length} objects removed by helm`, 'done');
-    return undefined;
-  }
+  if (result.ok) return undefined;
   const { failure } = result;
   // Someone else has removed the release, so the uninstall continues with its leftovers.
   if (failure.kind === 'not-found') return undefined;

@@ -21,7 +21,7 @@ import { listOurSecrets } from '../secrets.ts';
 import { deleteTrialPods } from '../trial/trial.ts';
 import type { Deletion } from './delete-claims.ts';
 import { eraseClaims } from './erase-claims.ts';
-import { uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
+import { removalStep, uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
 import {
   describeDeletions,
   describeRemainingClaims,
@@ -73,11 +73,14 @@ export async function* uninstallRelease(
     });
   const valuesFile = yield* saveValues(deps, choices);
   yield* deleteTrialPods(deps, target.namespace, plan.trialPods ?? []);
+  let lingering: readonly ObjectState[] = [];
   if (plan.release && !signal.aborted) {
+    yield removalStep(plan, 'started');
     const helmFailure = yield* uninstallWithHelm(deps, plan, signal);
     if (helmFailure) return helmFailure;
+    lingering = yield* waitForRemoval(deps, plan, signal);
+    yield removalStep(plan, lingering.length === 0 ? 'done' : 'unfinished');
   }
-  const lingering = plan.release ? yield* waitForRemoval(deps, plan, signal) : [];
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
   const stopped = yield* waitForPodsToStop(deps, plan, choices.timeoutSeconds, signal);
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);

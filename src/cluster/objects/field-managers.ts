@@ -1,6 +1,9 @@
 /** The name under which the API server records the fields that this program sets. */
 export const fieldManager = 'create-xerv-deploy';
 
+/** Sets the annotation that reserves a Secret, so that the write does not look like a change of its content. */
+export const reservationManager = `${fieldManager}-reservation`;
+
 /**
  * Whether a field manager is a controller, which keeps updating objects as its job: an
  * autoscaler, a mesh, Argo CD, Flux.

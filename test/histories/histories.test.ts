@@ -7,6 +7,7 @@ import {
   canaryImage,
   growOnRestart,
   ownContainer,
+  recreate,
 } from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import {
@@ -138,11 +139,11 @@ const known: Readonly<Record<string, History>> = {
     helm: 'helm3',
     isStrict: true,
     moves: [
-      ['run', `install --backend=redis --redis-bundled --replicas=1 --persistence ${canary} --yes`],
+      ['run', `install --backend=redis --redis-bundled --replicas=1 ${canary} ${recreate} --yes`],
       ['run', `upgrade ${ownContainer('initContainers', 'unpullable')} --yes`],
       ['run', `upgrade ${bundledImage('redis', 'unpullable')} --confirm=xerv`],
       ['run', `upgrade ${ownContainer('extraContainers', '1')} --confirm=xerv`],
-      ['run', `upgrade ${canaryImage('unpullable')} --timeout=2s --yes`],
+      ['run', `upgrade ${canaryImage('unpullable')} --confirm=xerv`],
     ],
   },
   'a team with secrets in its files, whose commands overlap': {

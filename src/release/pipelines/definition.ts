@@ -63,17 +63,29 @@ const completed = fields(
   },
 );
 
-/** A definition as data, with XERV's defaults; empty if it is no YAML map. */
-function readDefinition(text: string): Tree {
+/** A definition as data, as it is written; empty if it is no YAML map. */
+function readWritten(text: string): Tree {
   try {
     const given = z.parse(z.looseObject({}), parse(text, { logLevel: 'error' }));
     // XERV reads these as text: `version: 1.0` is "1.0", not 1.
     const { name, version } = parse(text, { schema: 'failsafe', logLevel: 'error' });
-    const data = { ...given, name: given.name && name, version: given.version && version };
-    return (z.safeParse(completed, data).data ?? data) as Tree;
+    return {
+      ...given,
+      ...(given.name ? { name } : {}),
+      ...(given.version ? { version } : {}),
+    } as Tree;
   } catch {
     return {};
   }
+}
+
+/** Adds XERV's defaults. Undefined if the definition has a shape that XERV rejects. */
+const complete = (written: Tree) => z.safeParse(completed, written).data as Tree | undefined;
+
+/** A definition as data, with XERV's defaults if it has a valid shape. */
+function readDefinition(text: string): Tree {
+  const written = readWritten(text);
+  return complete(written) ?? written;
 }
 
 /** Undefined if the text is no definition. */
@@ -102,7 +114,11 @@ export function isSamePipeline(held: KnownPipeline, definition: string): boolean
 
 /** The keys in which two definitions differ, without their values: those may be passwords. */
 export function changedKeys(before: string, after: string): string[] {
-  const [one, other] = [before, after].map(readDefinition) as [Tree, Tree];
+  const written = [before, after].map(readWritten);
+  const [first, second] = written.map(complete);
+  // Defaults on only one side would look like changes. Without a change in them, a key may be mistyped.
+  const [one = {}, other = {}] =
+    first && second && !areEqual(first, second) ? [first, second] : written;
   // A new or removed node is one change, not one for each of its defaults.
   const isShared = (name: unknown) =>
     [one, other].every((tree) => getNode(tree, ['nodes', String(name)]));

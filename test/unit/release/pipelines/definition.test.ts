@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSamePipeline } from '../../../../src/release/pipelines/definition.ts';
+import { changedKeys, isSamePipeline } from '../../../../src/release/pipelines/definition.ts';
 import { describePipelineChange } from '../../../../src/release/pipelines/own.ts';
 import { placePipelines } from '../../../../src/release/pipelines/place.ts';
 
@@ -70,4 +70,12 @@ test('a pipeline is left out only if no pod is free and none has it', () => {
     placed: [[first, pod]],
     left: [last],
   });
+});
+
+test.each([
+  ['triggers: daily', ['triggers']],
+  ['trigers: []', ['trigers']],
+])('a mistake changes only its own key: %s', (line, keys) => {
+  const valid = 'name: orders\nnodes:\n  a: { type: std::log }\n';
+  expect(changedKeys(valid, valid + line)).toEqual(keys);
 });

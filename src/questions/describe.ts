@@ -191,7 +191,8 @@ const join = (answers: Answers) => [...answers.values()].join(', ');
 /** Undefined if the choice is off, or cannot be described. */
 function summaryOf(question: Question, values: Values): string | undefined {
   const answer = question.read(values);
-  if (answer === undefined || ['', 'none', 'false'].includes(answer)) return undefined;
+  if (answer === undefined) return question.otherwise?.(values);
+  if (['', 'none', 'false'].includes(answer)) return undefined;
   const { short = '{}' } = question;
   const name = question.choices === yesNo ? question.id : answerOf(question, values);
   return typeof short === 'function' ? short(name, values) : short.replace('{}', () => name);

@@ -141,6 +141,8 @@ export const observabilityQuestions: readonly Question[] = [
   choiceQuestion({
     id: 'log-level',
     short: 'log level {}',
+    otherwise: ({ monitoring: { logging } }) =>
+      logging.filter ? `log filter ${logging.filter}` : undefined,
     section: 'observability',
     title: 'How much should be logged?',
     help: 'the lowest level that is logged; info is typical',

@@ -60,6 +60,8 @@ export interface Question {
    * missing, the answer alone.
    */
   readonly short?: string | ((answer: string, values: Values) => string);
+  /** Its text in the review if the values hold something that no answer stands for. */
+  readonly otherwise?: (values: Values) => string | undefined;
   readonly flag: string;
   readonly placeholder: string;
   /** An answer that it takes, for the wizard. */

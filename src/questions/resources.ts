@@ -12,6 +12,10 @@ const forms: Readonly<Record<Resource, { readonly form: RegExp; readonly example
   memory: { form: /^\d+(\.\d+)?(Ki|Mi|Gi|Ti|k|M|G|T)?$/, example: '1Gi:4Gi' },
 };
 
+/** Avoids `1Gi to 4Gi`, which reads like an old and a new amount. */
+export const describeRequest = (request: string, limit: string): string =>
+  request === limit ? limit : `${request} (limit ${limit})`;
+
 function resourceQuestion(
   resource: Resource,
   words: Pick<Question, 'title' | 'help'>,
@@ -20,7 +24,10 @@ function resourceQuestion(
   return textQuestion({
     ...words,
     id: resource,
-    short: (amounts) => `${resource === 'cpu' ? 'CPU' : 'memory'} ${amounts.replace(':', ' to ')}`,
+    short: (amounts) => {
+      const [request = '', limit = request] = amounts.split(':');
+      return `${resource === 'cpu' ? 'CPU' : 'memory'} ${describeRequest(request, limit)}`;
+    },
     section: 'resources',
     placeholder: 'REQUEST[:LIMIT]',
     options: ({ values: { dispatch } }) => [

@@ -47,7 +47,9 @@ describeCluster('the review of a change', (cluster) => {
       (await run(['upgrade', ...args, '--dry-run'])).stdout;
 
     const unlimited = await review('--set', 'resources.limits.cpu=null');
-    expect(unlimited).toMatch(/Resources +CPU 500m to 2 → CPU 500m with no limit\n +Changes/);
+    expect(unlimited).toMatch(
+      /Resources +CPU 500m \(limit 2\) → CPU 500m with no limit\n +Changes/,
+    );
     expect(unlimited).toMatch(/Everything else stays; \d earlier warnings? remains?\./);
     expect(unlimited).not.toMatch(/Backend|XV-210/);
     expect(await review('--replicas', '4')).toContain('(XV-205)');

@@ -92,11 +92,12 @@ export const backendChecks: readonly Check[] = [
       const before = getNode(live, ['dispatch', 'backend']) ?? 'memory';
       const after = values.dispatch.backend;
       if (before === after) return pass(`The backend stays ${after}.`);
-      return warn(`The backend changes from ${before} to ${after}; queued work does not move.`, {
+      const hasData = before === 'raft' || getNode(live, ['persistence', 'enabled']) === true;
+      return warn(`The backend changes from ${before} to ${after}.`, {
         evidence: [`dispatch.backend: ${before} in the live release, ${after} requested`],
         remedies: [
           {
-            text: 'Let queued work finish first, and back up the data. The existing PVCs are kept.',
+            text: `Queued work does not move: let it finish first.${hasData ? ' Back up the data, too.' : ''}`,
           },
         ],
       });

@@ -52,7 +52,7 @@ export async function describeChange(
     risks: [
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
       ...(version ? describeDataFormat(version, action) : []),
-      ...describeLeftQueue(oldQueue, newQueue),
+      ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
     ],
   };
 }

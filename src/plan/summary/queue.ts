@@ -1,4 +1,5 @@
 import { type ServerName, serverOf, servers } from '../../base/servers.ts';
+import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -60,11 +61,16 @@ export function withQueue({ values, texts }: Settings, queue: Queue | undefined)
 }
 
 /** Says what becomes of queued work if XERV leaves its server. XV-206 covers a change of the backend. */
-export function describeLeftQueue(before: Queue | undefined, after: Queue | undefined): string[] {
-  if (!before || before.text === after?.text) return [];
+export function describeLeftQueue(
+  before: Queue | undefined,
+  after: Queue | undefined,
+  { image }: Values,
+): string[] {
+  if (!before || before.server !== after?.server || before.text === after.text) return [];
   const advice = 'Let queued work finish first.';
+  if (!hasFeature('sharedQueue', image) && !unknownVersion(image))
+    return [`The queue is in the pods, and is lost when they restart. ${advice}`];
   if (before.place === 'bundled') return [`The queue of the ${before.text} is lost. ${advice}`];
-  if (before.server !== after?.server) return [];
   const { product } = servers[before.server];
   return after.place !== 'bundled' && [before.place, after.place].includes('unknown')
     ? [`If this is another ${product}, the queue does not move to it. ${advice}`]

@@ -5,6 +5,7 @@ import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
+import { describeRequest } from '../../questions/resources.ts';
 import type { Chart } from '../../release/types.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';
@@ -70,5 +71,5 @@ function describeAmounts(container: object, resource: string, name: string): str
   if (limit === undefined)
     return `${name} ${request ? `${request} with` : 'with no request and'} no limit`;
   // Without a request, Kubernetes requests the limit.
-  return `${name} ${(request ?? limit) === limit ? limit : `${request} to ${limit}`}`;
+  return `${name} ${describeRequest(request ?? limit, limit)}`;
 }

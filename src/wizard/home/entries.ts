@@ -115,7 +115,7 @@ export const entries: readonly Entry[] = [
   },
   {
     label: 'API key',
-    hint: 'print or replace it',
+    hint: 'where it is, and how to replace it',
     isOffered: ({ history }) => isApiKeyEnabled(history?.newest.values),
     blocked: whyNoChange,
     run: manageApiKey,

@@ -97,7 +97,7 @@ test('a default that null removes is not named', async () => {
   const limited = { resources: { requests, limits: { cpu: 2, memory: '1Gi' } } };
   const values = { resources: { limits: null } };
   expect(await describe(limited, { values, resources: { requests } })).toEqual([
-    'Resources: CPU 250m to 2 → CPU 250m with no limit',
+    'Resources: CPU 250m (limit 2) → CPU 250m with no limit',
     'Resources: memory 1Gi → memory 1Gi with no limit',
   ]);
   expect(describeChoices(typed(values)).map(({ label }) => label)).not.toContain('Resources');
@@ -129,9 +129,23 @@ test.each([
   [from('first'), from('unreadable'), '→ Redis from Secret unreadable', 'If this is another'],
   [from('first'), from('broken'), '→ Redis from Secret broken', 'If this is another'],
 ])('a change of Redis names the host and the queue: %#', async (before, after, row, risk) => {
-  const lines = await describe(before, after);
+  const later = (side: Side) => ({ values: { ...side.values, image: { tag: '0.2.0' } } });
+  const lines = await describe(later(before), later(after));
   expect(lines).toEqual([expect.stringContaining(row), expect.stringContaining(risk)]);
   expectNoSecret(lines, 'canary');
+});
+
+test('no risk places the queue in a server that XERV does not use, or repeats XV-206', async () => {
+  expect((await describe(bundled, from('first'))).at(-1)).toMatch(/^The queue is in the pods/);
+  const nats = { values: { dispatch: { backend: 'nats', nats: { bundled: { enabled: true } } } } };
+  expect(await describe(bundled, nats)).toEqual(['Backend: bundled Redis → bundled NATS']);
+});
+
+test('a log filter is named in place of the level', async () => {
+  const values = { monitoring: { logging: { filter: 'debug' } } };
+  expect(await describe({}, { values })).toEqual([
+    'Observability: log level Info → log filter debug',
+  ]);
 });
 
 test('a new password for the same Redis leaves its queue alone', async () => {

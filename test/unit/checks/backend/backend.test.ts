@@ -211,3 +211,12 @@ describe('XV-209: members of a live raft cluster', () => {
     ]);
   });
 });
+
+test('XV-206 speaks of queued work once, and of data only if there is a volume', async () => {
+  const from = async (name: string) =>
+    JSON.stringify(await runCheck('XV-206', { live: backend(name), values: backend('nats') }));
+  const redis = await from('redis');
+  expect(redis.match(/queued work/gi)).toHaveLength(1);
+  expect(redis).not.toMatch(/PVC|back up/i);
+  expect(await from('raft')).toMatch(/back up/i);
+});

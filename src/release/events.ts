@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { Path } from '../values/tree.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { AtRiskPipelines, Preview } from './preview.ts';
 import type { Target } from './target.ts';
@@ -25,10 +26,19 @@ export interface ClaimState {
   readonly storageClass: string;
 }
 
-/** Why a rollout fails, with evidence. */
-/** A symbol, so that it stays out of JSON. */
+/** Symbols, so that they stay out of JSON. */
 export const nodeArchitecture = Symbol('nodeArchitecture');
+export const containerValues = Symbol('containerValues');
+export const rejectedPipeline = Symbol('rejectedPipeline');
 
+/** Where the values set a container's image and resources. */
+export interface ContainerValues {
+  /** With `hasParts`, the path leads to a repository, a tag and a digest instead of one text. */
+  readonly image: { readonly path: Path; readonly hasParts: boolean };
+  readonly resources: Path;
+}
+
+/** Why a rollout fails, with evidence. */
 export interface Diagnosis {
   readonly cause:
     | 'image-pull'
@@ -51,6 +61,10 @@ export interface Diagnosis {
   readonly image?: string;
   /** The architecture of the node that cannot pull the image, such as `amd64`, if known. */
   readonly [nodeArchitecture]?: string | undefined;
+  /** For a failure of an image or of memory. Undefined if a webhook has added the container. */
+  readonly [containerValues]?: ContainerValues | undefined;
+  /** If XERV has rejected the pipeline: its file, or words for it. */
+  readonly [rejectedPipeline]?: string | undefined;
   /** One sentence. */
   readonly message: string;
   /** Events, statuses and log lines of the cluster, with secrets masked. */

@@ -1,15 +1,22 @@
+import { exitCodes } from '../base/exit-codes.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
-import { nodeArchitecture } from '../release/events.ts';
+import {
+  containerValues,
+  type Diagnosis,
+  nodeArchitecture,
+  rejectedPipeline,
+} from '../release/events.ts';
 import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
 import { buildImage } from './build-image.ts';
+import { changeImage, changeMemory } from './change-container.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall.ts';
-import { askSetting, changeSetting } from './questions/settings.ts';
+import { changeSetting } from './questions/settings.ts';
 import type { Ending, Failure } from './results.ts';
 import { type WizardState, withChoices } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
@@ -37,13 +44,16 @@ export async function recover(
       title: `${failure.title} failed`,
       lines: failureLines(failure),
       options: recoveryOptions(failure),
-      actions: failure.event.diagnoses.some(isAboutImage) ? [imageKey] : [],
+      actions: findChangeable(failure, isAboutImage) ? [imageKey] : [],
       backLabel,
       selected,
     });
     if (reply.kind === 'back') return endingOf(state.context, failure);
     const action = reply.kind === 'action' ? reply.id : reply.value;
-    const result = await recoverBy(action, state, failure);
+    // After a failed rollback, trying again must not repeat the change that it was to undo.
+    const result = await (action === 'retry' && failure !== firstFailure
+      ? recoverBy('rollback', state, firstFailure)
+      : recoverBy(action, state, failure));
     if (result && result.kind !== 'failed') return result;
     // A rollback or an uninstall can fail, too. The screen then shows the new failure.
     failure = result ?? failure;
@@ -80,7 +90,9 @@ async function recoverBy(
       return attemptWith(await buildImage(state, architecture));
     }
     case 'image':
-      return attemptWith(await askSetting(state, 'image'));
+      return attemptWith(await changeImage(state, findChangeable(failure, isAboutImage)));
+    case 'memory':
+      return attemptWith(await changeMemory(state, findChangeable(failure, isOutOfMemory)));
     case 'own-volume': {
       const edits = { ...state.choices.edits, 'volumePermissions.enabled': 'true' };
       return { kind: 'edited', state: withChoices(state, { edits }) };
@@ -103,6 +115,7 @@ function failureLines({ event }: Failure): readonly Line[] {
     { text: state, tone: 'strong' },
     ...evidenceLines(mainDiagnosis?.evidence ?? []),
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
+    ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),
     ...problems.flatMap(({ why, next }): Line[] => [
       ...(why ? [{ text: why, tone: 'faint' as const }] : []),
       ...(next ? [{ text: adviceForKeys(next) }] : []),
@@ -110,26 +123,52 @@ function failureLines({ event }: Failure): readonly Line[] {
   ];
 }
 
+const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-of-memory';
+
+/** Finds a diagnosis of a container that the values make. */
+const findChangeable = ({ event }: Failure, isAbout: (diagnosis: Diagnosis) => boolean) =>
+  event.diagnoses.find((diagnosis) => isAbout(diagnosis) && diagnosis[containerValues]);
+
+/** The advice that no option of the menu carries out. */
+function manualAdvice(diagnosis: Diagnosis): string[] {
+  const definition = diagnosis[rejectedPipeline];
+  if (definition) return [`Correct ${definition}, then try again.`];
+  const isInjected =
+    (isAboutImage(diagnosis) || isOutOfMemory(diagnosis)) && !diagnosis[containerValues];
+  return isInjected ? [adviceForKeys(diagnosis.next)] : [];
+}
+
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */
-function recoveryOptions({ event, ranBefore }: Failure): readonly Option[] {
-  const causes = new Set(event.diagnoses.map(({ cause }) => cause));
+function recoveryOptions(failure: Failure): readonly Option[] {
+  const { event, outcome, ranBefore, isUninstall } = failure;
+  const leave = { value: 'leave', label: 'Leave it as it is' };
+  if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
+  const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.unfit;
+  const edit = { value: 'edit', label: 'Change a setting' };
+  const retry = { value: 'retry', label: 'Try again' };
   return [
-    ...(ranBefore === undefined
+    ...(ranBefore === undefined || !hasTouched
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${ranBefore}` }]),
     ...(event.diagnoses.some(lacksDefaultImage)
       ? [{ value: 'build', label: 'Build XERV’s image', hint: 'Shows the commands.' }]
       : []),
-    ...(event.diagnoses.some(isAboutImage)
+    ...(findChangeable(failure, isAboutImage)
       ? [{ value: 'image', label: 'Choose another image' }]
       : []),
-    ...(causes.has('unwritable-data')
+    ...(findChangeable(failure, isOutOfMemory)
+      ? [{ value: 'memory', label: 'Allow it more memory' }]
+      : []),
+    ...(event.diagnoses.some(({ cause }) => cause === 'unwritable-data')
       ? [{ value: 'own-volume', label: 'Make XERV the owner of its volume' }]
       : []),
-    { value: 'edit', label: 'Change a setting' },
-    { value: 'retry', label: 'Try again' },
-    { value: 'logs', label: 'Logs' },
-    { value: 'uninstall', label: 'Uninstall', hint: 'You decide about the data.' },
-    { value: 'leave', label: 'Leave it as it is' },
+    ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),
+    ...(hasTouched
+      ? [
+          { value: 'logs', label: 'Logs' },
+          { value: 'uninstall', label: 'Uninstall', hint: 'You decide about the data.' },
+        ]
+      : []),
+    leave,
   ];
 }

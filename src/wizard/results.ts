@@ -17,6 +17,8 @@ export interface Failure extends Followed {
   readonly title: string;
   /** The revision to roll back to. */
   readonly ranBefore: number | undefined;
+  /** Set if an uninstall has failed, which no setting repairs. */
+  readonly isUninstall?: true;
 }
 
 /** The release already has the chosen settings. The home screen says so in these lines. */

@@ -184,7 +184,8 @@ export function adviceOf({ output }: Run): string[] {
     withoutConsent(line)
       .replace(/ (--context|-n|-o|--output|--timeout|--request-timeout)[ =]\S+|'/g, '')
       .replace('--pipeline FILE', '--pipeline=$PIPELINE')
-      .replace('REPOSITORY:TAG', 'ghcr.io/ml-rust/xerv:0.1.0'),
+      .replace('REPOSITORY', 'ghcr.io/ml-rust/xerv')
+      .replace(/\bTAG\b/, '0.1.0'),
   );
 }
 

@@ -2,10 +2,11 @@ import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
-import type { Diagnosis } from '../../release/events.ts';
+import { type Diagnosis, rejectedPipeline } from '../../release/events.ts';
 import { endReason, hasEnded } from '../../release/pods/leftovers.ts';
 import { findContainerCauses } from '../../release/rollout/causes/container.ts';
 import { findImageCauses, isAboutImage } from '../../release/rollout/causes/image.ts';
+import { nameDefinition } from '../../release/rollout/causes/pipeline.ts';
 import {
   type CauseContext,
   defaultGracePeriods,
@@ -158,12 +159,12 @@ function isPulled(status: ContainerStatus | undefined): boolean {
 }
 
 /** The validation counts only if `xerv --version` works: a broken program also exits with 1. */
-function findRejection(pod: Pod, trial: Trial, { redact }: CauseContext): Diagnosis[] {
+function findRejection(pod: Pod, trial: Trial, context: CauseContext): Diagnosis[] {
   const validation = terminationOf(pod, validatorOf(trial));
   if (validation?.exitCode !== 1 || terminationOf(pod, xervContainer)?.exitCode !== 0) return [];
   const output = withoutColours(validation.message ?? '')
     .split('\n')
-    .map((line) => oneLine(redact(line)))
+    .map((line) => oneLine(context.redact(line)))
     .filter(Boolean);
   // XERV marks a failed check with ✗, and gives the reason in the next line.
   const firstFailure = output.findIndex((line) => line.startsWith('✗'));
@@ -176,7 +177,8 @@ function findRejection(pod: Pod, trial: Trial, { redact }: CauseContext): Diagno
       object: `Pod ${pod.metadata.name}`,
       message: `XERV rejected the pipeline${reason && `: ${reason}`}`,
       evidence: ['xerv validate exited with 1', ...report],
-      next: 'Correct the definition, then try again.',
+      [rejectedPipeline]: nameDefinition(context),
+      next: `Correct ${nameDefinition(context)}, then try again.`,
     },
   ];
 }

@@ -39,7 +39,8 @@ export async function uninstallFlow(state: WizardState): Promise<Ending | Failur
       return reply.kind === 'chosen' ? consentGiven : 'back';
     },
   });
-  return events && follow(state, 'Uninstalling XERV', events);
+  const result = events && (await follow(state, 'Uninstalling XERV', events));
+  return result?.kind === 'failed' ? { ...result, isUninstall: true } : result;
 }
 
 /** Asks whether to keep or delete the volumes. Keeping them is the default. */

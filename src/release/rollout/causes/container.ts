@@ -2,10 +2,17 @@ import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer, xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { bundledServerOf, resourcesPath } from '../../../values/bundled-server.ts';
+import { bundledServerOf } from '../../../values/bundled-server.ts';
+import { containerValues } from '../../events.ts';
 import { containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';
 import { explainAuthFailure } from './auth.ts';
+import {
+  describeInjected,
+  memoryAssignment,
+  upgradeWithValues,
+  valuesOfContainer,
+} from './container-values.ts';
 import { isWrongArchitecture, wrongArchitecture } from './image.ts';
 import { pipelineCause } from './pipeline.ts';
 import {
@@ -52,10 +59,8 @@ function withArchitecture(
     diagnosis: {
       ...diagnosis,
       message: `${pod.metadata.name} cannot start: ${message(image ?? status.name)}`,
-      next:
-        image === containers[0]?.image || isAuthContainer(pod.spec, status.name)
-          ? next(context)
-          : `Give container ${status.name} an image that is built for this node.`,
+      [containerValues]: valuesOfContainer(pod, status.name, context),
+      next: next(context),
     },
   };
 }
@@ -107,24 +112,28 @@ function memoryCause(
 ): PossibleCause | undefined {
   const ended = lastEnd(status);
   if (ended?.reason !== 'OOMKilled' || status.ready) return undefined;
-  const limit = pod.spec.containers.find(({ name }) => name === status.name)?.resources.limits
-    .memory;
-  const isAuth = isAuthContainer(pod.spec, status.name);
-  const path = isAuth ? ['auth', 'resources'] : resourcesPath(bundledServerOf(pod));
-  const killed = `${isAuth ? `Container ${status.name} of ` : ''}${pod.metadata.name}`;
+  const { containers, initContainers } = pod.spec;
+  const limit = [...containers, ...initContainers].find(({ name }) => name === status.name)
+    ?.resources.limits.memory;
+  const values = valuesOfContainer(pod, status.name, context);
+  const isMain = [xervContainer, bundledServerOf(pod)].includes(status.name);
+  const killed = `${isMain ? '' : `Container ${status.name} of `}${pod.metadata.name}`;
   return {
     key: `${pod.metadata.uid}/memory`,
-    group: 'out-of-memory',
+    group: `out-of-memory ${status.name}`,
     settles: 'now',
     diagnosis: {
       cause: 'out-of-memory',
       object: `Pod ${pod.metadata.name}`,
       message: `${killed} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       evidence: endEvidence(pod, status, context),
-      next: advise(
-        'Allow it more memory',
-        ownCommand(context.target, 'upgrade', '--set', `${path.join('.')}.limits.memory=SIZE`),
-      ),
+      [containerValues]: values,
+      next: values
+        ? advise(
+            'Allow it more memory',
+            upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
+          )
+        : describeInjected(status.name, 'memory'),
     },
   };
 }

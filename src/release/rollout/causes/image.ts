@@ -1,14 +1,25 @@
 import { bundledServerVersion } from '../../../base/bundled-chart.ts';
-import { advise, ownCommand, replacesValues, typedCommand } from '../../../cli/own-command.ts';
+import { advise } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
-import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
-import { bundledServerOf } from '../../../values/bundled-server.ts';
 import { defaultRepository, registryOf } from '../../../values/image-name.ts';
 import { adviseBuild } from '../../build-image.ts';
-import { type Diagnosis, nodeArchitecture } from '../../events.ts';
+import {
+  type ContainerValues,
+  containerValues,
+  type Diagnosis,
+  nodeArchitecture,
+} from '../../events.ts';
 import { containersOf } from '../pod-state.ts';
+import {
+  describeInjected,
+  hasXervImage,
+  upgradeWithFlag,
+  upgradeWithImage,
+  valuesOfContainer,
+  xervValues,
+} from './container-values.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -61,48 +72,35 @@ export const isAboutImage = (diagnosis: Diagnosis): boolean =>
   diagnosis.cause === 'image-pull' || isWrongArchitecture(diagnosis);
 
 /** Whether the user may have no image at all, and needs to build one. */
-export const lacksDefaultImage = ({ image }: Diagnosis): boolean => image === defaultImage;
+export const lacksDefaultImage = (diagnosis: Diagnosis): boolean =>
+  diagnosis.image === defaultImage && hasXervImage(diagnosis[containerValues]);
 
 /** The pull fails for a list of other architectures. An image for only one fails when it starts. */
 export const wrongArchitecture = (pod: Pod, container: string): ImageFailure => ({
   final: true,
   message: (image) => `the image ${image} is not built for this node’s architecture`,
   next: (context) => {
-    const fix = imageFix(pod, container);
     const platform = `linux/${architectureOf(pod, context) ?? 'ARCH'}`;
     // A node keeps the image that it has pulled, so a new build under the old name would not reach it.
-    const otherImage =
-      fix[0] === 'image'
-        ? `build the image with --platform ${platform} under a new name`
-        : `an image that is built for ${platform}`;
-    return advise(
-      `Choose other nodes with nodeSelector (kubernetes.io/arch), or ${otherImage}`,
-      upgradeWith(context, fix),
-    );
+    const otherImage = valuesOfContainer(pod, container, context)?.image.hasParts
+      ? `build the image with --platform ${platform} under a new name`
+      : `an image that is built for ${platform}`;
+    const step = `Choose other nodes with nodeSelector (kubernetes.io/arch), or ${otherImage}`;
+    return adviseImage(step, pod, container, context);
   },
 });
 
 const architectureOf = ({ spec }: Pod, { snapshot }: CauseContext): string | undefined =>
   snapshot.architectures?.get(spec.nodeName ?? '');
 
-/** A flag of `upgrade`, with its value. */
-type Fix = readonly [flag: string, value: string];
+const withPullSecret = (context: CauseContext): Command =>
+  upgradeWithFlag(context, 'image-pull-secret', 'NAME');
 
-const pullSecret: Fix = ['image-pull-secret', 'NAME'];
-
-function imageFix(pod: Pod, container: string): Fix {
-  if (isAuthContainer(pod.spec, container)) return ['set', 'auth.image=REPOSITORY:TAG'];
-  const server = bundledServerOf(pod);
-  if (server) return ['set', `dispatch.${server}.bundled.image=REPOSITORY:TAG`];
-  return ['image', 'REPOSITORY:TAG'];
-}
-
-/** A failed rollout leaves its values in the release. A failed trial does not, so its command is repeated. */
-function upgradeWith({ target, isTrial }: CauseContext, [flag, value]: Fix): Command {
-  if (!isTrial) return ownCommand(target, 'upgrade', `--${flag}`, value);
-  const typed = flag === 'image' ? [] : (target.typed?.().flags.get(flag) ?? []);
-  const changes = { [flag]: [...typed, value], ...(flag === 'image' && { 'xerv-version': [] }) };
-  return typedCommand(target, changes, replacesValues(target) ? 'install' : 'upgrade');
+function adviseImage(step: string, pod: Pod, container: string, context: CauseContext): string {
+  const values = valuesOfContainer(pod, container, context);
+  return values
+    ? advise(step, upgradeWithImage(context, values, 'REPOSITORY:TAG'))
+    : describeInjected(container, 'image');
 }
 
 /** Finds images that cannot be pulled. */
@@ -121,16 +119,18 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const said = [`${waiting.reason}: ${oneLine(waiting.message)}`, ...events];
     // The kubelet reports one failure several times; the longest report has all of it.
     const [longest] = (waiting.message ? said : events).toSorted((a, b) => b.length - a.length);
-    const kind = classify(said.join('\n'), pod, status.name, image);
+    const values = valuesOfContainer(pod, status.name, context);
+    const kind = classify(said.join('\n'), pod, status.name, image, values);
     return [
       {
         key: `${pod.metadata.uid}/image`,
-        group: `image ${image}`,
+        group: `image ${image} ${values?.image.path}`,
         settles: kind.final ? 'now' : 'image',
         diagnosis: {
           cause: 'image-pull',
           object: `Pod ${pod.metadata.name}`,
           image,
+          [containerValues]: values,
           [nodeArchitecture]: architectureOf(pod, context),
           message: `${pod.metadata.name} cannot start: ${kind.message(image)}`,
           evidence: [
@@ -151,24 +151,26 @@ interface ImageFailure {
 }
 
 /** What blocks the pull: the node, its network, or the registry. */
-function classify(said: string, pod: Pod, container: string, name: string): ImageFailure {
+function classify(
+  said: string,
+  pod: Pod,
+  container: string,
+  name: string,
+  values: ContainerValues | undefined,
+): ImageFailure {
   const { spec } = pod;
   const registry = registryOf(name) ?? 'docker.io';
-  const otherImage = imageFix(pod, container);
   const chooseImage = (context: CauseContext) =>
-    advise('Choose an image that exists', upgradeWith(context, otherImage));
-  const isDefault = name === defaultImage;
+    adviseImage('Choose an image that exists', pod, container, context);
+  const isDefault = name === defaultImage && hasXervImage(values);
   const build = (context: CauseContext) =>
     adviseBuild(context.target, architectureOf(pod, context), (built) =>
-      upgradeWith(context, ['image', built]),
+      upgradeWithImage(context, xervValues, built),
     );
   const otherRegistry = (context: CauseContext) =>
     isDefault
       ? `\nThe default image may not be published at all.\n${build(context)}`
-      : advise(
-          ' Or use a copy in a registry that the nodes reach',
-          upgradeWith(context, otherImage),
-        );
+      : ` ${adviseImage('Or use a copy in a registry that the nodes reach', pod, container, context)}`;
   if (rateLimit.test(said))
     return {
       final: false,
@@ -176,7 +178,7 @@ function classify(said: string, pod: Pod, container: string, name: string): Imag
       next: (context) =>
         advise(
           'Wait, or log in to the registry with a Secret of type kubernetes.io/dockerconfigjson',
-          upgradeWith(context, pullSecret),
+          withPullSecret(context),
         ),
     };
   if (certificateNotYetValid.test(said))
@@ -227,7 +229,7 @@ function classify(said: string, pod: Pod, container: string, name: string): Imag
         `the registry denies access to ${image}: it needs credentials, or does not exist`,
       next: (context) =>
         'Create a Secret of type kubernetes.io/dockerconfigjson with the registry’s credentials, ' +
-        advise('and name it', upgradeWith(context, pullSecret)),
+        advise('and name it', withPullSecret(context)),
     };
   if (missing.test(said))
     return {
@@ -246,7 +248,7 @@ function classify(said: string, pod: Pod, container: string, name: string): Imag
     message: (image) => `its image ${image} cannot be pulled`,
     next: (context) =>
       context.isTrial
-        ? advise('Choose an image that the node can pull', upgradeWith(context, otherImage))
+        ? adviseImage('Choose an image that the node can pull', pod, container, context)
         : `See what the node reports: ${kubectlCommand(context.target, 'describe', 'pod', pod.metadata.name)}`,
   };
 }

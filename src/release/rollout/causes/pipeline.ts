@@ -2,6 +2,8 @@ import * as z from 'zod/mini';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
+import { rejectedPipeline } from '../../events.ts';
+import { upgradeWithFlag } from './container-values.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */
@@ -11,12 +13,23 @@ const xervError = z.object({
   error: z.object({ code: z.string(), message: z.string(), status: z.optional(z.number()) }),
 });
 
+/** The file of the typed `--pipeline`. A pipe is nothing to edit. */
+function typedFile({ target }: CauseContext): string | undefined {
+  const file = target.typed?.().flags.get('pipeline')?.at(-1)?.toString();
+  return file === '-' || /^\/(?:dev|proc)\//.test(file ?? '') ? undefined : file;
+}
+
+/** Names what the user must edit after XERV has rejected the pipeline. */
+export const nameDefinition = (context: CauseContext): string =>
+  typedFile(context) ?? 'the pipeline’s definition';
+
 /** Explains a container that was stopped because XERV did not load the release's pipeline. */
 export function pipelineCause(
   { metadata: { name, uid } }: Pod,
   status: ContainerStatus,
-  { target, redact }: CauseContext,
+  context: CauseContext,
 ): PossibleCause | undefined {
+  const { target, redact } = context;
   const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
   const start = ended.indexOf(marker);
   if (status.ready || start === -1) return undefined;
@@ -26,8 +39,8 @@ export function pipelineCause(
   const nextStep = () => {
     if (answer.isRejection)
       return advise(
-        'Correct the definition, then upgrade',
-        ownCommand(target, 'upgrade', '--pipeline', 'FILE'),
+        `Correct ${nameDefinition(context)}, then upgrade`,
+        upgradeWithFlag(context, 'pipeline', typedFile(context) ?? 'FILE'),
       );
     return isUnwritable
       ? advise(
@@ -45,6 +58,7 @@ export function pipelineCause(
       object: `Pod ${name}`,
       message: `${name} ${answer.isRejection ? 'rejected' : 'could not load'} the pipeline: ${said}`,
       evidence: [`container ${status.name} was stopped because its postStart hook failed`],
+      ...(answer.isRejection && { [rejectedPipeline]: nameDefinition(context) }),
       next: nextStep(),
     },
   };

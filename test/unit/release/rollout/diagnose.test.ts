@@ -138,14 +138,14 @@ describe('images', () => {
     const diagnosisOf = (name: string) => {
       const spec = { containers: [{ name: 'xerv', image: name }] };
       const pods = [makePod('xerv-0', { ...waiting('ErrImagePull', said), spec })];
-      return only(makeSnapshot({ pods })).diagnosis;
+      return diagnose(makeSnapshot({ pods }), { target, now });
     };
     const usual = diagnosisOf(image);
     const own = diagnosisOf('registry.example/xerv:1');
 
-    expect(usual.next).toContain('dockerfile | docker build');
-    expect(own.next).not.toContain('docker build');
-    expect([usual, own].map(lacksDefaultImage)).toEqual([true, false]);
+    expect(printed(usual[0]?.next)).toContain('dockerfile | docker build');
+    expect(printed(own[0]?.next)).not.toContain('docker build');
+    expect([...usual, ...own].map(lacksDefaultImage)).toEqual([true, false]);
   });
 
   test('does not mistake the registry’s refusal for a token', () => {

@@ -1,0 +1,55 @@
+import { containerValues, type Diagnosis } from '../release/events.ts';
+import {
+  type Assignment,
+  hasXervImage,
+  hasXervResources,
+  imageAssignments,
+  memoryAssignment,
+} from '../release/rollout/causes/container-values.ts';
+import { isImageName } from '../values/image-name.ts';
+import { printPath } from '../values/path.ts';
+import { findQuestion } from './questions/path.ts';
+import { askSetting } from './questions/settings.ts';
+import { type WizardState, withChoices } from './state.ts';
+
+/** Asks for another image for the container that has failed. */
+export async function changeImage(
+  state: WizardState,
+  diagnosis: Diagnosis | undefined,
+): Promise<WizardState | undefined> {
+  const values = diagnosis?.[containerValues];
+  if (!values || hasXervImage(values)) return askSetting(state, 'image');
+  const reply = await state.ui.type({
+    title: `Which image for ${printPath(values.image.path.slice(0, -1))}?`,
+    value: diagnosis.image ?? '',
+    check: (text) =>
+      isImageName(text.trim())
+        ? undefined
+        : { message: 'That is not an image', next: 'Give REPOSITORY[:TAG][@sha256:…]' },
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  return withAssignments(state, imageAssignments(values, reply.value.trim()));
+}
+
+/** Asks for more memory for the container that was killed. */
+export async function changeMemory(
+  state: WizardState,
+  diagnosis: Diagnosis | undefined,
+): Promise<WizardState | undefined> {
+  const values = diagnosis?.[containerValues];
+  if (!values || hasXervResources(values)) return askSetting(state, 'memory');
+  const reply = await state.ui.type({
+    title: `Which memory limit for ${printPath(values.resources.slice(0, -1))}?`,
+    check: (text) =>
+      !text.includes(':') && findQuestion('memory').write(text.trim()).ok
+        ? undefined
+        : { message: 'That is not an amount', next: 'Give a size with its unit, such as 512Mi' },
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  return withAssignments(state, [memoryAssignment(values, reply.value.trim())]);
+}
+
+function withAssignments(state: WizardState, assignments: readonly Assignment[]): WizardState {
+  const edits = assignments.map(([path, value]) => [printPath(path), JSON.stringify(value)]);
+  return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
+}

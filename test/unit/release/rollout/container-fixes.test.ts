@@ -1,0 +1,152 @@
+import { expect, test } from 'vitest';
+import * as z from 'zod/mini';
+import { pod as podSchema } from '../../../../src/cluster/objects/objects.ts';
+import { lacksDefaultImage } from '../../../../src/release/rollout/causes/image.ts';
+import { diagnose } from '../../../../src/release/rollout/diagnose.ts';
+import { unpack } from '../../../../src/shell/command.ts';
+import { applySets, type SetExpression } from '../../../../src/values/set.ts';
+import { recover } from '../../../../src/wizard/recover.ts';
+import type { Failure } from '../../../../src/wizard/results.ts';
+import { currentValues, withChoices } from '../../../../src/wizard/state.ts';
+import type { ChoiceScreen, Ui } from '../../../../src/wizard/ui.ts';
+import { printed } from '../../../support/printed.ts';
+import { followScript } from '../../../support/scripted-ui.ts';
+import { makePod, makeSet, makeSnapshot } from '../../../support/snapshots.ts';
+import { stateWith } from '../../../support/wizard-state.ts';
+
+const named = (...names: string[]) => names.map((name) => ({ name, image: `own/${name}:1` }));
+const template = {
+  initContainers: [{ name: 'volume-permissions', image: 'own/xerv:1' }, ...named('prepare')],
+  containers: [...named('xerv', 'first'), { name: 'second', image: 'ghcr.io/ml-rust/xerv:0.1.0' }],
+};
+const unpulled = { waiting: { reason: 'ErrImagePull', message: 'not found' } };
+const killed = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
+const rejected = { terminated: { exitCode: 1, message: 'Pipeline not loaded: "E801"' } };
+
+interface Situation {
+  readonly labels?: object;
+  readonly flags?: Readonly<Record<string, readonly (string | boolean)[]>>;
+}
+
+/** Diagnoses a pod in which one container fails. A webhook has added `proxy` in front. */
+function failureOf(name: string, state: object, { labels, flags = {} }: Situation = {}) {
+  const { metadata } = makePod('xerv-0');
+  const pod = z.parse(podSchema, {
+    metadata: { ...metadata, labels: { ...metadata.labels, ...labels } },
+    spec: { ...template, containers: [...named('proxy'), ...template.containers] },
+    status: { phase: 'Pending', containerStatuses: [{ name, ready: false, state }] },
+  });
+  const live = makeSet({ spec: { template: { spec: template } } });
+  const typed = () =>
+    ({ command: 'upgrade', operands: [], flags: new Map(Object.entries(flags)) }) as never;
+  const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined, typed };
+  const [diagnosis] = diagnose(makeSnapshot({ live, pods: [pod] }), { target, now: 0 });
+  if (!diagnosis) throw new Error('nothing was found');
+  return diagnosis;
+}
+
+test.each([
+  ['xerv', unpulled, 'upgrade --image REPOSITORY:TAG'],
+  ['volume-permissions', unpulled, 'upgrade --image REPOSITORY:TAG'],
+  ['second', unpulled, 'extraContainers[1].image=REPOSITORY:TAG'],
+  ['prepare', unpulled, 'initContainers[0].image=REPOSITORY:TAG'],
+  ['proxy', unpulled, 'No value sets the image of container proxy'],
+  ['volume-permissions', killed, '--set resources.limits.memory=SIZE'],
+  ['first', killed, 'extraContainers[0].resources.limits.memory=SIZE'],
+  ['prepare', killed, 'initContainers[0].resources.limits.memory=SIZE'],
+  ['proxy', killed, 'No value sets the memory of container proxy'],
+])('the fix for container %s names its own value: %#', (name, state, fix) => {
+  const diagnosis = failureOf(name, state);
+  expect(printed(diagnosis.next)).toContain(fix);
+  expect(lacksDefaultImage(diagnosis)).toBe(false);
+});
+
+test('the fix for a canary changes the canary', () => {
+  const { next } = failureOf('xerv', unpulled, { labels: { 'xerv.io/track': 'canary' } });
+  expect(printed(next)).toMatch(/canary\.image\.repository=REPOSITORY .*canary\.image\.tag=TAG /);
+});
+
+test.each([
+  { 'set-json': [`extraContainers=${JSON.stringify(named('first', 'second'))}`] },
+  {
+    'set-string': ['first', 'second'].map(
+      (name, index) =>
+        `extraContainers[${index}].name=${name},extraContainers[${index}].image=own/${name}:1`,
+    ),
+  },
+])('the fix keeps the rest of a typed list: %#', (flags) => {
+  const args = unpack(failureOf('second', unpulled, { flags }).next).calls[0]?.args ?? [];
+  const sets = args.flatMap((word, index) =>
+    word.startsWith('--set') ? { kind: word.slice(2), expression: args[index + 1] } : [],
+  );
+  expect(applySets({}, sets as SetExpression[], String).values).toEqual({
+    extraContainers: [...named('first'), { name: 'second', image: 'REPOSITORY:TAG' }],
+  });
+});
+
+test('the fix repeats a change that is rolled back, and wins over its --set', () => {
+  const flags = { set: ['image.tag=1'], 'rollback-on-failure': [true] };
+  expect(printed(failureOf('xerv', unpulled, { flags }).next)).toMatch(
+    /--set image\.tag=1 .*--set image\.tag=TAG .*--rollback-on-failure/,
+  );
+});
+
+const withPipeline = { flags: { pipeline: ['orders.yaml'] } };
+
+test('a rejected pipeline names its file', () => {
+  expect(printed(failureOf('xerv', rejected, withPipeline).next)).toMatch(
+    /^Correct orders\.yaml, .* --pipeline orders\.yaml/,
+  );
+});
+
+/** Chooses the first row of the failure's menu, and types the text if it is asked for one. */
+async function chooseFirst(event: object, text = '', more: Partial<Failure> = {}) {
+  const screens: ChoiceScreen[] = [];
+  const ui = {
+    ...followScript([]).ui,
+    choose: async (screen: ChoiceScreen) => {
+      screens.push(screen);
+      return { kind: 'chosen', value: text ? screen.options[0]?.value : 'edit-nothing' };
+    },
+    type: async () => ({ kind: 'chosen', value: text }),
+  } as Ui;
+  const edits = { extraContainers: JSON.stringify(named('first', 'second')) };
+  const result = await recover(withChoices(await stateWith(ui), { edits }), {
+    outcome: { exitCode: 4 },
+    event: { diagnoses: [], problems: [], ...event },
+    ...more,
+  } as never);
+  return {
+    labels: screens[0]?.options.map(({ label }) => label),
+    lines: screens[0]?.lines?.map((line) => line.text),
+    containers: result.kind === 'edited' && currentValues(result.state).given.extraContainers,
+  };
+}
+
+test.each([
+  [unpulled, 'own/second:2', { image: 'own/second:2' }],
+  [killed, '1Gi', { image: 'own/second:1', resources: { limits: { memory: '1Gi' } } }],
+])('the wizard changes the container that failed: %#', async (state, text, changed) => {
+  const { containers } = await chooseFirst({ diagnoses: [failureOf('second', state)] }, text);
+  expect(containers).toEqual([...named('first'), { name: 'second', ...changed }]);
+});
+
+test('the menu offers only what fits the failure', async () => {
+  const diagnoses = [failureOf('xerv', rejected, withPipeline)];
+  const pipeline = await chooseFirst({ diagnoses, untouched: true });
+  expect(pipeline.labels).toEqual(['Try again', 'Change a setting', 'Leave it as it is']);
+  expect(pipeline.lines).toContain('Correct orders.yaml, then try again.');
+
+  const injected = await chooseFirst({ diagnoses: [failureOf('proxy', unpulled)] });
+  expect(injected.labels).toEqual([
+    'Change a setting',
+    'Try again',
+    'Logs',
+    'Uninstall',
+    'Leave it as it is',
+  ]);
+  expect(injected.lines?.at(-1)).toContain('No value sets the image');
+
+  const uninstall = await chooseFirst({}, '', { isUninstall: true });
+  expect(uninstall.labels).toEqual(['Try again', 'Leave it as it is']);
+});

@@ -9,6 +9,7 @@ import { namespaceCheck } from './cluster/namespace.ts';
 import { permissionCheck } from './cluster/permissions.ts';
 import { versionChecks } from './cluster/versions.ts';
 import { webhookChecks } from './cluster/webhooks.ts';
+import { countingProxies, optingOut, quotingProxies } from './mesh/against-defaults.ts';
 import { istioChecks } from './mesh/istio.ts';
 import { istioAmbientChecks } from './mesh/istio-ambient.ts';
 import { istioStrictChecks } from './mesh/istio-strict.ts';
@@ -78,8 +79,8 @@ export const catalogue: readonly Check[] = [
   servedPathsCheck,
   serviceNumbersCheck,
   addressFamilyCheck,
-  ...apiServerChecks,
-  ...podSecurityChecks,
+  ...apiServerChecks.map(quotingProxies),
+  ...podSecurityChecks.map(quotingProxies),
   ...clusterDomainChecks,
   ...backendChecks,
   ...raftChecks,
@@ -87,7 +88,7 @@ export const catalogue: readonly Check[] = [
   ...volumeSizeChecks,
   ...unitChecks,
   ...scalingChecks,
-  ...requestChecks,
+  ...requestChecks.map(countingProxies),
   ...autoscalerChecks,
   kedaRedisCheck,
   ...metricsApiChecks,
@@ -98,13 +99,13 @@ export const catalogue: readonly Check[] = [
   ...telemetryChecks,
   ...verticalScalingChecks,
   ...verticalPolicyChecks,
-  ...istioChecks,
+  ...istioChecks.map(optingOut),
   ...istioAmbientChecks,
   ...istioStrictChecks,
   ...istioTrafficChecks,
-  ...linkerdChecks,
+  ...linkerdChecks.map(optingOut),
   ...linkerdCanaryChecks,
-  ...meshChecks,
+  ...meshChecks.map(optingOut),
   ...callerChecks,
   keyInTransitCheck,
   ...networkChecks,
@@ -112,14 +113,14 @@ export const catalogue: readonly Check[] = [
   ingressCertificateCheck,
   ...gatewayChecks,
   ...networkPolicyChecks,
-  ...webhookChecks,
-  ...capacityChecks,
+  ...webhookChecks.map(quotingProxies),
+  ...capacityChecks.map(countingProxies),
   ...disruptionChecks,
   ...versionChecks,
   ...lowPortChecks,
   ...imageChecks,
-  podQuotaCheck,
-  ...limitRangeChecks,
+  countingProxies(podQuotaCheck),
+  ...limitRangeChecks.map(countingProxies),
   ...verticalMaximumChecks,
   ...volumeQuotaChecks,
 ].sort((one, other) => Number(one.id.slice(3)) - Number(other.id.slice(3)));

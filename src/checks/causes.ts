@@ -24,6 +24,7 @@ const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
   [['XV-107'], ['XV-102', quotes(/failed calling webhook/)]],
   [['XV-307'], ['XV-102', quotes(/can be resized/)]],
   [['XV-309'], ['XV-104', quotes(/storage|persistentvolumeclaims/)]],
+  [['XV-541'], ['XV-103', quotes(/^(?!.*containers? ("[^"]+", )*"xerv").*"(istio|linkerd)-init"/)]],
   [['XV-802'], ['XV-104', quotes(/Pod\//)]],
   [['XV-803'], ['XV-102', quotes(/(?:usage|ratio) per (?:Container|Pod)/)]],
   [['XV-902'], ['XV-102', quotes(/Apply failed with \d+ conflict/)]],

@@ -5,7 +5,16 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
 import { fail, orElse, pass, skip, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { hasPods } from '../shared/workloads.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
+import {
+  type MeshDefault,
+  meshDefaults,
+  meshModes,
+  optsOut,
+  unaskedProxies,
+  withCause,
+} from './mesh-defaults.ts';
 import { isAmbient, isInjected, isIstioInjected, providerOf } from './selected-mesh.ts';
 
 const enforceLabel = 'pod-security.kubernetes.io/enforce';
@@ -21,10 +30,11 @@ export const meshChecks: readonly Check[] = [
     reads:
       'labels and annotations of the namespace that ask for a proxy; podLabels, podAnnotations; Istio and Linkerd',
     applies: ({ values }) => isInjected(values) || isAmbient(values),
-    run: (input, cluster) =>
-      providerOf(input.values) === 'istio'
-        ? judgeLinkerdBesideIstio(input, cluster)
-        : judgeIstioBesideLinkerd(input, cluster),
+    run: async (input, cluster) => {
+      const judge =
+        providerOf(input.values) === 'istio' ? judgeLinkerdBesideIstio : judgeIstioBesideLinkerd;
+      return [await judge(input, cluster), ...judgeOwnOptOut(input)];
+    },
   },
   {
     id: 'XV-541',
@@ -33,13 +43,21 @@ export const meshChecks: readonly Check[] = [
     why: 'Without its CNI plugin a mesh adds an init container that needs NET_ADMIN. Pod Security levels baseline and restricted refuse such pods, and the workload gets none.',
     fix: 'Install the mesh’s CNI plugin, let the namespace admit such pods, or run them without a proxy.',
     reads: `namespace label ${enforceLabel}; DaemonSet istio-cni-node or linkerd-cni`,
-    applies: ({ values }) => isInjected(values),
+    applies: ({ values, objects }) => isInjected(values) || hasPods(objects),
     run: async (input, cluster) => {
+      if (!isInjected(input.values)) {
+        const defaults = await unaskedProxies(input.values, cluster);
+        return (await awaitAll(defaults.map((one) => judgeUnasked(input, one, cluster)))).flat();
+      }
       const [{ labels }, mesh] = await awaitAll([
         cluster.read(namespace),
         isIstioInjected(input.values) ? cluster.read(istio) : cluster.read(linkerd),
       ]);
-      return judgePodSecurity(input, mesh, labels[enforceLabel] ?? 'privileged');
+      const provider = selectedMesh(input.values);
+      return judgePodSecurity(input, mesh, labels, provider, {
+        path: ['serviceMesh', provider, 'injection', 'enabled'],
+        value: false,
+      });
     },
   },
   {
@@ -79,6 +97,41 @@ export const meshChecks: readonly Check[] = [
 
 const selectedMesh = (values: CheckInput['values']) => providerOf(values) ?? 'istio';
 
+/** An opt-out from the time without a mesh wins over the chart's own label or annotation. */
+const judgeOwnOptOut = ({ values }: CheckInput): CheckResult[] =>
+  Object.values(meshModes).flatMap(({ words, isSelected, optOut: { path, value } }) =>
+    isSelected(values) && String(values[path[0]][path[1]]) === value
+      ? warn(`${path[0]} keeps ${words} out of the pods, although serviceMesh asks for it.`, {
+          evidence: [`${path.join(': ')}: ${value}`],
+          remedies: [{ text: 'Remove the opt-out.', changes: [{ path, value: undefined }] }],
+        })
+      : [],
+  );
+
+/** Only warns: if the injector really adds the container, the dry run of XV-103 fails. */
+async function judgeUnasked(
+  input: CheckInput,
+  cause: MeshDefault,
+  cluster: Cluster,
+): Promise<CheckResult[]> {
+  const provider = cause.mode === 'linkerd' ? 'linkerd' : 'istio';
+  const [space, mesh] = await awaitAll([
+    cluster.hint(namespace),
+    provider === 'istio' ? cluster.hint(istio) : cluster.hint(linkerd),
+  ]);
+  if (!space || !mesh || (cause.by === 'label' && !mesh.injectsNamespace)) return [];
+  const result = judgePodSecurity(
+    input,
+    mesh,
+    space.labels,
+    provider,
+    meshModes[cause.mode].optOut,
+  );
+  return result.status === 'fail'
+    ? [{ ...result, status: 'warn', message: withCause(result.message, [cause]) }]
+    : [];
+}
+
 async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: Cluster) {
   const { served, injectsNamespace } = await cluster.read(linkerd);
   const key = 'linkerd.io/inject';
@@ -91,14 +144,15 @@ async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: 
       : `podAnnotations: ${key}: ${own}`;
   return twoMeshes('Linkerd', where, {
     text: 'Keep Linkerd out of these pods.',
-    changes: [{ path: ['podAnnotations', key], value: 'disabled' }],
+    changes: [meshModes.linkerd.optOut],
   });
 }
 
 async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: Cluster) {
-  const [{ injectsNamespace, ambient, revisions }, { labels }] = await awaitAll([
+  const [{ injectsNamespace, ambient, revisions }, { labels }, defaults] = await awaitAll([
     cluster.read(istio),
     cluster.read(namespace),
+    meshDefaults(cluster),
   ]);
   const { podLabels } = values;
   const toggle = 'sidecar.istio.io/inject';
@@ -107,24 +161,23 @@ async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: 
   const isOpen = labels['istio-injection'] === undefined && labels[rev] === undefined;
   const asks = [toggle, rev].find((key) => podLabels[key] !== undefined);
   const byPods = isOpen && revisions.length > 0 && asks !== undefined;
-  if ((injectsNamespace !== '' || byPods) && podLabels[toggle] !== 'false')
-    return twoMeshes(
-      'Istio',
-      injectsNamespace === ''
-        ? `podLabels: ${asks}: ${podLabels[asks ?? toggle]}`
-        : `revision ${injectsNamespace} by labels of ${target.namespace}`,
-      {
-        text: 'Keep Istio out of these pods.',
-        changes: [{ path: ['podLabels', toggle], value: 'false' }],
-      },
-    );
+  const webhook = defaults.find(({ by }) => by === 'webhook');
+  const sidecar = [
+    injectsNamespace !== '' && `revision ${injectsNamespace} by labels of ${target.namespace}`,
+    byPods && `podLabels: ${asks}: ${podLabels[asks ?? toggle]}`,
+    webhook && `webhook ${webhook.source}`,
+  ].find((source) => source && !optsOut(values, 'sidecar'));
   const mode = 'istio.io/dataplane-mode';
-  if (ambient && (podLabels[mode] ?? labels[mode]) === 'ambient')
-    return twoMeshes('Istio', `label ${mode}=ambient of namespace ${target.namespace}`, {
-      text: 'Keep Istio out of these pods.',
-      changes: [{ path: ['podLabels', mode], value: 'none' }],
-    });
-  return pass('Istio injects no proxy.');
+  const isInAmbient = ambient && (podLabels[mode] ?? labels[mode]) === 'ambient';
+  if (!sidecar && !isInAmbient) return pass('Istio injects no proxy.');
+  // A pod that refuses the sidecar falls back to ambient mode, so one fix refuses both.
+  return twoMeshes('Istio', sidecar || `label ${mode}=ambient of namespace ${target.namespace}`, {
+    text: 'Keep Istio out of these pods.',
+    changes: [
+      ...(sidecar ? [meshModes.sidecar.optOut] : []),
+      ...(isInAmbient ? [meshModes.ambient.optOut] : []),
+    ],
+  });
 }
 
 function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy): CheckResult {
@@ -135,15 +188,18 @@ function twoMeshes(other: 'Istio' | 'Linkerd', evidence: string, remedy: Remedy)
 }
 
 function judgePodSecurity(
-  { values, target }: CheckInput,
+  { target }: CheckInput,
   mesh: Pick<ValueOf<typeof istio>, 'served' | 'cni'>,
-  level: string,
+  labels: Readonly<Record<string, string>>,
+  provider: 'istio' | 'linkerd',
+  withoutProxy: ValueChange,
 ): CheckResult {
+  const level = labels[enforceLabel] ?? 'privileged';
   if (!mesh.served) return skip('The mesh is not installed.');
   const evidence = [`label ${enforceLabel} of namespace ${target.namespace}: ${level}`];
   if (level === 'privileged') return pass('The namespace admits such pods.', { evidence });
   if (mesh.cni) return pass('The mesh’s CNI plugin replaces the init container.');
-  const isIstio = isIstioInjected(values);
+  const isIstio = provider === 'istio';
   return fail(`Pod Security ${level} refuses the proxy’s init container.`, {
     evidence: [...evidence, isIstio ? 'no DaemonSet istio-cni-node' : 'no DaemonSet linkerd-cni'],
     addOn: 'the mesh’s CNI plugin',
@@ -158,12 +214,7 @@ function judgePodSecurity(
       },
       {
         ...orElse('run the pods without a proxy.'),
-        changes: [
-          {
-            path: ['serviceMesh', selectedMesh(values), 'injection', 'enabled'],
-            value: false,
-          },
-        ],
+        changes: [withoutProxy],
       },
     ],
   });

@@ -54,7 +54,7 @@ async function containersOfPod(
 ): Promise<readonly Container[]> {
   const [[main], mesh] = await Promise.all([
     workloadsWithDefaults(objects, cluster),
-    isLinkerdInjected(values) ? cluster.ifKnown(linkerd) : undefined,
+    isLinkerdInjected(values) ? cluster.ifKnown(linkerd) : cluster.hint(linkerd),
   ]);
   const limits = amountsOf(mapAt(effective, 'resources', 'limits'));
   const requests = { ...limits, ...amountsOf(mapAt(effective, 'resources', 'requests')) };

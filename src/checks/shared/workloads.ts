@@ -1,19 +1,14 @@
 import { authContainer, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { requestedRevision } from '../../facts/reads/istio.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
-import {
-  type Amounts,
-  amountsOf,
-  type Container,
-  type Labels,
-} from '../../facts/scheduling/pods.ts';
+import { type Amounts, amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { resourcesPath } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
 import type { Path } from '../../values/tree.ts';
+import { type MeshMode, meshDefaults } from '../mesh/mesh-defaults.ts';
 import type { Remedy, ValueChange } from '../types.ts';
 import { amountText } from './amounts.ts';
 
@@ -25,9 +20,11 @@ export async function workloadsIn(
   objects: CheckInput['objects'],
   cluster: Cluster,
 ): Promise<readonly ScheduledWorkload[]> {
-  const { labels = {} } = (await cluster.ifKnown(namespace)) ?? {};
+  // Without the namespace's labels, no check that counts the proxies may pass.
+  const [defaults] = await Promise.all([meshDefaults(cluster), cluster.ifKnown(namespace)]);
+  const modes = defaults.map(({ mode }) => mode);
   return scheduledWorkloads(objects).map((workload) => {
-    const containers = [...workload.pod.containers, ...proxiesOf(workload, labels)];
+    const containers = [...workload.pod.containers, ...proxiesOf(workload, modes)];
     return { ...workload, pod: { ...workload.pod, containers } };
   });
 }
@@ -67,15 +64,17 @@ export function withDefaults(
  */
 function proxiesOf(
   { labels, annotations }: ScheduledWorkload,
-  namespace: Labels,
+  byDefault: readonly MeshMode[],
 ): readonly Container[] {
   const read = (key: string, cpu: string, memory: string) =>
     amountsOf({ cpu: annotations[key + cpu], memory: annotations[key + memory] });
   const istio = 'sidecar.istio.io/proxy';
   const linkerd = 'config.linkerd.io/proxy-';
   const wanted = labels['sidecar.istio.io/inject'];
+  const inject =
+    annotations['linkerd.io/inject'] ?? (byDefault.includes('linkerd') ? 'enabled' : '');
   return [
-    ...((wanted === undefined ? requestedRevision(namespace) : wanted === 'true')
+    ...((wanted === undefined ? byDefault.includes('sidecar') : wanted === 'true')
       ? [
           {
             name: 'istio-proxy',
@@ -85,7 +84,7 @@ function proxiesOf(
           },
         ]
       : []),
-    ...(['enabled', 'ingress'].includes(annotations['linkerd.io/inject'] ?? '')
+    ...(['enabled', 'ingress'].includes(inject)
       ? [
           {
             name: 'linkerd-proxy',

@@ -12,6 +12,10 @@ import type { StepContext } from './steps/step.ts';
 
 /** Says what a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
 export function describeResult(plan: StepContext['plan']): readonly string[] {
+  return [...describeAction(plan), ...(plan.keptVolumes ?? [])];
+}
+
+function describeAction(plan: StepContext['plan']): readonly string[] {
   switch (plan.action) {
     case 'rollback': {
       const [before, after] = versionsOf(plan);
@@ -33,7 +37,11 @@ function describeUpgrade(plan: InstallPlan): readonly string[] {
     ({ id }) => !version || (id !== 'version' && id !== 'image'),
   );
   const topics = new Set(
-    rows.filter((row) => !describeRow(row)).map(({ label }) => label.toLowerCase()),
+    rows
+      .filter((row) => !describeRow(row))
+      .map(({ id, label }) =>
+        id === 'volumes' && plan.keptVolumes?.length ? 'new volumes' : label.toLowerCase(),
+      ),
   );
   const sentences = [
     version,

@@ -6,6 +6,7 @@ import { refuseProblems } from '../base/refuse.ts';
 import { servers } from '../base/servers.ts';
 import { isNewer } from '../base/versions.ts';
 import { limitsNote } from '../base/xerv-features.ts';
+import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import {
   compareTakenSettings,
@@ -14,6 +15,7 @@ import {
 } from '../checks/release/take-over.ts';
 import type { Finding } from '../checks/types.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
+import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ChangedRow, SectionSummary } from '../questions/describe.ts';
@@ -206,7 +208,7 @@ export async function makePlan(
     preview: {
       ...preview,
       upgradeNotes: notesOf(draft, plan.manifest),
-      ...wayBackOf(draft, workingRevision, makesRevision),
+      ...wayBackOf(draft, plan.manifest.objects, workingRevision, makesRevision),
     },
     liveObjects: compared.live,
     choices: [...choices, ...described.rows],
@@ -216,6 +218,7 @@ export async function makePlan(
     ...(outdated?.isOutdated && { outdated: outdated.notices }),
     ...installNotes,
     findings,
+    keptVolumes: keptVolumesOf(findings),
     earlierWarnings: await findEarlierWarnings(context, draft, plan.manifest, {
       findings,
       preview,
@@ -307,14 +310,19 @@ function chooseOnFailure(
   return onFailedUpgrade(currentRevision(revisions), draft.kept);
 }
 
-/** Returns the command that rolls back to the last working revision, unless that one stays live. */
+/** Returns the command that rolls back to the last working revision, unless that one stays live or is out of reach. */
 function wayBackOf(
   { session, live }: Draft,
+  objects: readonly ManifestObject[],
   workingRevision: number | undefined,
   makesRevision: boolean,
 ): Pick<Preview, 'wayBack'> {
   if (workingRevision === undefined) return {};
-  if (!makesRevision && workingRevision === live?.revision) return {};
+  if (
+    workingRevision === live?.revision &&
+    (!makesRevision || blocksRollback(live.manifest.objects, objects))
+  )
+    return {};
   return { wayBack: ownCommand(session.target, 'rollback', String(workingRevision)) };
 }
 

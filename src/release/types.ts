@@ -85,6 +85,8 @@ export interface ChangePlan {
   readonly leftBehind?: readonly string[];
   /** The settings that change, as the review shows them. */
   readonly summary?: readonly ChangedRow[];
+  /** Says which class or access mode the existing PVCs keep, against the values. */
+  readonly keptVolumes?: readonly string[];
   /** The new manifest. */
   readonly manifest: Manifest;
   /** Access paths to the API that will not work, and why. */

@@ -5,9 +5,10 @@ import { counted, cut } from '../base/text.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
-import { describeSides } from '../questions/describe.ts';
+import { type ChangedRow, describeSides } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { carriedNotes } from '../release/upgrade-notes.ts';
@@ -59,6 +60,8 @@ export function changeLines(plan: Plan): readonly Line[] {
 function settingLines(plan: Plan, max?: number): readonly Line[] {
   const { choices, summary = [], otherValues = [], preview, live, manifest } = plan;
   const { pipeline, upgradeNotes = [] } = preview;
+  const isForNewVolumes = ({ id, before, after }: ChangedRow) =>
+    id === 'volumes' && /\bclass\b/.test(before + after) && Boolean(plan.keptVolumes?.length);
   const keepsPipeline = isDeepStrictEqual(
     pipelineSourceOf(live?.manifest.objects ?? []),
     pipelineSourceOf(manifest.objects),
@@ -67,7 +70,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
     ...choices,
     ...summary.map((row, index) => ({
       label: row.label === summary[index - 1]?.label ? '' : row.label,
-      text: describeSides(row),
+      text: describeSides(row) + (isForNewVolumes(row) ? ', for new volumes only' : ''),
     })),
     ...labelled('Pipeline', pipeline && !keepsPipeline ? [pipeline] : []),
     ...labelled('Values', cut(otherValues, max)),
@@ -125,6 +128,13 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
   if (ranBefore === undefined)
     return [
       { label: 'To undo', text: 'no revision is known to have run, so none to roll back to' },
+    ];
+  if (ranBefore === live?.revision && blocksRollback(live.manifest.objects, plan.manifest.objects))
+    return [
+      {
+        label: 'To undo',
+        text: 'a rollback would be refused: it changes an immutable field (XV-903)',
+      },
     ];
   const canRollBack =
     plan.action === 'rollback'

@@ -16,16 +16,23 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
-import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { orPass, report, unanswered } from '../results.ts';
 import { storageClassPath } from '../storage/claims.ts';
 import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
+import {
+  describeKept,
+  describeMove,
+  findKeptSettings,
+  type KeptSetting,
+  warnOfKept,
+} from './kept-volumes.ts';
 
 /**
  * Finds changes of immutable fields. The API server would refuse them in the middle of the upgrade,
- * after helm has recorded a new revision.
+ * after helm has recorded a new revision. Warns if PVCs will not follow their claim template.
  */
 async function findProblems(
   input: CheckInput,
@@ -34,14 +41,14 @@ async function findProblems(
 ): Promise<CheckResult[]> {
   const { target, objects, isRollback } = input;
   const { namespace } = target;
-  const [workloads, claims] = await Promise.all([
+  const [workloads, claims, kept] = await Promise.all([
     Promise.all(
       allWorkloadsOf(objects).map(async ({ kind, name, object }) => {
         const path = `${collectionOf(kind, namespace)}/${name}`;
         const live = await optional(api.get(path, workload));
         const differences =
           live.ok && live.value ? workloadDifferences(kind, live.value, object) : [];
-        return { live, differences };
+        return { name, live, differences };
       }),
     ),
     Promise.all(
@@ -52,51 +59,81 @@ async function findProblems(
         return { live, differences };
       }),
     ),
+    findKeptSettings(objects, cluster),
   ]);
   const compared = [...workloads, ...claims];
-  const failures = compared
+  const refused = compared
     .flatMap(({ differences }) => differences)
-    .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
-    .map(async (difference) => ({
-      ...report('fail', toProblem(difference, target), await fix(difference, input, cluster)),
-      [about]: [`${difference.kind}/${difference.name}`],
-    }));
+    .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback));
+  const keptBy = ({ name, field }: ImmutableDifference) =>
+    kept.find((one) => one.statefulSet === name && one.field === field);
+  const failures = refused.map(async (difference) => ({
+    ...report(
+      'fail',
+      toProblem(difference, input, keptBy(difference)),
+      await fix(difference, input, cluster),
+    ),
+    [about]: [`${difference.kind}/${difference.name}`],
+  }));
+  const warnings = kept.flatMap((setting) => {
+    if (refused.some((difference) => keptBy(difference) === setting)) return [];
+    const { live } = workloads.find(({ name }) => name === setting.statefulSet) ?? {};
+    const isNew = live?.ok === true && !live.value;
+    // Another default class changes nothing for a running release, until it adds a PVC.
+    if (setting.isDefault && !isNew && setting.added === 0) return [];
+    return [warnOfKept(setting, isNew && !isRollback)];
+  });
   const answers = compared.map(({ live }) => live);
-  return [...(await Promise.all(failures)), ...unanswered('the live workload and PVCs', answers)];
+  return [
+    ...(await Promise.all(failures)),
+    ...warnings,
+    ...unanswered('the live workload and PVCs', answers),
+  ];
 }
 
 function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
   return field.endsWith(sizeField) && isSmaller(wanted, live);
 }
 
-function toProblem(difference: ImmutableDifference, target: CommandTarget): Problem {
+function toProblem(
+  difference: ImmutableDifference,
+  input: CheckInput,
+  kept: KeptSetting | undefined,
+): Problem {
   const { kind, name, field, live, wanted } = difference;
   return {
     message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
     why: 'This field of an existing object is immutable.',
-    next: remedy(difference, target),
+    next: remedy(difference, input, kept),
   };
 }
 
-function remedy(difference: ImmutableDifference, target: CommandTarget): string {
-  const { kind, name, field, live } = difference;
+function remedy(
+  { kind, name, field, live }: ImmutableDifference,
+  { target, isRollback }: CheckInput,
+  kept: KeptSetting | undefined,
+): string {
   if (kind === 'PersistentVolumeClaim')
     return 'Set it back to the live value. Smaller or different volumes need a new PVC and a copy of the data.';
-  const back = `Set the value back to ${live}`;
+  const back = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
   if (field.endsWith('.storage')) return `${back}: volumes cannot shrink.`;
   if (kind !== 'StatefulSet')
     return `${back}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;
   const orphan = kubectlCommand(target, 'delete', 'statefulset', name, '--cascade=orphan');
-  return `${back}. Or replace the StatefulSet while its pods and PVCs stay, then run this again: ${orphan}`;
+  const replace = `replace the StatefulSet while its pods and PVCs stay, then run this again: ${orphan}`;
+  return kept
+    ? `${back}: ${describeKept(kept)} in any case. ${describeMove(kept)} To give only new volumes ${kept.wanted}, ${replace}`
+    : `${back}. Or ${replace}`;
 }
 
 /** Sets an immutable field back to its live value. */
 async function fix(
-  { field }: ImmutableDifference,
-  { live, values }: CheckInput,
+  { kind, name, field }: ImmutableDifference,
+  { live, values, isRollback }: CheckInput,
   cluster: Cluster,
 ): Promise<readonly Remedy[]> {
-  if (!live) return [];
+  // A kept PVC limits an install, too. A rollback takes no values.
+  if (isRollback || (!live && kind !== 'PersistentVolumeClaim')) return [];
   const [set, found] = await awaitAll([cluster.hint(currentWorkload), cluster.hint(claims)]);
   const back = (path: Path, value: unknown): Remedy[] => [
     {
@@ -107,7 +144,8 @@ async function fix(
   if (field === 'spec.podManagementPolicy' && set)
     return back(['podManagementPolicy'], set.podManagementPolicy);
   const section = values.dispatch.backend === 'raft' ? 'storage' : 'persistence';
-  const claim = section === 'storage' ? set?.claimTemplates.at(0) : found?.at(0);
+  const claim =
+    section === 'storage' ? set?.claimTemplates.at(0) : found?.find((one) => one.name === name);
   if (!claim) return [];
   if (field.endsWith('requests.storage')) return back([section, 'size'], claim.size);
   if (field.endsWith('storageClassName'))
@@ -121,7 +159,7 @@ export const immutableFieldCheck: Check = {
   category: 'release',
   title: 'No immutable field would change',
   why: 'Selectors, claim templates and some other fields of an existing object are immutable; the upgrade would fail halfway.',
-  fix: 'Keep the field’s value. To change it, uninstall with --keep-data and install again.',
+  fix: 'Keep the field’s value, or uninstall with --keep-data and install again. Existing PVCs keep their class and access mode even then, which is a warning: others need new PVCs and a copy of the data.',
   reads: 'the live workload and PVCs, compared with what is rendered',
   anyChart: true,
   stopsHelm: true,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseQuantity } from '../../values/quantity.ts';
-import type { WorkloadKind } from './manifest.ts';
+import { type ManifestObject, type WorkloadKind, workloadsOf } from './manifest.ts';
 import type { PersistentVolumeClaim, Workload } from './objects.ts';
 import { claimNames } from './stateful-set-claims.ts';
 
@@ -24,6 +24,17 @@ export function isReplaceable({ kind, field }: ImmutableDifference): boolean {
   if (field === 'spec.podManagementPolicy') return true;
   return field.endsWith(sizeField);
 }
+
+/** Whether a rollback from `after` to `before` would have to change an immutable field. */
+export const blocksRollback = (
+  before: readonly ManifestObject[],
+  after: readonly ManifestObject[],
+): boolean =>
+  workloadsOf(after).some(({ kind, name, object }) =>
+    workloadsOf(before)
+      .filter((former) => former.kind === kind && former.name === name)
+      .some((former) => !workloadDifferences(kind, object, former.object).every(isReplaceable)),
+  );
 
 export const sizeField = '.spec.resources.requests.storage';
 

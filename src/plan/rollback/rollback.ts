@@ -7,6 +7,7 @@ import { refuseProblems } from '../../base/refuse.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
+import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -189,6 +190,7 @@ export async function makeRollbackPlan(
     ...change,
     otherValues: otherValues(draft, describeTransition),
     findings,
+    keptVolumes: keptVolumesOf(findings),
     earlierWarnings: await findEarlierWarnings(
       context,
       draft,

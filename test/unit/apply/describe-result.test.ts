@@ -35,3 +35,19 @@ test.each([
   };
   expect(describeResult(plan as unknown as InstallPlan)).toEqual([sentence]);
 });
+
+test('does not report a class as changed while the PVCs keep theirs', () => {
+  const manifest = manifestOf('0.2.0');
+  const plan = {
+    action: 'upgrade',
+    live: { revision: 1, values: {}, manifest },
+    manifest,
+    secrets: [],
+    summary: [{ id: 'volumes', label: 'Volumes', before: '', after: 'class fast-ssd' }],
+    keptVolumes: ['3 existing volumes keep class standard.'],
+  };
+  expect(describeResult(plan as unknown as InstallPlan)).toEqual([
+    'Changed the settings for new volumes.',
+    ...plan.keptVolumes,
+  ]);
+});

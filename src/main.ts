@@ -7,6 +7,7 @@ import { afterWrites, type ExitCode, exitCodes } from './base/exit-codes.ts';
 import { changesCluster } from './cli/command-table.ts';
 import { trimVariables } from './cli/environment-flags.ts';
 import { helpFor } from './cli/help.ts';
+import { hideContentInArguments, hideContentInVariables } from './cli/hide-content.ts';
 import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
 import { finalExitCode, listenForSignals } from './cli/signals.ts';
@@ -35,8 +36,9 @@ void main(process);
 
 /** Parses the invocation, runs its command and sets the exit code. Nothing else sets it. */
 async function main(proc: NodeJS.Process): Promise<void> {
-  const args = proc.argv.slice(2);
+  const args = hideContentInArguments(proc.argv.slice(2));
   trimVariables(proc.env);
+  const warnings = hideContentInVariables(proc.env);
   const parsed = parseInvocation(args, proc.env, findOwnProgram(packageRoot, proc.env), (folder) =>
     existsSync(join(folder, 'Chart.yaml')),
   );
@@ -62,7 +64,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const invocation: Invocation = usesWizard
     ? withWizard(parsed)
     : { ...parsed, problems: [...parsed.problems, ...withoutWizard(parsed)] };
-  for (const notice of invocation.notices) showOnStderr(`${notice}\n`);
+  for (const notice of [...warnings, ...invocation.notices]) showOnStderr(`${notice}\n`);
   const { signal } = cancellation;
   const show = sayOn(proc.stdout, terminal);
   const output = new AbortController();

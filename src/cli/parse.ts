@@ -1,6 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import { suggest } from '../base/suggest.ts';
 import { maskUrl } from '../base/url-credentials.ts';
+import { findHiddenContent } from '../files/content-as-path.ts';
 import type { Command } from '../shell/command.ts';
 import {
   type ChartOperand,
@@ -101,10 +102,13 @@ function parseArguments(
   problems.push(
     ...findRewrittenPaths(typed, environment),
     ...addAsFlags(command, operands, typed),
-    ...unexpected.map(({ value }) => ({
-      message: `${command} takes no argument "${maskUrl(value)}"`,
-      next: explainOperand(maskUrl(value), operands, known),
-    })),
+    ...unexpected.map(
+      ({ value }) =>
+        findHiddenContent(value) ?? {
+          message: `${command} takes no argument "${maskUrl(value)}"`,
+          next: explainOperand(maskUrl(value), operands, known),
+        },
+    ),
   );
   if (chart) readValuesAsHelm(typed);
 
@@ -117,6 +121,11 @@ function parseArguments(
   for (const [name, value] of helm.followed) values.set(name, value);
   const fromEnvironment = new Set([...values.keys()].filter((name) => !typed.has(name)));
   notices.push(...resolveFlagConflicts(values, fromEnvironment, problems), ...helm.notices);
+  // These commands would fail at the file only after their review.
+  if (['install', 'upgrade'].includes(command) && values.get('dry-run')?.at(-1) !== true) {
+    const content = findHiddenContent(String(values.get('values-out')?.at(-1)));
+    if (content) problems.push(content);
+  }
   if (chart && impliesReuse(command, values)) typed.set('reuse-values', [true]);
   return {
     command,

@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { findHiddenContent } from './content-as-path.ts';
 import { describeFileProblem } from './file-problem.ts';
 
 export interface ReadOptions {
@@ -32,6 +33,8 @@ export async function readTextFile(path: string, options: ReadOptions): Promise<
       where: 'standard input',
     });
   }
+  const content = findHiddenContent(path);
+  if (content) throw new DeployError(exitCodes.usage, content);
   let bytes: Uint8Array;
   try {
     if ((await stat(path)).isDirectory()) throw Object.assign(new Error(), { code: 'EISDIR' });

@@ -16,6 +16,7 @@ import { basename, dirname, join } from 'node:path';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import type { Cleanup } from './cleanup.ts';
+import { findHiddenContent } from './content-as-path.ts';
 import { describeFileProblem, errorCode } from './file-problem.ts';
 import { encodeLike } from './read-text.ts';
 
@@ -55,6 +56,8 @@ export async function writeFileAtomically(
   options: WriteOptions,
 ): Promise<WriteResult> {
   if (path === nullDevice) return { action: 'created', path };
+  const content = findHiddenContent(path);
+  if (content) throw new DeployError(exitCodes.failure, content);
   try {
     const target = await followLink(path);
     if (await isSpecial(target)) {

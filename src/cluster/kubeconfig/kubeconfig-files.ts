@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { isContent } from '../../files/content-as-path.ts';
 import { decodeText } from '../../files/read-text.ts';
 import type { Environment } from '../process/child-environment.ts';
 
@@ -36,19 +37,36 @@ type ReadKubeconfig =
 
 /**
  * Paths of the kubeconfig files, in kubectl's order: flag, KUBECONFIG, ~/.kube/config.
- * @returns `named` is true if the flag named the file
+ * @returns `named` is true if the flag named the file. `content` is set if KUBECONFIG holds a file's
+ *   content, which `paths` leaves out.
  */
 export function findKubeconfigFiles(
   request: { readonly kubeconfig?: string | undefined },
   { env, homeDirectory }: { readonly env: Environment; readonly homeDirectory: string },
-): { paths: string[]; named: boolean } {
+): { paths: string[]; named: boolean; content?: 'skipped' | 'refused' } {
   if (request.kubeconfig) return { paths: [resolve(request.kubeconfig)], named: true };
   const listed = (env.KUBECONFIG ?? '').split(delimiter).filter(Boolean);
-  if (listed.length > 0)
-    return { paths: [...new Set(listed.map((path) => resolve(path)))], named: false };
+  const paths = [...new Set(listed.map((path) => resolve(path)))];
+  if (isContent(env.KUBECONFIG ?? '')) {
+    const files = paths.filter(isFile);
+    // kubectl skips the pieces as missing files, but fails at one that is too long for a name.
+    const isRefused = paths.some(
+      (path) => !files.includes(path) && readKubeconfigFile(path).state === 'broken',
+    );
+    return { paths: files, named: false, content: isRefused ? 'refused' : 'skipped' };
+  }
+  if (paths.length > 0) return { paths, named: false };
   // client-go prefers HOME, on Windows too.
   const home = env.HOME || homeDirectory;
   return { paths: [join(home, '.kube', 'config')], named: false };
+}
+
+function isFile(path: string): boolean {
+  try {
+    return !statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
 }
 
 /**

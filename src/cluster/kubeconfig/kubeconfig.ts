@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
 import { suggest } from '../../base/suggest.ts';
+import { contentWarning, describeContent, findHiddenContent } from '../../files/content-as-path.ts';
 import type { Environment } from '../process/child-environment.ts';
 import type { ClusterAccess } from '../types.ts';
 import {
@@ -81,13 +82,14 @@ export async function resolveAccess(
       where: '--kubeconfig',
     });
   const files = findKubeconfigFiles(request, location);
+  if (files.content === 'refused') problems.push(describeContent('KUBECONFIG'));
   const read = files.paths.map(readKubeconfigFile);
   const configs = read.flatMap((one) => (one.state === 'read' ? [one.config] : []));
   problems.push(...read.flatMap((one) => (one.state === 'broken' ? [one.problem] : [])));
   if (problems.length === 0 && configs.length === 0) {
     if (files.named) refuse(exitCodes.usage, missingFile(files.paths.join(delimiter)));
     if (!request.context || request.context === inClusterName) return inCluster(request, location);
-    refuse(exitCodes.unfit, noKubeconfig(files.paths, location));
+    refuse(exitCodes.unfit, noKubeconfig(request, location));
   }
   const config = mergeKubeconfigs(configs);
   const context = request.context || config.currentContext;
@@ -110,7 +112,9 @@ export async function resolveAccess(
     ),
     context,
   );
-  const notice = [unused, elsewhere].filter(Boolean).join('\n');
+  const notice = [files.content && contentWarning('KUBECONFIG'), unused, elsewhere]
+    .filter(Boolean)
+    .join('\n');
   return {
     ...(notice && { notice }),
     access: {
@@ -251,9 +255,10 @@ async function inCluster(
   const directory = join(root, 'var/run/secrets/kubernetes.io/serviceaccount');
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   if (!host || !port || !existsSync(join(directory, 'token')))
-    refuse(exitCodes.unfit, noKubeconfig(findKubeconfigFiles(request, location).paths, location));
+    refuse(exitCodes.unfit, noKubeconfig(request, location));
   const namespace = await readFile(join(directory, 'namespace'), 'utf8').catch(() => '');
   return {
+    ...(findKubeconfigFiles(request, location).content && { notice: contentWarning('KUBECONFIG') }),
     access: {
       ...identity(request),
       kubeconfig: undefined,
@@ -271,14 +276,19 @@ function refuse(exitCode: ExitCode, problem: Problem): never {
 }
 
 function missingFile(path: string): Problem {
-  return {
-    message: `The kubeconfig ${path} does not exist.`,
-    next: 'Correct --kubeconfig, or leave it out to use KUBECONFIG or ~/.kube/config.',
-    where: '--kubeconfig',
-  };
+  return (
+    findHiddenContent(path) ?? {
+      message: `The kubeconfig ${path} does not exist.`,
+      next: 'Correct --kubeconfig, or leave it out to use KUBECONFIG or ~/.kube/config.',
+      where: '--kubeconfig',
+    }
+  );
 }
 
-function noKubeconfig(paths: readonly string[], { env, root = '/' }: KubeconfigLocation): Problem {
+function noKubeconfig(request: AccessRequest, location: KubeconfigLocation): Problem {
+  const { paths, content } = findKubeconfigFiles(request, location);
+  if (content) return describeContent('KUBECONFIG');
+  const { env, root = '/' } = location;
   const found = serverKubeconfigs.map((path) => join(root, path)).find((path) => existsSync(path));
   const general =
     "Get one from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.";

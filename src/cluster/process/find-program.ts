@@ -3,6 +3,7 @@ import { posix, resolve, win32 } from 'node:path';
 import { programVariables } from '../../base/environment-variable.ts';
 import type { Problem } from '../../base/errors.ts';
 import { oldestHelm } from '../../base/versions.ts';
+import { findHiddenContent } from '../../files/content-as-path.ts';
 import type { Environment } from './child-environment.ts';
 
 type ProgramName = 'helm' | 'kubectl';
@@ -40,6 +41,8 @@ export function findProgram(
   const path = paths.find((one) => isProgram(one, platform));
   if (path !== undefined) return { found: true, path };
   if (named) {
+    const content = findHiddenContent(named);
+    if (content) return { found: false, problem: content };
     const message = `${override} names ${resolve(named)}, which is not an executable program.`;
     return {
       found: false,

@@ -3,6 +3,7 @@ import type { Problem } from '../../base/errors.ts';
 import { isInRange } from '../../base/versions.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { findHiddenContent } from '../../files/content-as-path.ts';
 import type { Chart } from '../../release/types.ts';
 import type { RepeatedFlags } from '../../shell/cluster-commands.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
@@ -14,6 +15,8 @@ export function chartOf(context: CommandContext, problems: Problem[]): Chart {
   const { flags, packageRoot } = context;
   const reference = flags.text('chart');
   const version = flags.text('chart-version') || undefined;
+  const content = findHiddenContent(reference ?? '');
+  if (content) problems.push(content);
   if (reference !== undefined)
     return { reference, bundled: false, ...(version === undefined ? {} : { version }) };
   // helm also takes commas between the parts of a range.

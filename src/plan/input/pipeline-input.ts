@@ -36,8 +36,7 @@ function findMisuse({ flags }: CommandContext, file: string): Problem | undefine
       why: xervFeatures.severalPipelines.missing,
       next: 'Install a release for each pipeline, with --release NAME.',
     };
-  // "$(cat FILE)" passes the definition itself, which the error must not show.
-  if (file === '' || file.includes('\n'))
+  if (file === '')
     return {
       message: '--pipeline needs the name of a file.',
       next: 'Name the file. To remove the pipeline, use --no-pipeline.',

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { isContent, placeholderFor } from '../../files/content-as-path.ts';
 import { type ReadOptions, readTextFile } from '../../files/read-text.ts';
 import { defaultName } from '../../plan/values-file/values-path.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
@@ -74,8 +75,12 @@ async function typeFile(state: WizardState, typed?: string): Promise<WizardState
       check: (text) => (text.trim() === '' ? { message: 'Enter a file path.' } : undefined),
     });
     if (reply.kind !== 'chosen') return undefined;
-    path = reply.value.trim();
-    const values = await readValues(state.context, path);
+    const answer = reply.value.trim();
+    path = isContent(answer) ? '' : answer;
+    const values = await readValues(
+      state.context,
+      path === answer ? path : placeholderFor('your answer'),
+    );
     if (typeof values !== 'string') return startFrom(state, path, values);
     problem = values;
   }

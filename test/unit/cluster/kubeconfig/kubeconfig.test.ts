@@ -325,3 +325,26 @@ test('reports that a cluster in an earlier file shadows one of the same name', a
   expect(await noticeFor('first', first, second)).toBeUndefined();
   expect(await noticeFor('second', second, first)).toBeUndefined();
 });
+
+describe('content in KUBECONFIG', () => {
+  const content = 'users:\n- user:\n    token: very-secret-token';
+
+  test.each([content, JSON.stringify({ token: 'very-secret-token' }), btoa(work)])(
+    'is named, and not printed: %#',
+    async (KUBECONFIG) => {
+      const error = await resolve({}, { KUBECONFIG }).catch((thrown) => thrown);
+      expect(error.problems).toMatchObject([{ where: 'KUBECONFIG' }]);
+      expect(JSON.stringify(error.problems)).not.toMatch(/very-secret|CmFwaVZl/);
+    },
+  );
+
+  test('is left out beside a file, with a warning, and does not matter beside the flag', async () => {
+    const file = await put('work', work);
+    const { access, notice } = await resolve({}, { KUBECONFIG: file + delimiter + content });
+    expect(access.kubeconfig).toBe(file);
+    expect(notice).toContain('a path is expected');
+    expect(await resolve({ kubeconfig: file }, { KUBECONFIG: content })).not.toHaveProperty(
+      'notice',
+    );
+  });
+});

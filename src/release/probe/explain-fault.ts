@@ -58,6 +58,13 @@ export function explainFault(
       message: `The load balancer answers ${status}: it reaches no ready pod.`,
       next: `Let its health check ask /api/v1/health, and let network policies admit it.\n${check}`,
     };
+  // The Gateway API prescribes this status for a route with an invalid backend.
+  if (status === 500)
+    return {
+      cause: 'no-pod',
+      message: 'The address answers 500, as a gateway does if its route has an invalid backend.',
+      next: `Make sure that the route names XERV’s Service and its port.\n${check}`,
+    };
   // A query may hold a token.
   const answer = location
     ? `redirects to ${location.origin}${location.pathname}`

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { get as getHttp, type IncomingMessage } from 'node:http';
 import { get as getHttps } from 'node:https';
 import * as z from 'zod/mini';
+import { version } from '../../../package.json';
 
 export type Reply =
   | {
@@ -12,6 +13,8 @@ export type Reply =
       readonly body: string;
       /** Where a redirect leads that was not followed. */
       readonly location?: URL;
+      /** Whether that is another host than the one that has answered. */
+      readonly leavesHost?: boolean;
     }
   /** @param code Node's, such as `ENOTFOUND` or `CERT_HAS_EXPIRED` */
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
@@ -19,6 +22,14 @@ export type Reply =
 /** XERV's answers are far shorter. Another application's may never end. */
 const maxBodyLength = 65_536;
 const maxRedirects = 3;
+
+const requestOptions = {
+  agent: false,
+  // Firewalls, such as AWS's, refuse a request without a User-Agent.
+  headers: { accept: 'application/json', 'user-agent': `create-xerv-deploy/${version}` },
+  // Node gives each address but the last only 250 ms, which is too short for a distant host.
+  autoSelectFamilyAttemptTimeout: 2000,
+};
 
 const nodeError = z.object({ code: z.optional(z.string()), message: z.string() });
 
@@ -37,7 +48,7 @@ export async function get(url: URL, signal: AbortSignal, redirects = 0): Promise
 async function getOnce(url: URL, signal: AbortSignal): Promise<Reply> {
   try {
     const send = url.protocol === 'https:' ? getHttps : getHttp;
-    const request = send(url, { signal, agent: false, headers: { accept: 'application/json' } });
+    const request = send(url, { ...requestOptions, signal });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     // The loop over the response reports later errors.
     request.on('error', () => {});
@@ -51,7 +62,7 @@ async function getOnce(url: URL, signal: AbortSignal): Promise<Reply> {
       kind: 'answer',
       status: response.statusCode ?? 0,
       body,
-      ...(location && { location }),
+      ...(location && { location, leavesHost: location.host !== url.host }),
     };
   } catch (error) {
     if (signal.aborted) return { kind: 'error', code: 'ETIMEDOUT', message: 'no answer in time' };

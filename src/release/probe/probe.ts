@@ -12,9 +12,9 @@ import { identify } from './identify.ts';
 /** What one address has answered. */
 export interface ProbeResult {
   readonly url: string;
-  /** It is unknown behind a login. */
+  /** It is unknown behind a login, a refusal or a redirect to another host. */
   readonly xerv: 'answers' | 'unreachable' | 'unknown';
-  /** What a caller without credentials meets. */
+  /** What a caller without credentials meets. A 403 counts as `login`. */
   readonly access: 'open' | 'key' | 'login' | 'unknown';
   readonly cause?: Fault['cause'];
   readonly message: string;
@@ -53,12 +53,21 @@ export async function probeAddresses(
     ...withoutAddress.map((route) => `${route} has no known address, so it was not tested.`),
   ];
   if (urls.length + notes.length === 0) notes.push('XERV has no outside address to test.');
-  const results = await inParallel(testable, parallelAddresses, async (url) => {
+  const test = async (url: string): Promise<ProbeResult> => {
     const limit = withTimeLimit(probeSeconds, signal);
     const ask = (path: string) => get(new URL(`${url}/api/v1/${path}`), limit);
     const [health, status] = await Promise.all([ask('health'), ask('status')]);
     const result = judge({ url, health, status, requiresApiKey, hasReadyPod }, target);
     return { url, ...result, ...(result.next && { next: fitAdvice(result.next) }) };
+  };
+  const results = await inParallel(testable, parallelAddresses, async (url) => {
+    const result = await test(url);
+    const { protocol, port } = new URL(url);
+    if (result.cause !== 'connection' || protocol !== 'http:' || port !== '') return result;
+    // A load balancer can have a certificate that no route names. AWS's then opens only port 443.
+    const secure = await test(url.replace('http:', 'https:'));
+    if (secure.cause === 'connection') return result;
+    return { ...secure, message: `${secure.message} HTTP on port 80 gave no connection.` };
   });
   return { results, notes };
 }
@@ -70,6 +79,8 @@ interface Replies {
   readonly requiresApiKey: boolean;
   readonly hasReadyPod: boolean;
 }
+
+const refused = 'this request was refused (status 403). Other callers may get in.';
 
 function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'> {
   const { url, health, status, requiresApiKey, hasReadyPod } = replies;
@@ -91,12 +102,24 @@ function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'
       next: advise('Require an API key', ownCommand(target, 'upgrade', '--require-api-key')),
     };
   const atHealth = identify(health);
+  const unknown = { xerv: 'unknown', isFault: false } as const;
   if (atHealth === 'login')
     return {
-      xerv: 'unknown',
+      ...unknown,
       access: 'login',
-      message: `A login or an access rule answers first (${describe(health)}), so nobody gets in from here without it. Whether XERV answers behind it is unknown.`,
-      isFault: false,
+      message: `A login answers first (${describe(health)}). Whether XERV answers behind it is unknown.`,
+    };
+  if (atHealth === 'refused')
+    return {
+      ...unknown,
+      access: 'login',
+      message: `Whether XERV answers is unknown: ${refused}`,
+    };
+  if (atHealth === 'elsewhere')
+    return {
+      ...unknown,
+      access: 'unknown',
+      message: `The answer is ${describe(health)}, which was not followed. Whether XERV answers, and who gets in, is unknown.`,
     };
   if (atHealth !== 'xerv') {
     const fault = explainFault(new URL(url), health, target, hasReadyPod);
@@ -109,6 +132,12 @@ function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'
       ...answers,
       access: 'login',
       message: `XERV answers, behind a login (${describe(status)}).`,
+    };
+  if (atStatus === 'refused')
+    return {
+      ...answers,
+      access: 'login',
+      message: `XERV answers, but at /api/v1/status ${refused}`,
     };
   return {
     ...answers,

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { explainFault } from '../../../../src/release/probe/explain-fault.ts';
 import { probeAddresses } from '../../../../src/release/probe/probe.ts';
@@ -57,7 +57,34 @@ test('sends two GET requests below the address’s path, without credentials', a
     'GET /xerv/api/v1/status',
   ]);
   for (const { headers } of requests)
-    expect(Object.keys(headers).sort()).toEqual(['accept', 'connection', 'host']);
+    expect(Object.keys(headers).sort()).toEqual(['accept', 'connection', 'host', 'user-agent']);
+});
+
+test('gives each address of a host more than Node’s 250 ms to connect', async () => {
+  const connect = vi.spyOn(Socket.prototype, 'connect');
+  onTestFinished(() => connect.mockRestore());
+  await resultOf((await serve(healthy)).url);
+  expect(connect.mock.calls.flat(2)[0]).toMatchObject({ autoSelectFamilyAttemptTimeout: 2000 });
+});
+
+test.each<Answer>([[403], healthy])('a 403 is only called refused: %i', async (...health) => {
+  const result = await resultOf((await serve(health, [403])).url);
+  expect(result).toMatchObject({ access: 'login', isFault: false });
+  expect(result?.message).toContain('this request was refused');
+  expect(result?.message).not.toMatch(/login|nobody/);
+});
+
+test.each([
+  ['/oauth2/start', 'login'],
+  ['/Account/LogOn', 'login'],
+  ['/start?SAMLRequest=a', 'login'],
+  ['http://sso.localhost/', 'login'],
+  ['/welcome', 'unknown'],
+  ['/authors', 'unknown'],
+  ['/lessons/blog-index', 'unknown'],
+])('a redirect to %s means the access %s', async (location, access) => {
+  const result = await resultOf((await serve([302, '', location])).url);
+  expect(result).toMatchObject({ access, isFault: access !== 'login' });
 });
 
 test('an open API is a fault only if the pods require the key', async () => {
@@ -80,6 +107,7 @@ test.each<[string, Answer, Answer, object]>([
 test.each<[string, Answer, string]>([
   ['the load balancer’s 404', [404, '404 page not found'], 'not-routed'],
   ['the load balancer’s 503', [503, 'no available server'], 'no-pod'],
+  ['a gateway’s 500', [500], 'no-pod'],
   ['XERV’s own 404', unknownPath, 'path'],
   ['a request for the key at the health path', needsKey, 'path'],
   ['a web page', [200, '<html></html>'], 'other-application'],
@@ -107,7 +135,11 @@ test('follows a redirect to another port, but not to another host', async () => 
         .end();
     });
 
-  expect(await resultOf((await redirectTo('127.0.0.1')).url)).toMatchObject({ access: 'login' });
+  expect(await resultOf((await redirectTo('127.0.0.1')).url)).toMatchObject({
+    xerv: 'unknown',
+    access: 'unknown',
+    isFault: false,
+  });
   expect(xerv.requests).toEqual([]);
   expect(await resultOf((await redirectTo('localhost')).url)).toMatchObject({ access: 'open' });
   expect(xerv.requests.map(({ headers }) => headers.authorization)).toEqual([undefined, undefined]);

@@ -1,10 +1,12 @@
 import * as z from 'zod/mini';
 import { tlsEntriesOf } from '../../checks/network/ingress-tls.ts';
+import { paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { event } from '../../cluster/objects/objects.ts';
 import { condition, listOf, objectMetadata, optionalText } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { issuerAnnotation } from '../../facts/own-objects.ts';
-import { oneLine } from '../rollout/causes/possible-cause.ts';
+import { eventTime, oneLine } from '../rollout/causes/possible-cause.ts';
 import { redactLine } from '../rollout/diagnose.ts';
 
 interface Reader {
@@ -58,9 +60,24 @@ export async function explainMissingCertificate(
   const hasHosts = tlsEntriesOf(ingress).some(
     (entry) => entry.secretName === secretName && entry.hosts.length > 0,
   );
-  return hasHosts
-    ? 'cert-manager has made no Certificate for it. If that lasts, see whether cert-manager runs.'
-    : 'cert-manager skips its TLS entry, which has no hosts. Name them in ingress.tls.';
+  if (!hasHosts)
+    return 'cert-manager skips its TLS entry, which has no hosts. Name them in ingress.tls.';
+  return (
+    (await explainRejection(reader, ingress)) ??
+    'cert-manager has made no Certificate for it. If that lasts, see whether cert-manager runs.'
+  );
+}
+
+/** Only an event says that cert-manager rejects an Ingress, as it does if two TLS entries share a Secret. */
+async function explainRejection(
+  { api, namespace, signal }: Reader,
+  { metadata }: ManifestObject,
+): Promise<string | undefined> {
+  const selector = `involvedObject.kind=Ingress,involvedObject.name=${metadata.name},reason=BadConfig`;
+  const query = `?fieldSelector=${encodeURIComponent(selector)}`;
+  const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
+  const [newest] = read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a)) : [];
+  return quote('cert-manager reports BadConfig for the Ingress', newest?.message);
 }
 
 async function explainIssuer(

@@ -61,10 +61,20 @@ const challenges = {
     owned('open', 'order', { state: 'pending', reason: 'no such host' }),
   ],
 };
+const badConfig = {
+  metadata: { name: 'xerv.1' },
+  involvedObject: { kind: 'Ingress' },
+  reason: 'BadConfig',
+  message: 'Duplicate value: "tls"',
+};
 
 test.each([
   ['cert-manager is not installed.', {}],
   ['has made no Certificate', { certificates: { items: [] } }],
+  [
+    'cert-manager reports BadConfig for the Ingress: Duplicate value: "tls".',
+    { certificates: { items: [] }, events: { items: [badConfig] } },
+  ],
   ['ClusterIssuer le does not exist.', { certificates }],
   [
     'ClusterIssuer le is not ready: Bad email.',

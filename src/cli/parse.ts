@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
+import { findHiddenContent } from '../base/hidden-content.ts';
 import { suggest } from '../base/suggest.ts';
 import { maskUrl } from '../base/url-credentials.ts';
-import { findHiddenContent } from '../files/content-as-path.ts';
 import type { Command } from '../shell/command.ts';
 import {
   type ChartOperand,

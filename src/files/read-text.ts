@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { findHiddenContent } from './content-as-path.ts';
+import { findHiddenContent } from '../base/hidden-content.ts';
 import { describeFileProblem } from './file-problem.ts';
 
 export interface ReadOptions {

@@ -15,8 +15,8 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { findHiddenContent } from '../base/hidden-content.ts';
 import type { Cleanup } from './cleanup.ts';
-import { findHiddenContent } from './content-as-path.ts';
 import { describeFileProblem, errorCode } from './file-problem.ts';
 import { encodeLike } from './read-text.ts';
 

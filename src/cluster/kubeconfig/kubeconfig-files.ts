@@ -3,7 +3,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
-import { isContent } from '../../files/content-as-path.ts';
+import { isContent } from '../../files/is-content.ts';
 import { decodeText } from '../../files/read-text.ts';
 import type { Environment } from '../process/child-environment.ts';
 

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
+import { contentWarning, describeContent, findHiddenContent } from '../../base/hidden-content.ts';
 import { suggest } from '../../base/suggest.ts';
-import { contentWarning, describeContent, findHiddenContent } from '../../files/content-as-path.ts';
 import type { Environment } from '../process/child-environment.ts';
 import type { ClusterAccess } from '../types.ts';
 import {

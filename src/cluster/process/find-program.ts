@@ -2,8 +2,8 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { posix, resolve, win32 } from 'node:path';
 import { programVariables } from '../../base/environment-variable.ts';
 import type { Problem } from '../../base/errors.ts';
+import { findHiddenContent } from '../../base/hidden-content.ts';
 import { oldestHelm } from '../../base/versions.ts';
-import { findHiddenContent } from '../../files/content-as-path.ts';
 import type { Environment } from './child-environment.ts';
 
 type ProgramName = 'helm' | 'kubectl';

@@ -1,9 +1,9 @@
 import { bundledChart, bundledChartVersion } from '../../base/bundled-chart.ts';
 import type { Problem } from '../../base/errors.ts';
+import { findHiddenContent } from '../../base/hidden-content.ts';
 import { isInRange } from '../../base/versions.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { findHiddenContent } from '../../files/content-as-path.ts';
 import type { Chart } from '../../release/types.ts';
 import type { RepeatedFlags } from '../../shell/cluster-commands.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';

@@ -1,8 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Problem } from '../../base/errors.ts';
+import { placeholderFor } from '../../base/hidden-content.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { isContent, placeholderFor } from '../../files/content-as-path.ts';
+import { isContent } from '../../files/is-content.ts';
 import { type ReadOptions, readTextFile } from '../../files/read-text.ts';
 import { defaultName } from '../../plan/values-file/values-path.ts';
 import { chartDefaults } from '../../values/chart-values.ts';

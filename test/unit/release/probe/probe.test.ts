@@ -67,7 +67,7 @@ test('gives each address of a host more than Node’s 250 ms to connect', async 
   expect(connect.mock.calls.flat(2)[0]).toMatchObject({ autoSelectFamilyAttemptTimeout: 2000 });
 });
 
-test.each<Answer>([[403], healthy])('a 403 is only called refused: %i', async (...health) => {
+test.each<[Answer]>([[[403]], [healthy]])('a 403 is only called refused: %j', async (health) => {
   const result = await resultOf((await serve(health, [403])).url);
   expect(result).toMatchObject({ access: 'login', isFault: false });
   expect(result?.message).toContain('this request was refused');

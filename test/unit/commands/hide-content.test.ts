@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { environmentVariable } from '../../../src/base/environment-variable.ts';
 import { flagTable } from '../../../src/cli/flag-table.ts';
-import { hideContentInArguments, hideContentInVariables } from '../../../src/cli/hide-content.ts';
+import {
+  hideContentInArguments,
+  hideContentInVariables,
+} from '../../../src/commands/hide-content.ts';
 
 const yaml = 'users:\n- user:\n    token: made-up-token\n';
 const json = '{"token":"made-up-token","url":"https://localhost/?a=b"}';

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { environmentVariable, programVariables } from '../base/environment-variable.ts';
-import { contentWarning, isContent, placeholderFor } from '../files/content-as-path.ts';
+import { contentWarning, placeholderFor } from '../base/hidden-content.ts';
+import type { Flag } from '../cli/flag.ts';
+import { flagTable } from '../cli/flag-table.ts';
+import { helmFlags } from '../cli/helm/flags.ts';
+import { isContent } from '../files/is-content.ts';
 import { applySets, listSetFiles } from '../values/set.ts';
-import type { Flag } from './flag.ts';
-import { flagTable } from './flag-table.ts';
-import { helmFlags } from './helm/flags.ts';
 
 const fileFlags = flagTable.filter(({ placeholder = '' }) => /(?:FILE|CHART)$/.test(placeholder));
 

@@ -1,10 +1,15 @@
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
+import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { Cluster } from '../../facts/reads.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { cmd } from '../../shell/command.ts';
 import { fail, orElse, pass, unread, warn } from '../results.ts';
+import { amountForPods, shortagesOf } from '../shared/quotas.ts';
+import { newClaims } from '../storage/claims.ts';
+import { volumeShortages } from '../storage/volume-quota.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
@@ -17,9 +22,9 @@ export const raftChecks: readonly Check[] = [
     title: 'The number of raft replicas tolerates a failure',
     why: 'Raft works while more than half of its members are up: three survive the loss of one, and five the loss of two. An even number adds cost but no safety; two survive no loss.',
     fix: 'Run 3, 5 or 7 replicas.',
-    reads: 'dispatch.backend, replicaCount',
+    reads: 'dispatch.backend, replicaCount; for the fix, the namespace’s quotas',
     applies: isRaft,
-    run: ({ values: { replicaCount } }) => judgeMembers(replicaCount),
+    run: judgeMembers,
   },
   {
     id: 'XV-209',
@@ -42,29 +47,58 @@ export const raftChecks: readonly Check[] = [
   },
 ];
 
-function judgeMembers(count: number) {
+async function judgeMembers(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
+  const count = input.values.replicaCount;
   const evidence = [`replicaCount: ${count}`];
   const use = (value: number, text: string): Remedy => ({
     text,
     changes: [{ path: ['replicaCount'], value }],
   });
+  const grow = async (value: number, words: string): Promise<Remedy> =>
+    (await hasQuotaFor(value, input, cluster))
+      ? use(value, `Run ${words}.`)
+      : { text: `Ask the namespace’s owner to raise the quota, then run ${words}.` };
   if (count === 1)
     return warn('One raft replica: XERV is down whenever it is.', {
       evidence,
-      remedies: [use(3, 'Run three.')],
+      remedies: [await grow(3, 'three')],
     });
   if (count === 2)
     return fail('Two raft replicas stop as soon as one of them is down.', {
       evidence,
-      remedies: [use(3, 'Run three.')],
+      remedies: [await grow(3, 'three')],
     });
   if (count > 0 && count % 2 === 0)
     return warn(`${count} raft replicas tolerate no more failures than ${count - 1} do.`, {
       evidence,
-      remedies: [use(count + 1, `Run ${count + 1}.`), use(count - 1, `Or ${count - 1}.`)],
+      remedies: [await grow(count + 1, String(count + 1)), use(count - 1, `Or ${count - 1}.`)],
     });
   return pass(
     `${count} raft replicas survive the loss of ${Math.max(0, Math.ceil(count / 2) - 1)}.`,
+  );
+}
+
+/** Without room, XV-802 or XV-309 would ask for fewer members again. */
+async function hasQuotaFor(
+  members: number,
+  { objects }: CheckInput,
+  cluster: Cluster,
+): Promise<boolean> {
+  const [main] = scheduledWorkloads(objects);
+  const found = (await cluster.hint(quotas)) ?? [];
+  if (!main || found.length === 0) return true;
+  const [live, existing = []] = await Promise.all([
+    cluster.hint(currentWorkload),
+    cluster.hint(claims),
+  ]);
+  const pods = [{ ...main, replicas: members - (live?.replicas ?? 0) }];
+  const volumes = newClaims(objects, [])
+    .filter(({ name }) => name === memberClaims(main.name, 0, 1)[0])
+    .flatMap((first) => memberClaims(main.name, 0, members).map((name) => ({ ...first, name })))
+    .filter(({ name }) => !existing.some((one) => one.name === name));
+  return (
+    shortagesOf(found, (resource, quota) => amountForPods(resource, quota, pods)).length === 0 &&
+    volumeShortages(found, volumes, undefined).length === 0
   );
 }
 

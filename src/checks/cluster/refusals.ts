@@ -111,8 +111,9 @@ function replicaRemedies(
     text: `Keep the current number of replicas: ${replicas}.`,
     changes: [{ path: ['replicaCount'], value: replicas }],
   };
-  // XV-203 refuses more than one replica with the memory backend.
-  const canKeep = values.dispatch.backend !== 'memory' || replicas <= 1;
+  // XV-203 refuses more than one replica with the memory backend, and XV-205 two with raft.
+  const { backend } = values.dispatch;
+  const canKeep = backend === 'memory' ? replicas <= 1 : backend !== 'raft' || replicas !== 2;
   return [
     ...(canKeep ? [keep] : []),
     {

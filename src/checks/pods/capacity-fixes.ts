@@ -10,7 +10,7 @@ import {
   withResources,
 } from '../shared/workloads.ts';
 import type { Remedy, ValueChange } from '../types.ts';
-import { stopFirst } from './rollouts.ts';
+import { withStopFirst } from './rollouts.ts';
 import { isForWorkloads } from './taints.ts';
 
 type Change = (workload: ScheduledWorkload) => ScheduledWorkload;
@@ -55,10 +55,8 @@ const withPod =
   (change: (pod: PodSpec) => Partial<PodSpec>): Change =>
   (workload) => ({ ...workload, pod: { ...workload.pod, ...change(workload.pod) } });
 
-/** Where the running pods leave no room for an extra one while they are replaced. */
-const andStopFirst = ({ text, changes, change }: Attempt): Attempt => ({
-  text: text.replace(/\.$/, ', and stop a pod before its replacement starts.'),
-  changes: [...changes, ...(stopFirst.changes ?? [])],
+const andStopFirst = ({ change, ...fix }: Attempt): Attempt => ({
+  ...withStopFirst(fix),
   change: (workload) => ({ ...change(workload), startsFirst: () => false }),
 });
 

@@ -1,5 +1,6 @@
 import { capitalise } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { awaitAll } from '../../facts/reads.ts';
 import {
   type PlaceOptions,
@@ -16,6 +17,7 @@ import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
 import { describeLostVolume, hasQuorum, lostVolumeRemedies } from '../storage/lost-volumes.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { capacityFixes } from './capacity-fixes.ts';
+import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
 import { findGrowth } from './node-growth.ts';
 import { stopFirst } from './rollouts.ts';
 import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
@@ -33,11 +35,12 @@ export const capacityChecks: readonly Check[] = [
       'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
-      const [room, workloads] = await awaitAll([
+      const [room, workloads, ranges = []] = await awaitAll([
         findRoom(input, cluster),
         workloadsIn(input.objects, cluster),
+        cluster.hint(limitRanges),
       ]);
-      const results = [checkPlacement(input, workloads, room)].flat();
+      const results = [checkPlacement(input, workloads, room, ranges)].flat();
       const lost = judgeLostVolumes(input, workloads, room);
       return lost.length > 0
         ? [...lost, ...results.filter(({ status }) => status !== 'pass')]
@@ -74,6 +77,7 @@ function checkPlacement(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
+  ranges: LimitRanges,
 ): CheckResult | readonly CheckResult[] {
   if (room.nodes.total === 0) return judgeEmptyCluster(room.nodes);
   const rules = workloads.flatMap(({ name, pod }) =>
@@ -85,7 +89,7 @@ function checkPlacement(
       { evidence: rules },
     );
   const unplaced = tryPlacing(room, workloads);
-  if (unplaced) return describeUnplaced(input, workloads, room, unplaced);
+  if (unplaced) return describeUnplaced(input, workloads, room, unplaced, ranges);
   const now = judgeUpdate(input, workloads, room);
   const later = now.status === 'pass' && judgeMaxReplicas(input, workloads, room);
   const placed =
@@ -112,6 +116,7 @@ function describeUnplaced(
   workloads: readonly ScheduledWorkload[],
   room: Room,
   unplaced: Unplaced,
+  ranges: LimitRanges,
 ): CheckResult {
   const { nodes } = room;
   const { seen, total, complete } = nodes;
@@ -126,6 +131,7 @@ function describeUnplaced(
   if (fits(workloads)) return unknown('Could not see what runs on the nodes.', { evidence });
   const { workload, placed } = unplaced;
   const fixes = capacityFixes(input, unplaced, seen, (change) => {
+    if (workloads.some((one) => leavesRanges(one, change(one), ranges))) return false;
     const next = workloads.map(change);
     // Changed scheduling rules replace the pods.
     const restarts = next.some(({ pod }, index) => pod !== workloads[index]?.pod);

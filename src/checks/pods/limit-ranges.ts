@@ -1,13 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
-import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
-import { amountText, roundAmount } from '../shared/amounts.ts';
+import { amountText, bytesText, roundAmount } from '../shared/amounts.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
 import {
   hasPods,
@@ -20,10 +21,11 @@ import {
   workloadsWithDefaults,
 } from '../shared/workloads.ts';
 import { storageClassPath } from '../storage/claims.ts';
+import { isWithin, possibleSizes } from '../storage/possible-volumes.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import { testContainer, testContainerOf, testResources } from './test-pod.ts';
 
-type LimitRanges = ValueOf<typeof limitRanges>;
+export type LimitRanges = ValueOf<typeof limitRanges>;
 
 /** LimitRanges: bounds for pods and PVCs. */
 export const limitRangeChecks: readonly Check[] = [
@@ -42,7 +44,8 @@ export const limitRangeChecks: readonly Check[] = [
         workloadsWithDefaults(input.objects, cluster),
       ]);
       if (ranges.length === 0) return pass('The namespace has no LimitRange.');
-      return checkLimitRanges(input, workloads, ranges);
+      const claims = await findForbiddenClaims(input, ranges, cluster);
+      return checkLimitRanges(input, workloads, ranges, claims);
     },
   },
 ];
@@ -51,9 +54,9 @@ function checkLimitRanges(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
   ranges: LimitRanges,
+  claims: readonly ForbiddenClaim[],
 ): CheckResult {
   const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
-  const claims = findForbiddenClaims(input, ranges);
   const test = judgeTestPod(input, workloads, ranges);
   if (breaches.length + claims.length === 0)
     return test.evidence.length > 0 ? warnOfTestPod(test) : pass('The pods are within them.');
@@ -77,8 +80,10 @@ function checkLimitRanges(
   const remedies: Remedy[] = [
     ...stayWithin(changes),
     ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),
-    { text: 'Or ask the namespace’s owner to change the LimitRange.' },
   ];
+  remedies.push({
+    text: `${remedies.length > 0 ? 'Or ask' : 'Ask'} the namespace’s owner to change the LimitRange.`,
+  });
   // An upgrade that brings the LimitRange may leave the running pods alone.
   const isNewRange = ({ range }: Breach) =>
     hasRange(input.objects, range) && !hasRange(input.record?.manifest.objects ?? [], range);
@@ -155,6 +160,18 @@ interface Breach {
   /** Undefined if the resource is not set. */
   readonly is: number | undefined;
 }
+
+/** Whether a fix would violate another bound, so that XV-803 would take it back. */
+export const leavesRanges = (
+  before: ScheduledWorkload,
+  after: ScheduledWorkload,
+  ranges: LimitRanges,
+): boolean => {
+  const known = breachesOf(before, ranges).map((one) => ({ ...one, is: undefined }));
+  return breachesOf(after, ranges).some(
+    (one) => !known.some((old) => isDeepStrictEqual(old, { ...one, is: undefined })),
+  );
+};
 
 /** Source: https://kubernetes.io/docs/concepts/policy/limit-range/ */
 function breachesOf({ pod }: ScheduledWorkload, ranges: LimitRanges): readonly Breach[] {
@@ -270,8 +287,18 @@ function describe(
   return `LimitRange ${range}: ${bound} ${resource} ${text(limit)}; ${subject} has ${field} ${is === undefined ? 'not set' : text(is)}`;
 }
 
-/** PVCs whose size a LimitRange forbids. */
-function findForbiddenClaims({ objects, values }: CheckInput, ranges: LimitRanges) {
+/** A PVC whose size a LimitRange forbids, and the size that helps, if the volumes can have one. */
+interface ForbiddenClaim {
+  readonly text: string;
+  readonly change: readonly ValueChange[];
+}
+
+async function findForbiddenClaims(
+  input: CheckInput,
+  ranges: LimitRanges,
+  cluster: Cluster,
+): Promise<readonly ForbiddenClaim[]> {
+  const { objects, values } = input;
   const path = storageClassPath(values)?.slice(0, -1);
   const claims = [
     ...objects.filter(({ kind }) => kind === 'PersistentVolumeClaim'),
@@ -285,6 +312,14 @@ function findForbiddenClaims({ objects, values }: CheckInput, ranges: LimitRange
         { name, bound: 'max', size: max.storage ?? '8Ei' },
       ]),
   );
+  if (bounds.length === 0) return [];
+  const sizes = await possibleSizes(input, cluster);
+  const resize = (limit: string): readonly ValueChange[] => {
+    if (!path || sizes.min > sizes.max) return [];
+    const nearest = parseQuantity(limit) < sizes.min ? sizes.min : sizes.max;
+    const value = isWithin(sizes, parseQuantity(limit)) ? limit : bytesText(nearest);
+    return [{ path: [...path, 'size'], value }];
+  };
   return claims.flatMap((claim) => {
     const size = String(getNode(claim, ['spec', 'resources', 'requests', 'storage']) ?? '');
     return bounds
@@ -295,7 +330,7 @@ function findForbiddenClaims({ objects, values }: CheckInput, ranges: LimitRange
       )
       .map(({ name, bound, size: limit }) => ({
         text: `LimitRange ${name}: ${bound} storage ${limit}; PVC ${textAt(claim, 'metadata', 'name')} requests ${size}`,
-        change: path ? [{ path: [...path, 'size'], value: limit }] : [],
+        change: resize(limit),
       }));
   });
 }

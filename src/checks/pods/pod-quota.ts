@@ -1,4 +1,5 @@
 import type { CheckInput } from '../../facts/check-input.ts';
+import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
@@ -28,7 +29,8 @@ import {
   workloadsWithDefaults,
 } from '../shared/workloads.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
-import { needsOneMore, type Rollouts, rolloutsOf, stopFirst } from './rollouts.ts';
+import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
+import { needsOneMore, type Rollouts, rolloutsOf, stopFirst, withStopFirst } from './rollouts.ts';
 
 /** Quotas on pods and their requests. */
 export const podQuotaCheck: Check = {
@@ -69,8 +71,16 @@ async function checkPodQuota(
       (resource, quota) =>
         running.requests[resource] ?? amountForPods(resource, quota, running.pods) ?? 0,
     );
-  const short = shortWith(workloads);
-  if (short.length > 0) return describeShortage(input, workloads, short, shortWith);
+  const shortInUpdate: ShortWith = (changed) =>
+    shortWith(
+      changed.map((one) =>
+        needsOneMore(one, rollouts) ? { ...one, replicas: one.replicas + 1 } : one,
+      ),
+    );
+  if (shortWith(workloads).length > 0) {
+    const ranges = (await cluster.hint(limitRanges)) ?? [];
+    return describeShortage(input, workloads, ranges, shortWith, shortInUpdate);
+  }
   const unclear = quotas.filter((quota) =>
     workloads.some((one) => countsPods(quota, one) === undefined),
   );
@@ -84,11 +94,7 @@ async function checkPodQuota(
         ),
       },
     );
-  const updating = shortWith(
-    workloads.map((one) =>
-      needsOneMore(one, rollouts) ? { ...one, replicas: one.replicas + 1 } : one,
-    ),
-  );
+  const updating = shortInUpdate(workloads);
   if (updating.length > 0)
     return (input.live ? fail : warn)(
       'The quota has no room for the extra pod that an upgrade starts first.',
@@ -192,29 +198,39 @@ export function describeUnsetResources(
 function describeShortage(
   input: CheckInput,
   workloads: readonly ScheduledWorkload[],
-  short: readonly Shortage[],
+  ranges: LimitRanges,
   shortWith: ShortWith,
+  shortInUpdate: ShortWith,
 ): CheckResult {
+  const short = shortWith(workloads);
   const [main, ...others] = workloads;
   const fits = (changed: ScheduledWorkload) => shortWith([changed, ...others]).length === 0;
   const remedies: Remedy[] = [];
+  // A running release also needs room for the extra pod of the upgrade.
+  const offer = (changed: ScheduledWorkload, fix: Remedy) =>
+    remedies.push(
+      input.live && shortInUpdate([changed, ...others]).length > 0 ? withStopFirst(fix) : fix,
+    );
   if (main && main.replicas === input.values.replicaCount) {
     const count = fewerReplicas(input, main.replicas).find((replicas) =>
       fits({ ...main, replicas }),
     );
     if (count)
-      remedies.push({
-        text: `Run ${count} of ${main.replicas} replicas.`,
-        changes: [{ path: ['replicaCount'], value: count }],
-      });
+      offer(
+        { ...main, replicas: count },
+        {
+          text: `Run ${count} of ${main.replicas} replicas.`,
+          changes: [{ path: ['replicaCount'], value: count }],
+        },
+      );
   }
   const smaller = main && withLess(main, short);
-  if (smaller && fits(smaller)) {
+  if (smaller && fits(smaller) && !leavesRanges(main, smaller, ranges)) {
     const changes = resourceChanges(main, smaller);
     const words = changes
       .map(({ path, value }) => `${path.slice(1).join('.')} ${value}`)
       .join(', ');
-    remedies.push({ text: `Ask for less: ${words}.`, changes });
+    offer(smaller, { text: `Ask for less: ${words}.`, changes });
   }
   return fail('The namespace’s quota has no room for all pods.', {
     evidence: short.map(shortageText),

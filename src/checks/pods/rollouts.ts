@@ -39,6 +39,12 @@ export const stopFirst: Remedy = {
   ],
 };
 
+/** Extends a fix that leaves no room for an extra pod while the running ones are replaced. */
+export const withStopFirst = ({ text, changes = [] }: Remedy) => ({
+  text: text.replace(/\.$/, ', and stop a pod before its replacement starts.'),
+  changes: [...changes, ...(stopFirst.changes ?? [])],
+});
+
 /**
  * Finds refusals that do not matter. The dry run adds a pod to the running ones, but the controller
  * may create none, or stop an old one first.

@@ -254,5 +254,7 @@ function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] 
       })),
     ],
   };
-  return hasKeda ? [useKeda, off] : [off, useKeda];
+  return hasKeda
+    ? [useKeda, off]
+    : [off, { text: 'Or install KEDA, which queries Prometheus itself, and scale with it.' }];
 }

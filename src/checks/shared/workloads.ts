@@ -6,8 +6,9 @@ import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { resourcesPath } from '../../values/bundled-server.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
 import { scalerOf } from '../../values/scale.ts';
-import type { Path } from '../../values/tree.ts';
+import { getNode, type Path } from '../../values/tree.ts';
 import { type MeshMode, meshDefaults } from '../mesh/mesh-defaults.ts';
 import type { Remedy, ValueChange } from '../types.ts';
 import { amountText } from './amounts.ts';
@@ -151,14 +152,24 @@ export function resourceChanges(
   );
 }
 
-/** Smaller replica counts to try, largest first; raft needs an odd number. */
-export const fewerReplicas = (
-  { values }: Pick<CheckInput, 'values'>,
+/** How many raft members the live release has. */
+const liveMembers = ({ live }: Pick<CheckInput, 'live'>): number =>
+  getNode(live, ['dispatch', 'backend']) === 'raft'
+    ? Number(getNode(live, ['replicaCount']) ?? chartDefaults.replicaCount)
+    : 0;
+
+/** Smaller replica counts to try, largest first. Raft needs an odd number, and keeps its members. */
+export function fewerReplicas(
+  input: Pick<CheckInput, 'values' | 'live'>,
   replicas: number,
-): readonly number[] =>
-  Array.from({ length: Math.max(0, replicas - 1) }, (_, index) => replicas - 1 - index).filter(
-    (count) => values.dispatch.backend !== 'raft' || count % 2 === 1,
+): readonly number[] {
+  const all = Array.from({ length: Math.max(0, replicas - 1) }, (_, index) => replicas - 1 - index);
+  if (input.values.dispatch.backend !== 'raft') return all;
+  const members = liveMembers(input);
+  return all.filter(
+    (count) => count >= members && (count % 2 === 1 || (count === members && count > 2)),
   );
+}
 
 /** Lowers the autoscaler's maximum, if there is an autoscaler. */
 export function scaleTo(values: CheckInput['values'], count: number): readonly Remedy[] {

@@ -21,6 +21,7 @@ import { skipIfLater } from '../shared/coming-later.ts';
 import { textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
+import { liveVolume } from './possible-volumes.ts';
 import { isStatic, releasedProblems, requestedSize, type StaticClaim } from './released-volumes.ts';
 
 type Input = Pick<CheckInput, 'target' | 'objects' | 'values'>;
@@ -37,8 +38,13 @@ interface WantedClaim {
  * Reports why new PVCs would get no volume: a missing StorageClass, no default class, or a missing
  * driver. PVCs with a volume need no class any more. An old PVC without a volume keeps its own
  * class, whatever the values say.
+ * @param liveClass the class of the live volumes, which cannot change; empty for the default
  */
-export async function storageProblems(input: Input, api: ReadApi): Promise<CheckResult[]> {
+export async function storageProblems(
+  input: Input,
+  api: ReadApi,
+  liveClass?: string,
+): Promise<CheckResult[]> {
   const { target, objects, values } = input;
   // A PVC binds to a volume of its class, whether or not a StorageClass has that name.
   const supplied = objects.flatMap((one) =>
@@ -72,9 +78,15 @@ export async function storageProblems(input: Input, api: ReadApi): Promise<Check
       input.target.namespace,
     ),
   ]);
-  const fixes = [...useAnotherClass(values, classes), skipIfLater('XV-301')];
+  const fixes = [...useAnotherClass(values, classes, liveClass), skipIfLater('XV-301')];
   return [
-    ...classProblems(missing, classes).map((problem) => report('fail', problem, fixes)),
+    ...classProblems(missing, classes).map((problem) =>
+      report(
+        'fail',
+        liveClass === undefined ? problem : { ...problem, next: keepClass(liveClass) },
+        fixes,
+      ),
+    ),
     ...others.flat(),
     ...unseen,
   ];
@@ -232,16 +244,25 @@ function classProblems(
   });
 }
 
+const keepClass = (name: string): string =>
+  `Stay with ${name ? `class ${name}` : 'the default class'}: a running release cannot change it. If it is gone, ask a cluster admin to restore it.`;
+
 /** Replaces a missing StorageClass by an existing one. */
 function useAnotherClass(
   values: CheckInput['values'],
   classes: readonly StorageClass[],
+  liveClass: string | undefined,
 ): readonly Remedy[] {
   const path = storageClassPath(values);
   if (!path) return [];
   const change = (text: string, value?: string): Remedy[] => [{ text, changes: [{ path, value }] }];
   const usual = classes.find(isDefaultClass);
-  if (usual) return change(`Use the cluster's default class, ${usual.metadata.name}.`);
+  if (usual && !liveClass)
+    return change(`Use the cluster's default class, ${usual.metadata.name}.`);
+  if (liveClass !== undefined)
+    return classes.some(({ metadata }) => metadata.name === liveClass)
+      ? change(`Keep class ${liveClass}.`, liveClass)
+      : [];
   // Prefer a class whose volumes can grow.
   const name = (classes.find((one) => one.allowVolumeExpansion) ?? classes[0])?.metadata.name;
   return name ? change(`Use class ${name}.`, name) : [];
@@ -259,7 +280,10 @@ export const storageClassCheck: Check = {
   stopsHelm: true,
   applies: () => true,
   run: async (input, cluster) => {
-    const found = await cluster.ask('the StorageClasses', (api) => storageProblems(input, api));
+    const live = input.live && (await liveVolume(input, cluster));
+    const found = await cluster.ask('the StorageClasses', (api) =>
+      storageProblems(input, api, live?.storageClass),
+    );
     return orPass(found, 'The volumes can be provisioned.');
   },
 };

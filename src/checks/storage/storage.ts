@@ -9,6 +9,7 @@ import { looksLikeProduction } from '../shared/production.ts';
 import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
+import { liveVolume } from './possible-volumes.ts';
 
 /** ReadWriteOncePod is stable since 1.29, and was off by default before 1.27. */
 const onePodMinor = 29;
@@ -24,12 +25,16 @@ export const storageChecks: readonly Check[] = [
     fix: 'Set storage.accessMode to ReadWriteOnce.',
     reads: 'storage.accessMode; the version of Kubernetes',
     applies: ({ values }) => values.dispatch.backend === 'raft',
-    run: async ({ values }, cluster) => {
-      const mode = values.storage.accessMode;
-      const remedy: Remedy = {
-        text: 'Use ReadWriteOnce.',
-        changes: [{ path: ['storage', 'accessMode'], value: 'ReadWriteOnce' }],
-      };
+    run: async (input, cluster) => {
+      const mode = input.values.storage.accessMode;
+      const [possible = 'ReadWriteOnce'] = (await liveVolume(input, cluster))?.accessModes ?? [];
+      const remedy: Remedy =
+        possible === mode || possible === 'ReadOnlyMany'
+          ? { text: 'Use ReadWriteOnce for the next release. Existing volumes keep their mode.' }
+          : {
+              text: `Use ${possible}.`,
+              changes: [{ path: ['storage', 'accessMode'], value: possible }],
+            };
       if (mode === 'ReadWriteOncePod') {
         const found = await cluster.ifKnown(server);
         if (found && found.minor < onePodMinor)
@@ -150,22 +155,24 @@ export const storageChecks: readonly Check[] = [
       const path = storageClassPath(values);
       return path !== undefined && getNode(values, path) === '';
     },
-    run: async ({ values }, cluster) => {
+    run: async (input, cluster) => {
       const classes = await cluster.read(storageClasses);
       const usual = classes.filter(({ isDefault }) => isDefault).map(({ name }) => name);
       const [first] = usual;
       // XV-301 reports that there is none.
       if (first === undefined || usual.length === 1)
         return pass(first ? `It is ${first}.` : 'None is the default.');
+      const name: Remedy = {
+        text: `Name the class: ${usual.join(' or ')}.`,
+        changes: [{ path: storageClassPath(input.values) ?? [], value: first }],
+      };
+      const canName = !(await liveVolume(input, cluster));
       return warn(`${usual.length} StorageClasses are the default; the newest is used.`, {
         evidence: usual.map((name) => `StorageClass ${name}: is-default-class: true`),
         remedies: [
+          ...(canName ? [name] : []),
           {
-            text: `Name the class: ${usual.join(' or ')}.`,
-            changes: [{ path: storageClassPath(values) ?? [], value: first }],
-          },
-          {
-            text: 'Or ask a cluster admin to keep the annotation storageclass.kubernetes.io/is-default-class on only one.',
+            text: `${canName ? 'Or ask' : 'Ask'} a cluster admin to keep the annotation storageclass.kubernetes.io/is-default-class on only one.`,
           },
         ],
       });

@@ -1,9 +1,11 @@
 import type { CheckInput } from '../../facts/check-input.ts';
+import type { Cluster } from '../../facts/reads.ts';
 import { printPath } from '../../values/path.ts';
-import { findMissingUnit } from '../../values/quantity.ts';
+import { findMissingUnit, parseQuantity } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { fail, pass } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
+import { isWithin, liveVolume, possibleSizes } from './possible-volumes.ts';
 import { dataVolume } from './volume-size.ts';
 
 const resources = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'storage' } as const;
@@ -19,7 +21,7 @@ export const unitChecks: readonly Check[] = [
     reads:
       'resources, storage.size, persistence.size; amounts that the live release already has are accepted',
     applies: () => true,
-    run: (input) => {
+    run: async (input, cluster) => {
       const { path: size } = dataVolume(input) ?? {};
       const found = [
         ...Object.entries(resources).flatMap(([name, resource]) =>
@@ -27,12 +29,23 @@ export const unitChecks: readonly Check[] = [
             judgeAmount(input, ['resources', kind, name], resource),
           ),
         ),
-        ...(size ? judgeAmount(input, size, 'storage') : []),
+        ...(size ? await judgeSize(input, size, cluster) : []),
       ];
       return found.length === 0 ? pass('Every amount has a unit.') : found;
     },
   },
 ];
+
+/** With the unit, the size may be one that the volumes cannot have. */
+async function judgeSize(input: CheckInput, path: Path, cluster: Cluster): Promise<CheckResult[]> {
+  const [found] = judgeAmount(input, path, 'storage');
+  if (!found) return [];
+  const live = await liveVolume(input, cluster);
+  const meant = parseQuantity(String(found.remedies?.[0]?.changes?.[0]?.value));
+  if (!live || isWithin(await possibleSizes(input, cluster), meant)) return [found];
+  const keep = { text: `Leave it at ${live.size}.`, changes: [{ path, value: live.size }] };
+  return [{ ...found, remedies: [keep] }];
+}
 
 function judgeAmount(
   { effective, live }: CheckInput,

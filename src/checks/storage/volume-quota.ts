@@ -1,9 +1,11 @@
 import { counted } from '../../base/text.ts';
+import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { awaitAll } from '../../facts/reads.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, orElse, pass } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
 import {
@@ -16,6 +18,7 @@ import {
 import { fewerReplicas } from '../shared/workloads.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { type NewClaim, newClaims, storageClassPath } from './claims.ts';
+import { possibleSizes, type SizeRange } from './possible-volumes.ts';
 
 /** Do not suggest smaller volumes than this. */
 const minVolumeSize = 2 ** 30;
@@ -27,7 +30,7 @@ export const volumeQuotaChecks: readonly Check[] = [
     category: 'storage',
     title: 'The namespace’s quota has room for the volumes',
     why: 'A StatefulSet’s PVCs are created pod by pod, long after helm reported success. If the quota refuses one, its pod and those after it are never created.',
-    fix: 'Use smaller volumes or fewer replicas, or ask the namespace’s owner to raise the quota.',
+    fix: 'Use fewer replicas, or smaller volumes in a new release. Or ask the namespace’s owner to raise the quota.',
     reads:
       'the namespace’s quotas on storage and PVCs, and their usage; PVCs that are rendered or made from a template, and existing ones',
     applies: ({ objects }) => newClaims(objects, []).length > 0,
@@ -46,17 +49,18 @@ export const volumeQuotaChecks: readonly Check[] = [
       if (added.length === 0) return pass('No volume is new.');
       // XV-308 reports several default classes.
       const usual = classes.find(({ isDefault }) => isDefault)?.name;
-      const shortWith = (changed: readonly NewClaim[]) => shortOf(found, changed, usual);
-      const short = shortWith(added);
+      const short = volumeShortages(found, added, usual);
+      const fits = (changed: readonly NewClaim[]) =>
+        volumeShortages(found, changed, usual).length === 0;
       return short.length === 0
         ? pass(`There is room for ${counted(added.length, 'volume')}.`)
-        : describe(input, added, short, (changed) => shortWith(changed).length === 0);
+        : describe(input, added, short, fits, await possibleSizes(input, cluster));
     },
   },
 ];
 
 /** Source: https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-for-storage */
-function shortOf(
+export function volumeShortages(
   quotas: readonly Quota[],
   claims: readonly NewClaim[],
   defaultClass: string | undefined,
@@ -77,21 +81,26 @@ function describe(
   claims: readonly NewClaim[],
   short: readonly Shortage[],
   fits: (claims: readonly NewClaim[]) => boolean,
+  sizes: SizeRange,
 ): CheckResult {
   const { values } = input;
   const remedies: Remedy[] = [];
   const path = storageClassPath(values)?.slice(0, -1);
   const ofSizes = short.filter(({ resource }) => resource.endsWith('requests.storage'));
   const share = Math.min(...ofSizes.map(({ left }) => Math.floor(left / claims.length)));
-  const size = Math.floor(share / minVolumeSize) * minVolumeSize;
-  if (path && ofSizes.length === short.length && size >= minVolumeSize)
+  const size = Math.floor(Math.min(share, sizes.max) / minVolumeSize) * minVolumeSize;
+  if (path && ofSizes.length === short.length && size >= Math.max(minVolumeSize, sizes.min))
     if (fits(claims.map((claim) => ({ ...claim, size }))))
       remedies.push({
         text: `Use volumes of ${bytesText(size)}.`,
         changes: [{ path: [...path, 'size'], value: bytesText(size) }],
       });
-  if (values.dispatch.backend === 'raft' && claims.length === values.replicaCount) {
-    const count = fewerReplicas(input, claims.length).find((one) => fits(claims.slice(0, one)));
+  const [main] = scheduledWorkloads(input.objects);
+  if (values.dispatch.backend === 'raft' && main) {
+    const without = (count: number) => claimNames('data', main.name, main.replicas).slice(count);
+    const count = fewerReplicas(input, main.replicas).find((one) =>
+      fits(claims.filter(({ name }) => !without(one).includes(name))),
+    );
     if (count)
       remedies.push({
         ...(remedies.length > 0

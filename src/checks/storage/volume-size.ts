@@ -9,6 +9,7 @@ import { getNode } from '../../values/tree.ts';
 import { fail, pass, skip, warn } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
 import type { Check, CheckResult } from '../types.ts';
+import { isWithin, possibleSizes } from './possible-volumes.ts';
 
 /** The size of the volumes. */
 export const volumeSizeChecks: readonly Check[] = [
@@ -123,21 +124,23 @@ async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<CheckRe
   const sharing = volume?.path[0] === 'persistence' ? replicaRange(values).max : 1;
   if (needed * sharing < bytes) return pass('They do.', { evidence: [arithmetic, room.words] });
   const fitting = Math.max(1, Math.floor((bytes * 0.9) / sharing / bytesOfTrace));
+  const larger = needed * sharing * 1.25;
+  const canGrow = room.path && (!volume || isWithin(await possibleSizes(input, cluster), larger));
   return warn(
     `${traces} workflow runs take ${bytesText(needed * sharing)}, and ${room.path?.join('.') ?? `PVC ${claim}`} is ${room.of}.`,
     {
       evidence: [arithmetic, room.words],
       remedies: [
-        ...(room.path
+        ...(canGrow
           ? [
               {
-                text: `Make room for ${bytesText(needed * sharing * 1.25)}.`,
-                changes: [{ path: room.path, value: bytesText(needed * sharing * 1.25) }],
+                text: `Make room for ${bytesText(larger)}.`,
+                changes: [{ path: room.path, value: bytesText(larger) }],
               },
             ]
           : []),
         {
-          text: `${room.path ? 'Or run' : 'Run'} at most ${fitting} workflows at once.`,
+          text: `${canGrow ? 'Or run' : 'Run'} at most ${fitting} workflows at once.`,
           changes: [{ path: ['executor', 'maxConcurrentTraces'], value: fitting }],
         },
       ],

@@ -2,6 +2,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { stepsDone } from '../support/guided.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { pipeline } from '../support/pipeline.ts';
 import { expectNoSecret } from '../support/secrets.ts';
@@ -13,6 +14,14 @@ const apply = ['--yes', '--timeout', '3s', '-o', 'json'];
 
 describeCluster('a saved plan', (cluster) => {
   const place = async () => openWorkplace(cluster, await makeNamespace(cluster));
+
+  /** Returns the variable for a helm that kills the program instead of changing the release. */
+  async function killBeforeHelm(directory: string) {
+    const path = join(directory, 'helm');
+    const script = `[ "$1" = upgrade ] && exec kill -9 $PPID\nexec '${cluster.tools.helm4}' "$@"`;
+    await writeFile(path, `#!/bin/sh\n${script}`, { mode: 0o755 });
+    return { XERV_DEPLOY_HELM: path };
+  }
 
   test('is applied exactly as planned and only once, even from another folder', async () => {
     const { run, kubectl, directory, namespace } = await place();
@@ -143,9 +152,6 @@ describeCluster('a saved plan', (cluster) => {
   ])('with %s runs again after kill -9 just before helm', async (_, backend) => {
     const namespace = `${await makeNamespace(cluster)}-new`;
     const { run, kubectl, directory } = await openWorkplace(cluster, namespace);
-    const killingHelm = join(directory, 'helm');
-    const script = `[ "$1" = upgrade ] && exec kill -9 $PPID\nexec '${cluster.tools.helm4}' "$@"`;
-    await writeFile(killingHelm, `#!/bin/sh\n${script}`, { mode: 0o755 });
     await writeFile(join(directory, 'hello.yaml'), pipeline);
     const natsUrl = `nats://user:${password}@nats.example:4222`;
     const env = backend.includes('--backend=nats') ? { XERV_DEPLOY_NATS_URL: natsUrl } : {};
@@ -155,13 +161,31 @@ describeCluster('a saved plan', (cluster) => {
       (await kubectl('get', 'secrets', '-l', 'owner!=helm', '-o', 'jsonpath={..uid}')).stdout;
 
     const install = ['install', '--plan', 'plan.json', '--yes', '-o', 'json'];
-    await run(install, { env: { ...env, XERV_DEPLOY_HELM: killingHelm } });
+    await run(install, { env: { ...env, ...(await killBeforeHelm(directory)) } });
     const left = await secrets();
     const again = await run(install, { env });
 
     expect(left.split(' ')).toHaveLength(3);
     expect(again.code, again.stderr).toBe(0);
     expect(await secrets()).toBe(left);
+  });
+
+  test('of an upgrade runs again beside the reservations and the trial pod of a killed run', async () => {
+    const { run, kubectl, directory } = await place();
+    await run(['install', '--persistence', '--require-api-key', '--yes']);
+    await writeFile(join(directory, 'hello.yaml'), pipeline);
+    await run(['plan', '--reuse-values', '--pipeline=hello.yaml', '--out=plan.json']);
+    const install = ['install', '--plan', 'plan.json', '--yes', '-o', 'json'];
+    await run(install, { env: await killBeforeHelm(directory) });
+    const label = '--labels=create-xerv-deploy/trial-of=xerv';
+    await kubectl('run', 'xerv-trial-left', '--image=unpullable', '--restart=Never', label);
+    const key = await kubectl('get', 'secret', 'xerv-api-key', '-o', 'jsonpath={.metadata}');
+
+    const again = await run(install);
+
+    expect(key.stdout).toContain('reserved-by-');
+    expect(again.code, again.stderr).toBe(0);
+    expect(stepsDone(again.stdout)[0]).toBe('try the new pipeline in a short-lived pod');
   });
 
   test('is not saved if a check fails', async () => {

@@ -84,8 +84,10 @@ describeCluster('a release in a namespace that is being deleted', (cluster) => {
       /data is still there|used again by a later install/,
     );
   });
+});
 
-  it('the removal gets no tick while a finalizer holds an object', async () => {
+describeCluster('a release with an object that a finalizer holds', (cluster) => {
+  it('gets no tick for its removal', async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     expect((await run(['install', '--yes'])).code).toBe(0);
     const hold = (finalizers: readonly string[]) =>

@@ -100,7 +100,7 @@ export const imageOf = ({ spec }: LiveObject): string =>
   (spec.template?.spec ?? spec).containers[0].image;
 
 /** Those of all containers and init containers. */
-function imagesOf({ spec }: LiveObject): string {
+export function imagesOf({ spec }: LiveObject): string {
   const { containers, initContainers = [] } = spec.template?.spec ?? spec;
   return [...containers, ...initContainers].map(({ image }) => image).join(' ');
 }

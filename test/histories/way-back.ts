@@ -1,5 +1,5 @@
 import { type Evidence, isIdleRollback, madeRevisions, runningRevision } from './model.ts';
-import { imageOf, isFailingImage, ofKind, servingPods } from './observe.ts';
+import { imagesOf, ofKind, servingPods } from './observe.ts';
 import { adviceOf } from './program.ts';
 import { stoppedPods } from './unannounced.ts';
 
@@ -15,7 +15,7 @@ export function* wrongWaysBack(evidence: Evidence): Iterable<string> {
 function* wrongTargets({ model, run, rivals, before, after }: Evidence): Iterable<string> {
   const revisions = [...after.revisions, ...before.revisions];
   const hasFailed = (number: number) =>
-    revisions.some((one) => one.number === number && isFailingImage(one.image));
+    revisions.some((one) => one.number === number && one.isFailing);
   const wayBack = Number(/rollback (\d+)/.exec(run.review?.wayBack ?? '')?.[1]);
   if (hasFailed(wayBack)) yield `The rollback target is revision ${wayBack}, which never ran.`;
   if (rivals.length > 0) return;
@@ -44,7 +44,7 @@ function* prunedRevisions({ model, run, before, after }: Evidence): Iterable<str
   if (!last || runningRevision(after)) return;
   // A later revision may have run unseen.
   const isKept = before.revisions
-    .filter(({ number, image }) => number >= last.number && !isFailingImage(image))
+    .filter(({ number, isFailing }) => number >= last.number && !isFailing)
     .some(({ uid }) => after.revisions.some((one) => one.uid === uid));
   if (!isKept) yield `Revision ${last.number} ran last, and is gone.`;
 }
@@ -67,18 +67,18 @@ function* wrongMark(evidence: Evidence): Iterable<string> {
 function* wrongAfterMark({ run, before }: Evidence): Iterable<string> {
   const [newest] = before.revisions;
   if (!newest || typeof run.code !== 'number') return;
-  const { number, isUntouched, image } = newest;
+  const { number, isUntouched, isFailing } = newest;
   const wanted = Number(/^rollback (\d+)/.exec(run.line)?.[1] ?? number);
   const isSpared = isUntouched && wanted === number;
   const isRefused = run.output.includes('is failing for another reason');
   const hasBrokenPod = ofKind(before.objects, 'Pod').some((pod) =>
-    /unpullable|crash-loop/.test(imageOf(pod)),
+    /unpullable|crash-loop/.test(imagesOf(pod)),
   );
   if (isRefused) {
     if (!isSpared || servingPods(before).length === 0) yield 'It refuses without a reason.';
     if (run.code !== 3) yield `It refuses with exit code ${run.code}.`;
   } else if (isIdleRollback(run)) {
-    if (!isSpared || isFailingImage(image) || hasBrokenPod || servingPods(before).length === 0)
+    if (!isSpared || isFailing || hasBrokenPod || servingPods(before).length === 0)
       yield `It stays at revision ${number} without a reason.`;
     if (run.writes().length > 0) yield 'It has nothing to roll back, but writes.';
   } else if (isSpared && runningRevision(before) && run.code !== 130)

@@ -75,8 +75,8 @@ export function ownContainer(list: 'extraContainers' | 'initContainers', tag: st
 }
 export const bundledImage = (name: string, tag: string): string =>
   `--backend=${name} --${name}-bundled --set=dispatch.${name}.bundled.image=docker.io/library/${name}:${tag}`;
-/** Without this, a canary waits for its successor, and needs no trial. */
-export const recreate = '--set=updateStrategy.type=Recreate';
+/** A smaller canary waits for each pod's successor, and needs no trial. */
+export const largeCanary = `${split}.canary.replicas=4`;
 export const canaryImage = (tag: string): string => `${canary} ${split}.canary.image.tag=${tag}`;
 /** A new image for a container other than XERV's in the stable pods. */
 const otherImage = (tag: string) =>
@@ -84,7 +84,7 @@ const otherImage = (tag: string) =>
     ownContainer('extraContainers', tag),
     ownContainer('initContainers', tag),
     canaryImage(tag),
-    `${canaryImage(tag)} ${recreate}`,
+    `${canaryImage(tag)} ${largeCanary}`,
     bundledImage('redis', tag),
     bundledImage('nats', tag),
     `--require-api-key --set=auth.image=docker.io/library/haproxy:${tag}`,

@@ -6,8 +6,8 @@ import {
   canary,
   canaryImage,
   growOnRestart,
+  largeCanary,
   ownContainer,
-  recreate,
 } from './arbitrary-moves.ts';
 import { type AuditedCluster, startAuditedCluster } from './audited-cluster.ts';
 import {
@@ -139,7 +139,10 @@ const known: Readonly<Record<string, History>> = {
     helm: 'helm3',
     isStrict: true,
     moves: [
-      ['run', `install --backend=redis --redis-bundled --replicas=1 ${canary} ${recreate} --yes`],
+      [
+        'run',
+        `install --backend=redis --redis-bundled --replicas=1 --persistence ${canary} ${largeCanary} --yes`,
+      ],
       ['run', `upgrade ${ownContainer('initContainers', 'unpullable')} --yes`],
       ['run', `upgrade ${bundledImage('redis', 'unpullable')} --confirm=xerv`],
       ['run', `upgrade ${ownContainer('extraContainers', '1')} --confirm=xerv`],

@@ -133,7 +133,10 @@ function judgeClients(values: CheckInput['values'], objects: CheckInput['objects
     {
       evidence,
       remedies: [
-        ...(isIstioInjected(values) && !isTransparent && !values.auth.enabled
+        ...(isIstioInjected(values) &&
+        !isTransparent &&
+        !values.auth.enabled &&
+        exposures.length === 0
           ? [
               {
                 text: 'Let the sidecar preserve client addresses.',

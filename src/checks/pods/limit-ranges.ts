@@ -14,6 +14,7 @@ import {
   hasPods,
   isMeshProxy,
   ownContainer,
+  proxyChanges,
   type Resources,
   resourceChanges,
   withDefaults,
@@ -67,16 +68,27 @@ function checkLimitRanges(
     ...(input.values.auth.enabled && !one.server ? [authContainer] : []),
     ownContainer(one),
   ];
+  // podAnnotations do not reach the pod of a bundled server.
+  const proxiesIn = (one: ScheduledWorkload) =>
+    one.server ? [] : one.pod.containers.filter(isMeshProxy);
+  const namesIn = (one: ScheduledWorkload) => [
+    ...proxiesIn(one).map(({ name }) => name),
+    ...containersOf(one),
+  ];
   const changes = [
     ...settable.flatMap((one) => {
-      const moved = containersOf(one).reduce((now, name) => moveWithin(now, name, ranges), one);
-      return containersOf(one).flatMap((name) => resourceChanges(one, moved, name));
+      const moved = namesIn(one).reduce((now, name) => moveWithin(now, name, ranges), one);
+      const proxies = proxiesIn(moved).filter((proxy) => !one.pod.containers.includes(proxy));
+      return [
+        ...containersOf(one).flatMap((name) => resourceChanges(one, moved, name)),
+        ...proxies.flatMap(proxyChanges),
+      ];
     }),
     ...claims.flatMap(({ change }) => change),
     ...test.changes,
   ];
   const others = new Set(breaches.flatMap(({ container }) => container ?? []));
-  for (const name of settable.flatMap(containersOf)) others.delete(name);
+  for (const name of settable.flatMap(namesIn)) others.delete(name);
   const remedies: Remedy[] = [
     ...stayWithin(changes),
     ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),

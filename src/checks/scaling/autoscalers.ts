@@ -126,11 +126,14 @@ export const autoscalerChecks: readonly Check[] = [
       if (!served) return [];
       if (api.state === 'unseen')
         return unknown('Could not see who serves external.metrics.k8s.io.');
+      // Without metrics-server, XV-410 would refuse the HorizontalPodAutoscaler.
+      const usage = await findMetricsApi('metrics.k8s.io', cluster);
+      const instead = usage.state === 'absent' ? kedaOff : useHpa;
       if (api.state === 'absent')
         return fail('Nothing serves external.metrics.k8s.io: KEDA’s metrics server is missing.', {
           evidence: ['APIService for external.metrics.k8s.io: none'],
           addOn: 'KEDA',
-          remedies: [{ text: `Turn on KEDA’s metrics server ${inSetupOf('KEDA')}.` }, useHpa],
+          remedies: [{ text: `Turn on KEDA’s metrics server ${inSetupOf('KEDA')}.` }, instead],
         });
       const [space = '', name = ''] = api.service.split('/');
       const isOwn = /keda/.test(name) || controllers.some((one) => one.namespace === space);
@@ -143,7 +146,7 @@ export const autoscalerChecks: readonly Check[] = [
               text: 'Ask a cluster admin whether KEDA may serve external.metrics.k8s.io instead. Autoscalers that read the other server would stop.',
               command: cmd`kubectl get apiservice ${api.name} -o yaml`,
             },
-            useHpa,
+            instead,
           ],
         });
       if (api.available) return pass(`${api.service} answers.`, { evidence });

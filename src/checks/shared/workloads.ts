@@ -58,6 +58,37 @@ export function withDefaults(
   return { ...workload, pod: { ...workload.pod, containers } };
 }
 
+type AnnotationKeys = Readonly<Record<'cpu' | 'memory', string>>;
+
+/** The annotations of a pod that set the resources of its proxy. */
+const proxyAnnotations = {
+  'istio-proxy': {
+    requests: { cpu: 'sidecar.istio.io/proxyCPU', memory: 'sidecar.istio.io/proxyMemory' },
+    limits: { cpu: 'sidecar.istio.io/proxyCPULimit', memory: 'sidecar.istio.io/proxyMemoryLimit' },
+  },
+  'linkerd-proxy': {
+    requests: {
+      cpu: 'config.linkerd.io/proxy-cpu-request',
+      memory: 'config.linkerd.io/proxy-memory-request',
+    },
+    limits: {
+      cpu: 'config.linkerd.io/proxy-cpu-limit',
+      memory: 'config.linkerd.io/proxy-memory-limit',
+    },
+  },
+} as const;
+
+/** Gives a proxy these resources. It names all: with one annotation, Istio drops its defaults. */
+export function proxyChanges(proxy: Container): readonly ValueChange[] {
+  const keys = proxyAnnotations[proxy.name as keyof typeof proxyAnnotations];
+  return (['requests', 'limits'] as const).flatMap((what) =>
+    Object.entries(keys[what]).flatMap(([resource, key]) => {
+      const amount = proxy[what][resource];
+      return amount ? [{ path: ['podAnnotations', key], value: amountText(resource, amount) }] : [];
+    }),
+  );
+}
+
 /**
  * Injected proxies, with the default resources of their charts. An installation may use others, so
  * these are estimates.
@@ -67,10 +98,9 @@ function proxiesOf(
   { labels, annotations }: ScheduledWorkload,
   byDefault: readonly MeshMode[],
 ): readonly Container[] {
-  const read = (key: string, cpu: string, memory: string) =>
-    amountsOf({ cpu: annotations[key + cpu], memory: annotations[key + memory] });
-  const istio = 'sidecar.istio.io/proxy';
-  const linkerd = 'config.linkerd.io/proxy-';
+  const read = ({ cpu, memory }: AnnotationKeys) =>
+    amountsOf({ cpu: annotations[cpu], memory: annotations[memory] });
+  const { 'istio-proxy': istio, 'linkerd-proxy': linkerd } = proxyAnnotations;
   const wanted = labels['sidecar.istio.io/inject'];
   const inject =
     annotations['linkerd.io/inject'] ?? (byDefault.includes('linkerd') ? 'enabled' : '');
@@ -80,8 +110,8 @@ function proxiesOf(
           {
             name: 'istio-proxy',
             role: 'main' as const,
-            requests: { cpu: 0.1, memory: 128 * 2 ** 20, ...read(istio, 'CPU', 'Memory') },
-            limits: { cpu: 2, memory: 2 ** 30, ...read(istio, 'CPULimit', 'MemoryLimit') },
+            requests: { cpu: 0.1, memory: 128 * 2 ** 20, ...read(istio.requests) },
+            limits: { cpu: 2, memory: 2 ** 30, ...read(istio.limits) },
           },
         ]
       : []),
@@ -90,8 +120,8 @@ function proxiesOf(
           {
             name: 'linkerd-proxy',
             role: 'main' as const,
-            requests: read(linkerd, 'cpu-request', 'memory-request'),
-            limits: read(linkerd, 'cpu-limit', 'memory-limit'),
+            requests: read(linkerd.requests),
+            limits: read(linkerd.limits),
           },
         ]
       : []),

@@ -49,7 +49,14 @@ export async function judge(world: World, values: Tree): Promise<readonly Findin
     fact.state === 'known' && name !== 'dryRun' ? [[name, fact.value]] : [],
   );
   const given: NonNullable<World['facts']> = { ...Object.fromEntries(recorded), ...world.facts };
-  const claims = claimsOf(running, given.storageClasses);
+  // The PVCs of a removed release become ours as soon as the pods mount them.
+  const left = (given.leftData ?? []) as readonly { readonly claim: string }[];
+  const claims = [
+    ...claimsOf(running, given.storageClasses),
+    ...(live ? [] : claimsOf(objects, given.storageClasses)).filter(({ name }) =>
+      left.some(({ claim }) => claim === name),
+    ),
+  ];
   const facts = {
     ...given,
     claims,

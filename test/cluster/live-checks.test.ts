@@ -37,7 +37,7 @@ describeCluster('checks that ask the API server', (cluster) => {
     return found.filter(({ status }) => status !== 'pass');
   };
 
-  test('ignores the StorageClass of PVCs that exist', async () => {
+  test('needs no StorageClass for PVCs that exist, and says that they keep theirs', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const values = { ...raft, replicaCount: 1 };
@@ -46,7 +46,9 @@ describeCluster('checks that ask the API server', (cluster) => {
 
     expect(
       await check(target, { values: { ...values, storage: { size: '1Gi', class: 'gone' } } }),
-    ).toEqual([]);
+    ).toMatchObject([
+      { check: 'XV-903', status: 'warn', message: expect.stringContaining('keeps class standard') },
+    ]);
   });
 
   test('says how to get out of an interrupted upgrade', async () => {

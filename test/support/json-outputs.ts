@@ -22,7 +22,7 @@ export async function readJsonOutputs(
     const event = ['rollback', 'restart'].includes(command) ? `${command} event` : 'event';
     const lines = stdout.trim().split('\n');
     for (const line of lines.map((text) => JSON.parse(text)))
-      add(line.type === undefined ? command : `${event} ${line.type}`, line);
+      add(line.type === undefined ? command : `${event} ${line.type}`, withoutPendingPods(line));
     return JSON.parse(lines.at(-1) ?? '');
   };
 
@@ -37,7 +37,11 @@ export async function readJsonOutputs(
   await read(2, 'install', '--no-such-flag');
   await read(2, 'install', '-f', 'no-such-file.yaml');
 
-  expect(await read(0, 'install', ...raft, '--yes')).toMatchObject({ outcome: 'done' });
+  // The chart sets this annotation only with its own start script, which the upgrade replaces.
+  // A removed field has no `after`, and the releases were recorded without such a change.
+  const optOut = { 'kustomize.toolkit.fluxcd.io/substitute': 'disabled' };
+  const first = [...raft, '--set-json', `commonAnnotations=${JSON.stringify(optOut)}`];
+  expect(await read(0, 'install', ...first, '--yes')).toMatchObject({ outcome: 'done' });
   expect(await read(0, 'status')).toMatchObject({ health: 'healthy' });
   // With a command of its own the upgrade gets no trial, so the rollout fails.
   const broken = ['--image', 'registry.example/unpullable/xerv:1', '--set', 'command[0]=xerv'];
@@ -69,4 +73,9 @@ export async function readJsonOutputs(
     documents[`${command} ${operand}`] = [one];
   }
   return Object.fromEntries(Object.entries(documents).map(([kind, all]) => [kind, keysOf(all)]));
+}
+
+/** A pending pod may have no `node` yet, and timing alone decides whether a run sees one. */
+function withoutPendingPods(line: { pods?: { state: string }[] }): unknown {
+  return line.pods ? { ...line, pods: line.pods.filter(({ state }) => state !== 'pending') } : line;
 }

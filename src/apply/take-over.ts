@@ -2,13 +2,12 @@ import { optional } from '../cluster/api/api-result.ts';
 import { findResources, kindKey, resourcePath } from '../cluster/api/resources.ts';
 import { withHelmMetadata } from '../cluster/objects/as-helm.ts';
 import { isController } from '../cluster/objects/field-managers.ts';
+import { helmAnnotations } from '../cluster/objects/helm-fields.ts';
 import { isPartOfRelease, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { toolOfManager } from '../cluster/objects/object-owner.ts';
 import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../cluster/objects/owner.ts';
 import type { Api, ApiResult } from '../cluster/types.ts';
-
-const namespaceAnnotation = 'meta.helm.sh/release-namespace';
 
 /**
  * Makes objects that no helm release manages part of this release. Sets helm's labels and
@@ -35,8 +34,8 @@ export async function takeOver(
         resourceVersion: found.value.metadata.resourceVersion,
         labels: { 'app.kubernetes.io/managed-by': 'Helm' },
         annotations: {
-          'meta.helm.sh/release-name': release,
-          [namespaceAnnotation]: namespace,
+          [helmAnnotations.release]: release,
+          [helmAnnotations.namespace]: namespace,
         },
         managedFields: giveToHelm(found.value.metadata.managedFields),
       },
@@ -80,7 +79,7 @@ function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
       toolOfManager(manager) !== undefined ||
       (operation === 'Apply' && !isController(manager)) ||
       // Only a copy of the whole object brings helm's annotations.
-      JSON.stringify(fieldsV1 ?? {}).includes('f:meta.helm.sh/release-name'));
+      JSON.stringify(fieldsV1 ?? {}).includes(`f:${helmAnnotations.release}`));
   const transferable = entries.filter(isTransferable);
   const [firstEntry] = transferable;
   if (!firstEntry) return [...entries];

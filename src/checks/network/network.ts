@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { listOf, objectMetadata } from '../../cluster/objects/parts.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
@@ -94,7 +95,7 @@ const networkPolicies = defineRead({
       };
       return {
         name: metadata.name,
-        release: metadata.annotations['meta.helm.sh/release-name'] ?? '',
+        release: metadata.annotations[helmAnnotations.release] ?? '',
         selector: spec.podSelector,
         ingress: read('Ingress', spec.ingress),
         egress: read('Egress', spec.egress),

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { counted } from '../../base/text.ts';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
@@ -168,7 +169,7 @@ const disruptionBudgets = defineRead({
     const path = `/apis/policy/v1/namespaces/${subject.namespace}/poddisruptionbudgets`;
     return unwrap(await api.list(path, disruptionBudget)).map(({ metadata, spec }) => ({
       name: metadata.name,
-      release: metadata.annotations['meta.helm.sh/release-name'] ?? '',
+      release: metadata.annotations[helmAnnotations.release] ?? '',
       selector: spec.selector,
     }));
   },

@@ -1,5 +1,6 @@
 import { optional } from '../../cluster/api/api-result.ts';
 import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
 import { mayTakeOver, type Unrecorded } from '../../cluster/objects/owner.ts';
@@ -78,7 +79,7 @@ async function findExisting(
 function isOwn({ labels, annotations }: Metadata, { release, namespace }: CommandTarget): boolean {
   return (
     labels['app.kubernetes.io/managed-by'] === 'Helm' &&
-    annotations['meta.helm.sh/release-name'] === release &&
-    annotations['meta.helm.sh/release-namespace'] === namespace
+    annotations[helmAnnotations.release] === release &&
+    annotations[helmAnnotations.namespace] === namespace
   );
 }

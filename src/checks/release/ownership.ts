@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import {
   markedOwnerOf,
@@ -79,12 +80,12 @@ function describeForeign(
   const namespace = metadata.namespace ?? target.namespace;
   const there = { ...target, namespace };
   const what = kind.toLowerCase();
-  const isOfRelease = 'meta.helm.sh/release-name' in existing.annotations;
+  const isOfRelease = helmAnnotations.release in existing.annotations;
   const claim = [
     `Or, if it is not needed: ${kubectlCommand(there, 'delete', what, metadata.name)}`,
     'Or give it to this release:',
     `  ${kubectlCommand(there, 'label', what, metadata.name, 'app.kubernetes.io/managed-by=Helm', '--overwrite')}`,
-    `  ${kubectlCommand(there, 'annotate', what, metadata.name, `meta.helm.sh/release-name=${target.release}`, `meta.helm.sh/release-namespace=${target.namespace}`, '--overwrite')}`,
+    `  ${kubectlCommand(there, 'annotate', what, metadata.name, `${helmAnnotations.release}=${target.release}`, `${helmAnnotations.namespace}=${target.namespace}`, '--overwrite')}`,
   ];
   return {
     message: `${kind} ${metadata.name} exists in namespace ${namespace} and ${describeOrigin(existing, namespace)}.`,
@@ -97,8 +98,8 @@ function describeForeign(
 }
 
 function describeOrigin(existing: Metadata, namespace: string): string {
-  const release = existing.annotations['meta.helm.sh/release-name'];
-  const where = existing.annotations['meta.helm.sh/release-namespace'] ?? namespace;
+  const release = existing.annotations[helmAnnotations.release];
+  const where = existing.annotations[helmAnnotations.namespace] ?? namespace;
   return release
     ? `belongs to helm release ${release} in namespace ${where}`
     : 'was not created by helm';

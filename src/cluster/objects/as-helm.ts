@@ -1,4 +1,5 @@
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { helmAnnotations } from './helm-fields.ts';
 import type { ManifestObject } from './manifest.ts';
 
 /**
@@ -19,8 +20,8 @@ export function withHelmMetadata(
       labels: { ...metadata.labels, 'app.kubernetes.io/managed-by': 'Helm' },
       annotations: {
         ...metadata.annotations,
-        'meta.helm.sh/release-name': release,
-        'meta.helm.sh/release-namespace': namespace,
+        [helmAnnotations.release]: release,
+        [helmAnnotations.namespace]: namespace,
       },
     },
   };

@@ -1,5 +1,6 @@
 import { type CommandTarget, onCluster } from '../../shell/cluster-commands.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { helmAnnotations } from './helm-fields.ts';
 import { identityLabels, type ManifestObject } from './manifest.ts';
 import { markedOwnerOf, type Owner, whereToEdit } from './object-owner.ts';
 import type { Metadata } from './objects.ts';
@@ -66,14 +67,14 @@ export function mayTakeOver(
 ): boolean {
   const { labels, annotations } = metadata;
   if (markedOwnerOf(metadata)) return false;
-  const manager = annotations['meta.helm.sh/release-name'];
+  const manager = annotations[helmAnnotations.release];
   if (manager === undefined && (bundledServerOf({ metadata }) || isOfXervChart(metadata)))
     return labels[releaseLabel] === release;
   if (manager === undefined)
     return Object.entries(identityLabels(release, undefined)).every(
       ([key, value]) => labels[key] === value,
     );
-  const origin = annotations['meta.helm.sh/release-namespace'] ?? namespace;
+  const origin = annotations[helmAnnotations.namespace] ?? namespace;
   return (
     manager === release &&
     metadata.namespace === namespace &&

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { gitOwnerOf } from '../../cluster/objects/object-owner.ts';
 import { objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -38,9 +39,6 @@ const kinds = [
   },
 ] as const;
 
-/** helm sets it on all objects of a release. */
-const releaseAnnotation = 'meta.helm.sh/release-name';
-
 export const autoscalers = defineRead({
   name: 'autoscalers',
   words: 'the autoscalers of the namespace',
@@ -67,7 +65,7 @@ export const autoscalers = defineRead({
         name: metadata.name,
         // KEDA's default kind is Deployment.
         target: scaled ? `${scaled.kind || 'Deployment'}/${scaled.name}` : '',
-        owner: marks.annotations[releaseAnnotation] ?? '',
+        owner: marks.annotations[helmAnnotations.release] ?? '',
         ...(keptBy && { keptBy }),
       };
     });

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { listOf, objectMetadata, optionalFlag } from '../../cluster/objects/parts.ts';
 import { awaitAll, defineRead, unwrapOptional } from '../reads.ts';
 import { names, selector } from './common-schemas.ts';
@@ -63,7 +64,7 @@ export const monitors = defineRead({
 function toMonitor(kind: Monitor['kind'], { metadata, spec }: z.infer<typeof monitor>): Monitor {
   const namespace = metadata.namespace ?? '';
   const { any, matchNames = [] } = spec.namespaceSelector ?? {};
-  const { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': home } =
+  const { [helmAnnotations.release]: release, [helmAnnotations.namespace]: home } =
     metadata.annotations;
   const named = matchNames.length > 0 ? matchNames : [namespace];
   return {

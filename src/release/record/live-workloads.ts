@@ -1,5 +1,6 @@
 import { byLabels, collectionOf } from '../../cluster/api/paths.ts';
 import { fieldManager, isController } from '../../cluster/objects/field-managers.ts';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import { type ManagedField, type Workload, workload } from '../../cluster/objects/objects.ts';
@@ -39,7 +40,7 @@ const metadataOf = (workloads: readonly ManifestObject[]) =>
 
 /** Whether helm has installed or adopted one of these workloads. */
 export const isFromHelm = (workloads: readonly ManifestObject[]): boolean =>
-  metadataOf(workloads).some(({ annotations }) => 'meta.helm.sh/release-name' in annotations);
+  metadataOf(workloads).some(({ annotations }) => helmAnnotations.release in annotations);
 
 /** Says who has written the workloads of a release that has no record. */
 export function asUnrecorded(

@@ -1,5 +1,6 @@
 import { compareNames } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import {
   claimsOf,
   foreignClaimNames,
@@ -104,7 +105,7 @@ function ownerOfClaim(
     ([key, value]) => metadata.labels[key] === value,
   );
   const inManifest = claimsOf(objects).some((claim) => claim.metadata.name === metadata.name);
-  const helmRelease = metadata.annotations['meta.helm.sh/release-name'];
+  const helmRelease = metadata.annotations[helmAnnotations.release];
   const madeByChart = helmRelease === undefined ? isChartClaim(metadata) : helmRelease === release;
   if (madeByChart && (inManifest || labelled))
     return { owner: 'chart', origin: 'made by the chart' };

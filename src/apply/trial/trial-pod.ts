@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { isAuthContainer, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { trialLabels } from '../../release/pods/trial-pods.ts';
+import { allContainersOf } from '../../release/rollout/pod-state.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode } from '../../values/tree.ts';
 
@@ -75,11 +76,6 @@ export function placementOf(spec: PodSpec): Readonly<Record<string, unknown>> {
     tolerations: spec.tolerations,
   };
 }
-
-export const allContainersOf = ({ containers, initContainers }: PodSpec): Container[] => [
-  ...containers,
-  ...initContainers,
-];
 
 /** The name of the container that validates the pipeline. The user's containers keep theirs. */
 export const validatorOf = ({ template: { spec } }: Trial): string =>

@@ -14,18 +14,12 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { redactLine, toDiagnoses } from '../../release/rollout/diagnose.ts';
-import { containersOf, describePod } from '../../release/rollout/pod-state.ts';
+import { allContainersOf, containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import type { StepContext } from '../steps/step.ts';
-import {
-  allContainersOf,
-  harmlessStartOf,
-  type Trial,
-  trialSeconds,
-  validatorOf,
-} from './trial-pod.ts';
+import { harmlessStartOf, type Trial, trialSeconds, validatorOf } from './trial-pod.ts';
 
 export type TrialResult =
   | { readonly kind: 'passed' }

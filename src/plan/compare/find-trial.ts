@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { allContainersOf, placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
+import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { sourceOfPod } from '../../release/pipelines/own.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import type { PlannedObject } from '../../release/preview.ts';
+import { allContainersOf } from '../../release/rollout/pod-state.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
 import type { InstallPlan, RollbackPlan } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';

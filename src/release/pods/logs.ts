@@ -4,6 +4,7 @@ import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
+import { allContainersOf } from '../rollout/pod-state.ts';
 import type { ReleasePods } from './find-pods.ts';
 import { describeLeftovers, isLeftover } from './leftovers.ts';
 
@@ -34,7 +35,7 @@ interface LogSummary {
 const parallelReads = 5;
 
 export function containerNames({ spec }: Pod): readonly string[] {
-  return [...spec.containers, ...spec.initContainers].map(({ name }) => name);
+  return allContainersOf(spec).map(({ name }) => name);
 }
 
 export function statusOf({ status }: Pod, container: string): ContainerStatus | undefined {

@@ -88,6 +88,14 @@ export function containersOf(pod: Pod): readonly ContainerStatus[] {
   return [...pod.status.initContainerStatuses, ...pod.status.containerStatuses];
 }
 
+/** The containers of a pod's specification, followed by its init containers. */
+export function allContainersOf({
+  containers,
+  initContainers,
+}: Pod['spec']): Pod['spec']['containers'] {
+  return [...containers, ...initContainers];
+}
+
 /** Names of the PVCs that a pod mounts. */
 export function claimsOfPod({ spec }: Pick<Pod, 'spec'>): readonly string[] {
   return spec.volumes.flatMap(

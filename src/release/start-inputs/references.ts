@@ -1,4 +1,5 @@
 import type { Pod } from '../../cluster/objects/objects.ts';
+import { allContainersOf } from '../rollout/pod-state.ts';
 
 /** What a container reads once, when it starts. */
 export interface StartInput {
@@ -28,7 +29,7 @@ export function inputUses(pod: Pod): InputUse[] {
   const { metadata, spec, status } = pod;
   if (metadata.deletionTimestamp) return [];
   const statuses = [...status.containerStatuses, ...status.initContainerStatuses];
-  return [...spec.containers, ...spec.initContainers].flatMap((container) => {
+  return allContainersOf(spec).flatMap((container) => {
     const found = statuses.find(({ name }) => name === container.name);
     const started = found?.state.running?.startedAt;
     if (!started) return [];

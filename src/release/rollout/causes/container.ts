@@ -4,7 +4,7 @@ import { isAuthContainer, xervContainer } from '../../../cluster/objects/xerv-wo
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { bundledServerOf } from '../../../values/bundled-server.ts';
 import { containerValues } from '../../events.ts';
-import { containersOf, countRestarts } from '../pod-state.ts';
+import { allContainersOf, containersOf, countRestarts } from '../pod-state.ts';
 import { logKey } from '../snapshot.ts';
 import { explainAuthFailure } from './auth.ts';
 import {
@@ -50,8 +50,7 @@ function withArchitecture(
 ): PossibleCause {
   const { diagnosis } = found;
   if (!isWrongArchitecture(diagnosis)) return found;
-  const { containers, initContainers } = pod.spec;
-  const image = [...containers, ...initContainers].find(({ name }) => name === status.name)?.image;
+  const image = allContainersOf(pod.spec).find(({ name }) => name === status.name)?.image;
   const { message, next } = wrongArchitecture(pod, status.name);
   return {
     ...found,
@@ -112,9 +111,8 @@ function memoryCause(
 ): PossibleCause | undefined {
   const ended = lastEnd(status);
   if (ended?.reason !== 'OOMKilled' || status.ready) return undefined;
-  const { containers, initContainers } = pod.spec;
-  const limit = [...containers, ...initContainers].find(({ name }) => name === status.name)
-    ?.resources.limits.memory;
+  const limit = allContainersOf(pod.spec).find(({ name }) => name === status.name)?.resources.limits
+    .memory;
   const values = valuesOfContainer(pod, status.name, context);
   const isMain = [xervContainer, bundledServerOf(pod)].includes(status.name);
   const killed = `${isMain ? '' : `Container ${status.name} of `}${pod.metadata.name}`;

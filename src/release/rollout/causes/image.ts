@@ -11,7 +11,7 @@ import {
   type Diagnosis,
   nodeArchitecture,
 } from '../../events.ts';
-import { containersOf } from '../pod-state.ts';
+import { allContainersOf, containersOf } from '../pod-state.ts';
 import {
   describeInjected,
   hasXervImage,
@@ -109,8 +109,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const waiting = status.state.waiting;
     if (!waiting?.reason || !imageReasons.has(waiting.reason)) return [];
     const image =
-      [...pod.spec.containers, ...pod.spec.initContainers].find(({ name }) => name === status.name)
-        ?.image ??
+      allContainersOf(pod.spec).find(({ name }) => name === status.name)?.image ??
       status.image ??
       'unknown';
     const events = eventsOf(context.snapshot, pod.metadata, /^(?:Failed|InspectFailed|BackOff)$/)

@@ -1,4 +1,4 @@
-import { counted } from '../base/text.ts';
+import { counted, joinWithAnd } from '../base/text.ts';
 import { isNewer } from '../base/versions.ts';
 import type { ChangedRow } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
@@ -47,7 +47,7 @@ function describeUpgrade(plan: InstallPlan): readonly string[] {
     version,
     ...rows.map(describeRow),
     describePipeline(plan),
-    topics.size > 0 && `Changed the settings for ${new Intl.ListFormat('en-GB').format(topics)}.`,
+    topics.size > 0 && `Changed the settings for ${joinWithAnd(topics)}.`,
   ].filter((sentence) => typeof sentence === 'string');
   const changes = sentences.length > 0 ? sentences : describeValues(plan);
   if (plan.secrets.some(({ isReplaced }) => isReplaced))

@@ -34,3 +34,7 @@ export function firstShown(one: string, other: string, longest: number): number 
   const isHidden = Math.max(one.length, other.length) > longest && alike > longest / 2;
   return isHidden ? alike - alikeShown : 0;
 }
+
+/** Joins words as a sentence does: `a, b and c`. */
+export const joinWithAnd = (words: Iterable<string>): string =>
+  new Intl.ListFormat('en-GB').format(words);

@@ -1,5 +1,6 @@
 import { memberCounts } from '../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../apply/steps/step.ts';
+import { joinWithAnd } from '../base/text.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import { ordinalOfPod } from '../release/pods/running-pods.ts';
@@ -140,9 +141,8 @@ const isMajority = (ready: number, size: number): boolean => ready * 2 > size;
 
 function describeLoss(target: CommandTarget, loss: Omit<LostMajority, 'message'>): LostMajority {
   const { unready, stops, ready, members } = loss;
-  const list = new Intl.ListFormat('en-GB');
-  const cause = `${list.format(unready)} ${unready.length === 1 ? 'is' : 'are'} not ready`;
-  const stop = `${list.format(stops)} would stop first`;
+  const cause = `${joinWithAnd(unready)} ${unready.length === 1 ? 'is' : 'are'} not ready`;
+  const stop = `${joinWithAnd(stops)} would stop first`;
   return {
     ...loss,
     message: [

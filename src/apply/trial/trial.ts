@@ -1,7 +1,7 @@
 // In a trial, a node pulls the new images and XERV validates the new pipeline while the old pods still serve.
 
 import { servers } from '../../base/servers.ts';
-import { cut } from '../../base/text.ts';
+import { cut, joinWithAnd } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { refusalOf } from '../../cluster/failures/refusal.ts';
 import { anyObject, type Pod } from '../../cluster/objects/objects.ts';
@@ -26,7 +26,7 @@ export function describeTrial({ template, newImages, hasNewPipeline }: Trial): s
   };
   const subjects = [...newImages.map(subjectOf), ...(hasNewPipeline ? ['pipeline'] : [])];
   const whose = isCanary(template) ? 'the canary’s' : 'the';
-  return `${whose} new ${new Intl.ListFormat('en-GB').format(subjects)}`;
+  return `${whose} new ${joinWithAnd(subjects)}`;
 }
 
 export function trialStep(trial: Trial): Step {

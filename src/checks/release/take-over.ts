@@ -1,3 +1,4 @@
+import { joinWithAnd } from '../../base/text.ts';
 import { isNewer } from '../../base/versions.ts';
 import {
   allWorkloadsOf,
@@ -137,8 +138,6 @@ function matchWorkload(
   };
 }
 
-const sentenceOf = (parts: readonly string[]) => new Intl.ListFormat('en-GB').format(parts);
-
 /** Announces a take-over, unless it only gives a release its lost record back. */
 function announce(
   taken: readonly ExistingObject[],
@@ -155,8 +154,8 @@ function announce(
   const message = [
     `XERV runs in namespace ${target.namespace} without a helm release.`,
     `This install takes over its objects: ${names.join(', ')}.`,
-    ...(losses.length > 0 ? [`It ${sentenceOf(losses)}.`] : []),
-    ...(staying.length > 0 ? [`It leaves ${sentenceOf(staying)} outside the release.`] : []),
+    ...(losses.length > 0 ? [`It ${joinWithAnd(losses)}.`] : []),
+    ...(staying.length > 0 ? [`It leaves ${joinWithAnd(staying)} outside the release.`] : []),
   ].join(' ');
   const advice = [
     ...(losses.length > 0

@@ -70,6 +70,11 @@ function isProtected(objects: readonly ManifestObject[], claim: string): boolean
 /** How long the StatefulSet controller may take to release its PVCs. */
 const orphanTimeoutMilliseconds = 15_000;
 
+/** Makes a StatefulSet leave its PVCs behind when it is deleted. */
+export const retainPatch = {
+  spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } },
+};
+
 /**
  * Keeps PVCs that the StatefulSet's retention policy would delete
  * (persistentVolumeClaimRetentionPolicy.whenDeleted: Delete): sets the policy to Retain, and waits
@@ -81,10 +86,13 @@ export async function keepWithStatefulSet(
   manifest: readonly ManifestObject[],
   sleep: Sleep,
 ): Promise<ApiResult<void>> {
-  const body = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } } };
   for (const { kind, name } of workloadsOf(manifest)) {
     if (kind !== 'StatefulSet') continue;
-    const patched = await api.patch(`${paths.statefulSets(namespace)}/${name}`, body, anyObject);
+    const patched = await api.patch(
+      `${paths.statefulSets(namespace)}/${name}`,
+      retainPatch,
+      anyObject,
+    );
     if (!patched.ok && patched.failure.kind !== 'not-found') return patched;
     const freed = await untilUnowned(api, namespace, name, sleep);
     if (!freed.ok) return freed;

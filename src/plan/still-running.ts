@@ -1,4 +1,5 @@
 import type { ReleaseObject } from '../apply/hand-over.ts';
+import { retainPatch } from '../apply/keep-claims.ts';
 import type { Problem } from '../base/errors.ts';
 import { typedCommand } from '../cli/own-command.ts';
 import { allWorkloadsOf, type ManifestObject } from '../cluster/objects/manifest.ts';
@@ -44,9 +45,7 @@ async function removalCommands(
   const { objects } = await findObjects(reader, workloads, false, signal);
   const removed = objects.filter(({ kind }) => kind !== 'PersistentVolumeClaim');
   const namespaces = new Set(removed.map(({ metadata }) => metadata.namespace));
-  const retain = JSON.stringify({
-    spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } },
-  });
+  const retain = JSON.stringify(retainPatch);
   return [
     ...allWorkloadsOf(workloads)
       .filter(

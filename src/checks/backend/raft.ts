@@ -1,4 +1,4 @@
-import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import { memberClaims } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
@@ -156,11 +156,6 @@ async function judgeLeftoverClaims(
       },
     ],
   });
-}
-
-/** `data` is the name of the chart's claim template. */
-function memberClaims(name: string, from: number, to: number): string[] {
-  return claimNames('data', name, to).slice(from);
 }
 
 function deleteCommand(claims: readonly string[], { namespace }: CheckInput['target']) {

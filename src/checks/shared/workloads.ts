@@ -1,5 +1,6 @@
 import { authContainer, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { sidecars } from '../../facts/reads/controllers.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import type { Cluster, ValueOf } from '../../facts/reads.ts';
@@ -128,8 +129,7 @@ function proxiesOf(
   ];
 }
 
-export const isMeshProxy = ({ name }: Container): boolean =>
-  name === 'istio-proxy' || name === 'linkerd-proxy';
+export const isMeshProxy = ({ name }: Container): boolean => sidecars.includes(name);
 
 export type Resources = Pick<Container, 'requests' | 'limits'>;
 

@@ -1,5 +1,5 @@
 import { counted } from '../../base/text.ts';
-import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import { memberClaims } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
@@ -97,10 +97,10 @@ function describe(
       });
   const [main] = scheduledWorkloads(input.objects);
   if (values.dispatch.backend === 'raft' && main) {
-    const without = (count: number) => claimNames('data', main.name, main.replicas).slice(count);
-    const count = fewerReplicas(input, main.replicas).find((one) =>
-      fits(claims.filter(({ name }) => !without(one).includes(name))),
-    );
+    const count = fewerReplicas(input, main.replicas).find((fewer) => {
+      const unneeded = memberClaims(main.name, fewer, main.replicas);
+      return fits(claims.filter(({ name }) => !unneeded.includes(name)));
+    });
     if (count)
       remedies.push({
         ...(remedies.length > 0

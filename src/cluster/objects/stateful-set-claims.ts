@@ -13,6 +13,11 @@ export function claimNames(template: string, set: string, replicas: number): str
   return Array.from({ length: replicas }, (_, ordinal) => claimName(template, set, ordinal));
 }
 
+/** Names of the PVCs of raft members `from` to `to` - 1. `data` is the name of the chart's claim template. */
+export function memberClaims(set: string, from: number, to: number): string[] {
+  return claimNames('data', set, to).slice(from);
+}
+
 /**
  * The pod number that a PVC of a claim template belongs to; undefined if it is not from this
  * template.

@@ -5,6 +5,7 @@ import {
   asClause,
   explainRefusal,
   type RefusalReason,
+  readConflicts,
   readRefusal,
 } from '../../cluster/failures/refusal.ts';
 import { toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
@@ -75,9 +76,7 @@ export function describeRefusal(
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));
-  const [tool] = [...message.matchAll(/conflicts? with "([^"]*)"/g)].flatMap(
-    ([, manager = '']) => toolOfManager(manager) ?? [],
-  );
+  const [tool] = readConflicts(message).flatMap(({ manager }) => toolOfManager(manager) ?? []);
   // The tool would set the fields again, so no change of them here helps.
   if (reason === 'conflict' && tool)
     return fail(`${object}: ${tool.name} manages fields that this change would set.`, {

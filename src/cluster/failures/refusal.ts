@@ -221,3 +221,17 @@ export function explainRefusal({ reason, names }: Refusal, context: ReleaseConte
 export function asClause(sentence: string): string {
   return `${sentence.charAt(0).toLowerCase()}${sentence.slice(1, -1)}`;
 }
+
+interface FieldConflict {
+  readonly manager: string;
+  readonly fields: readonly string[];
+}
+
+/** A conflict reads like this: `conflict with "kubectl-set" using apps/v1: .spec.replicas`. */
+export function readConflicts(message: string): FieldConflict[] {
+  const [, ...conflicts] = message.split(/conflicts? with (?=")/);
+  return conflicts.map((conflict) => ({
+    manager: /^"([^"]*)"/.exec(conflict)?.[1] ?? '',
+    fields: conflict.match(/(?<=\s)\.\S+/g) ?? [],
+  }));
+}

@@ -2,6 +2,7 @@ import { autoscalersForKeda, findHandOvers } from '../../apply/steps/hand-over-r
 import { paths } from '../../cluster/api/paths.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { readConflicts } from '../../cluster/failures/refusal.ts';
 import { withHelmMetadata } from '../../cluster/objects/as-helm.ts';
 import { isController } from '../../cluster/objects/field-managers.ts';
 import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -216,18 +217,16 @@ function mayForceConflicts(
 ): boolean {
   if (result.ok) return false;
   const getsReplicasBack = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
-  // A conflict reads like this: conflict with "kubectl-set" using apps/v1: .spec.replicas
-  const [, ...conflicts] = result.failure.message.split(/conflicts? with (?=")/);
-  const mayBeSet = (conflict: string) => {
-    const [, manager = ''] = /^"([^"]*)"/.exec(conflict) ?? [];
-    const fields = conflict.match(/(?<=\s)\.\S+/g) ?? [];
-    return (
-      !isController(manager) ||
-      (isOwnerPaused === true && toolOfManager(manager) !== undefined) ||
-      (getsReplicasBack && fields.every((field) => field === '.spec.replicas'))
-    );
-  };
-  return conflicts.length > 0 && conflicts.every(mayBeSet);
+  const conflicts = readConflicts(result.failure.message);
+  return (
+    conflicts.length > 0 &&
+    conflicts.every(
+      ({ manager, fields }) =>
+        !isController(manager) ||
+        (isOwnerPaused === true && toolOfManager(manager) !== undefined) ||
+        (getsReplicasBack && fields.every((field) => field === '.spec.replicas')),
+    )
+  );
 }
 
 /** Whether a step before helm makes the object part of the release. */

@@ -7,7 +7,7 @@ import {
   served,
   useAddOnCluster,
 } from '../support/add-on-cluster.ts';
-import { configMapObject, daemonSet, namespaceObject, vpa } from '../support/add-ons.ts';
+import { configMapObject, daemonSet, namespaceObject, openCrd, vpa } from '../support/add-ons.ts';
 import { aggregatedApi } from '../support/aggregated-api.ts';
 import { describeCluster, eventually, kubectl } from '../support/cluster.ts';
 import { recorderOf } from '../support/recorder.ts';
@@ -17,29 +17,7 @@ vi.setConfig({ testTimeout: 400_000 });
 const redis = (url: string): Tree => ({ dispatch: { backend: 'redis', redis: { url } } });
 
 /** An arbitrary kind, so that its group is served. */
-const anyKind = (group: string, kind: string) => {
-  const plural = `${kind.toLowerCase()}s`;
-  return {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${group}` },
-    spec: {
-      group,
-      scope: 'Cluster',
-      names: { kind, plural },
-      versions: [
-        {
-          name: 'v1',
-          served: true,
-          storage: true,
-          schema: {
-            openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
-          },
-        },
-      ],
-    },
-  };
-};
+const anyKind = (group: string, kind: string) => openCrd(group, kind, { scope: 'Cluster' });
 
 /** Values that trigger every read about add-ons. */
 const addOnValues: Tree = {

@@ -1,32 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { openCrd } from '../support/add-ons.ts';
 import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
 import { applyObjects } from '../support/facts.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { names, setReleaseStatus } from '../support/release.ts';
 
 const group = 'gauges.example.com';
-const crd = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: `gauges.${group}` },
-  spec: {
-    group,
-    names: { kind: 'Gauge', plural: 'gauges', singular: 'gauge' },
-    scope: 'Namespaced',
-    versions: [
-      {
-        name: 'v1',
-        served: true,
-        storage: true,
-        schema: {
-          openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
-        },
-      },
-    ],
-  },
-};
+const crd = openCrd(group, 'Gauge');
 
 describeCluster('a release whose record makes helm fail', (cluster) => {
   test('can be changed and removed after a CRD was deleted', async () => {

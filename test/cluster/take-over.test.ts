@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { openCrd } from '../support/add-ons.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import { applyAsArgoCd, applyAsHelmRelease } from '../support/gitops.ts';
 import { type HelmName, openWorkplace } from '../support/on-cluster.ts';
@@ -158,23 +159,4 @@ describeCluster('an install over a XERV without a record', (cluster) => {
 });
 
 /** As much of Flux's CRD as holds `spec.suspend`. */
-const helmReleases = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: 'helmreleases.helm.toolkit.fluxcd.io' },
-  spec: {
-    group: 'helm.toolkit.fluxcd.io',
-    scope: 'Namespaced',
-    names: { kind: 'HelmRelease', plural: 'helmreleases' },
-    versions: [
-      {
-        name: 'v2',
-        served: true,
-        storage: true,
-        schema: {
-          openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
-        },
-      },
-    ],
-  },
-};
+const helmReleases = openCrd('helm.toolkit.fluxcd.io', 'HelmRelease', { version: 'v2' });

@@ -195,18 +195,22 @@ export const vpa = () =>
     }),
   );
 
-/** A minimal CRD for Prometheus objects. */
-export const prometheusKind = {
+/** A CRD whose objects may have any fields. */
+export const openCrd = (
+  group: string,
+  kind: string,
+  { plural = `${kind.toLowerCase()}s`, version = 'v1', scope = 'Namespaced' } = {},
+) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
-  metadata: { name: 'prometheuses.monitoring.coreos.com' },
+  metadata: { name: `${plural}.${group}` },
   spec: {
-    group: 'monitoring.coreos.com',
-    scope: 'Namespaced',
-    names: { kind: 'Prometheus', plural: 'prometheuses' },
+    group,
+    scope,
+    names: { kind, plural },
     versions: [
       {
-        name: 'v1',
+        name: version,
         served: true,
         storage: true,
         schema: {
@@ -215,7 +219,11 @@ export const prometheusKind = {
       },
     ],
   },
-};
+});
+
+export const prometheusKind = openCrd('monitoring.coreos.com', 'Prometheus', {
+  plural: 'prometheuses',
+});
 
 /** kube-prometheus-stack under the release name `kps`, with its Grafana. */
 export function kubePrometheusStack() {

@@ -101,11 +101,12 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const openUi = async () => {
     const { stdin, stdout, env } = proc;
     const interrupt = cancellation.cancel;
-    if (!terminal.draws) return openPlainUi({ stdin, say: show, palette, signal, interrupt });
+    const common = { stdin, folders: context, signal, interrupt };
+    if (!terminal.draws) return openPlainUi({ ...common, say: show, palette });
     if (!terminal.colors) env.FORCE_COLOR = '0';
     const { openInkUi } = await import('./ui/open.tsx');
     const { unicode, shell } = terminal;
-    return openInkUi({ stdin, stdout, unicode, shell, signal, interrupt });
+    return openInkUi({ ...common, stdout, unicode, shell });
   };
   const ending = (code: ExitCode) => finalExitCode(code, cancellation.exitCode(), concluded);
   const reportEarlyExit = () => {

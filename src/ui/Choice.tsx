@@ -1,5 +1,6 @@
 import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
 import { useEffect, useRef, useState } from 'react';
+import { completeFilePath, expandHome, type Folders } from '../wizard/paths.ts';
 import {
   type Advice,
   type ChoiceScreen,
@@ -11,6 +12,7 @@ import {
   type TopicRow,
 } from '../wizard/ui.ts';
 import { effectOfKey } from './choice-keys.ts';
+import { FieldText } from './FieldText.tsx';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
 import { hintOf, OptionRow } from './OptionRow.tsx';
@@ -18,6 +20,7 @@ import { Overview } from './Overview.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { Topics, topicWidth } from './Trail.tsx';
+import { actionsBeside, type Field, fieldWith, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
@@ -28,17 +31,21 @@ const nothing: Advice = { lines: [], actions: [] };
 
 interface ChoiceProps {
   readonly screen: ChoiceScreen;
+  readonly folders: Folders;
   readonly onReply: (reply: Reply) => void;
 }
 
 /** Choose one of several, or tick some; below them, what the checks say about the highlighted one. */
-export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
+export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   const [screen, newestScreen, setScreen] = useLiveState(initialScreen);
   const { title, lines = [], selected, advise, trail, offersReview, preview, footer = [] } = screen;
   const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
   const isFiltered = hasFilter(screen);
   const takesText = isFiltered || screen.options.some(({ isField }) => isField);
-  const [text, newestText, setText] = useLiveState('');
+  const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
+  const newestText = () => newestTyped().text;
+  const takesPath = screen.options.some(({ isPath }) => isPath);
+  const [matches, setMatches] = useState('');
   const options = optionsFor(screen, text);
   const [index, newestIndex, setIndex] = useLiveState(indexOfValue(options, selected));
   const advice = useAdvice(advise, options[index]?.value ?? '');
@@ -59,16 +66,25 @@ export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
     return () => closed.abort();
   }, [initialScreen]);
 
-  const type = (typed: string) => {
+  const type = (typed: Field) => {
     const from = optionsFor(newestScreen(), newestText())[newestIndex()];
-    setText(typed);
-    setIndex(rowFor(newestScreen(), typed, from));
+    const isEdited = typed.text !== newestText();
+    setTyped(typed);
+    if (!isEdited) return;
+    setMatches('');
+    setIndex(rowFor(newestScreen(), typed.text, from));
+  };
+  const completePath = () => {
+    const typed = newestTyped();
+    const completion = completeFilePath(typed.text.slice(0, typed.cursor), folders);
+    type(withStart(typed, completion.text));
+    setMatches(completion.note);
   };
   useKeys((input, key) => {
     const list = {
       options: optionsFor(newestScreen(), newestText()),
       cursor: newestIndex(),
-      typed: newestText(),
+      typed: newestTyped(),
       ticked: newestTicked(),
       // Fixes belong to the option that is drawn, which the cursor may have left.
       actions: newestIndex() === index ? actions : (screen.actions ?? []),
@@ -78,13 +94,15 @@ export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
     const effect = effectOfKey(list, input, key);
     switch (effect?.kind) {
       case 'reply':
-        return onReply(effect.reply);
+        return onReply(takesPath ? withHome(effect.reply, folders) : effect.reply);
       case 'tick':
         return setTicked(effect.ticked);
       case 'type':
-        return type(effect.text);
+        return type(effect.typed);
+      case 'complete':
+        return completePath();
       case 'move':
-        if (effect.clearsText) setText('');
+        if (effect.clearsText) setTyped(fieldWith(''));
         return setIndex(effect.cursor);
     }
   });
@@ -113,10 +131,16 @@ export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
       neededRows={lines.length > 0 ? Infinity : screen.options.length + 2}
       keys={[
         ...(ticked ? ['space tick', 'enter continue'] : ['↑↓ move', 'enter select']),
+        ...(takesPath ? ['tab complete'] : []),
         ...(offersReview ? ['tab review'] : []),
       ]}
       below={
         <>
+          {matches !== '' && (
+            <Box marginTop={1} paddingLeft={2}>
+              <Text dimColor>{matches}</Text>
+            </Box>
+          )}
           {preview && <Preview preview={preview} value={options[index]?.value ?? ''} />}
           {notes.length > 0 && (
             <Box marginTop={1}>
@@ -125,13 +149,15 @@ export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
           )}
         </>
       }
-      actions={actions}
+      actions={actionsBeside(text, actions)}
       backLabel={screen.backLabel ?? 'back'}
       childrenText={[...options, ...notes].map((row) => Object.values(row).join(' ')).join('\n')}
       follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
       isTyping={takesText}
       hasHelp={!isOnField || text === ''}
-      bottom={isFiltered && <Filter text={text} isSecret={field?.isSecret === true} />}
+      bottom={
+        isFiltered && <Filter text={text} cursor={cursor} isSecret={field?.isSecret === true} />
+      }
     >
       {screen.panel && <Overview panel={screen.panel} optionRows={options.length} />}
       {lines.length > 0 && (
@@ -148,12 +174,18 @@ export function Choice({ screen: initialScreen, onReply }: ChoiceProps) {
             width={widths[place]}
             room={room}
             typed={typedIn(option)}
+            cursor={cursor}
             isTicked={ticked?.includes(option.value)}
           />
         </Box>
       ))}
     </Screen>
   );
+}
+
+function withHome(reply: Reply, folders: Folders): Reply {
+  if (reply.kind !== 'chosen' || reply.typed === undefined) return reply;
+  return { ...reply, typed: expandHome(reply.typed, folders) };
 }
 
 function optionsFor(screen: ChoiceScreen, typed: string): readonly Option[] {
@@ -167,6 +199,9 @@ function optionsFor(screen: ChoiceScreen, typed: string): readonly Option[] {
 function rowFor(screen: ChoiceScreen, typed: string, from: Option | undefined): number {
   const options = optionsFor(screen, typed);
   if (from?.isSecret) return options.indexOf(from);
+  // The whole name of a file must not lead to another file whose name contains it.
+  const file = options.findIndex(({ label }) => label === `./${typed}`);
+  if (file !== -1) return file;
   if (hasFilter(screen))
     return Math.max(
       0,
@@ -180,10 +215,11 @@ function rowFor(screen: ChoiceScreen, typed: string, from: Option | undefined): 
   return from?.isField ? options.indexOf(from) : options.findIndex(({ isField }) => isField);
 }
 
-function Filter({ text, isSecret }: { readonly text: string; readonly isSecret: boolean }) {
+function Filter({ text, cursor, isSecret }: Field & { readonly isSecret: boolean }) {
+  if (text === '') return <Text dimColor>Type to filter.</Text>;
   return (
-    <Text dimColor={text === ''}>
-      {text === '' ? 'Type to filter.' : `Filter: ${showTyped(text, isSecret)}`}
+    <Text>
+      Filter: <FieldText text={showTyped(text, isSecret)} cursor={cursor} />
     </Text>
   );
 }

@@ -1,5 +1,6 @@
 import { Box } from 'ink';
 import type { Option } from '../wizard/ui.ts';
+import { FieldText } from './FieldText.tsx';
 import { Text } from './Text.tsx';
 import { showTyped } from './typed-url.ts';
 
@@ -10,6 +11,8 @@ interface OptionRowProps {
   readonly isTicked: boolean | undefined;
   /** What the user has typed on the list. In a field, it takes the place of the hint. */
   readonly typed: string;
+  /** The place of the cursor in that text. */
+  readonly cursor: number;
   /** The columns for the label; undefined puts the hint below it. */
   readonly width: number | undefined;
   /** The columns for the label and the hint together. */
@@ -26,7 +29,8 @@ export function hintOf(
 }
 
 /** An option of a list, with its hint beside or below its label. */
-export function OptionRow({ option, isHighlighted, isTicked, typed, width, room }: OptionRowProps) {
+export function OptionRow(props: OptionRowProps) {
+  const { option, isHighlighted, isTicked, typed, cursor, width, room } = props;
   const { label, blocked, onOneLine } = option;
   const hint = hintOf(option, typed);
   const isBelow = width === undefined;
@@ -49,8 +53,7 @@ export function OptionRow({ option, isHighlighted, isTicked, typed, width, room 
         <Box paddingLeft={isBelow ? 2 : 0}>
           {option.isField && typed !== '' ? (
             <Text dimColor={!isHighlighted}>
-              {hint}
-              {isHighlighted && <Text inverse> </Text>}
+              {isHighlighted ? <FieldText text={hint} cursor={cursor} /> : hint}
             </Text>
           ) : (
             <Text dimColor wrap={onOneLine ? 'truncate-end' : 'wrap'}>

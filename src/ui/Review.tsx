@@ -1,4 +1,4 @@
-import { Box, useApp, useWindowSize } from 'ink';
+import { Box, type Key, useApp, useWindowSize } from 'ink';
 import { useEffect, useState } from 'react';
 import { afterPendingInput } from '../plain/pending-input.ts';
 import type { Reply, ReviewScreen } from '../wizard/ui.ts';
@@ -6,6 +6,7 @@ import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { TextInput } from './TextInput.tsx';
+import { actionsBeside } from './text-field.ts';
 import { useKeys } from './use-keys.ts';
 
 interface ReviewProps {
@@ -29,19 +30,31 @@ export function Review({ screen, onReply }: ReviewProps) {
   const isRead = !endsWithRisks || isAtEnd === true;
   const isShown = useIsShown();
   const mayAgree = refusal === undefined && isRead && isShown;
+  const [text, setText] = useState('');
+  // The field loses its text when it leaves the screen.
+  if (!mayAgree && text !== '') setText('');
   const longest = reasonRows * (useWindowSize().columns - 2);
+  const act = (input: string, key: Key, text = '') => {
+    const action = actionsBeside(text, actions).find((action) => action.key === input);
+    if (action && key.ctrl === isTyping) onReply({ kind: 'action', id: action.id, value: '' });
+  };
   useKeys((input, key) => {
     if (key.escape) onReply({ kind: 'back' });
-    const action = actions.find((action) => action.key === input && key.ctrl === isTyping);
+    // Only the field knows whether it held a text at the moment of a key, so it passes the keys on.
+    if (isTyping && mayAgree) return;
+    act(input, key);
     // Esc and a quick y arrive as Alt+Y.
     const isYes = input === 'y' && !key.ctrl && !key.meta;
-    if (action) onReply({ kind: 'action', id: action.id, value: '' });
-    else if (isYes && refusal !== undefined) setIsRefused(true);
-    else if (isYes && !isTyping && mayAgree) onReply({ kind: 'chosen', value: 'y' });
+    if (isYes && refusal !== undefined) setIsRefused(true);
+    else if (isYes && mayAgree) onReply({ kind: 'chosen', value: 'y' });
   });
   const submit = (text: string) => {
     if (text.trim() === typed?.word) onReply({ kind: 'chosen', value: 'y' });
     else setIsWrong(text !== '');
+  };
+  const edit = (text: string) => {
+    setText(text);
+    setIsWrong(false);
   };
   // It takes as many rows as the offer to agree. Otherwise that offer could push the end off the screen again.
   const readOn = refusal === undefined && !isRead && isAtEnd === false && (
@@ -55,7 +68,7 @@ export function Review({ screen, onReply }: ReviewProps) {
           <Text>
             Type <Text bold>{typed.word}</Text> to {verb}:
           </Text>
-          <TextInput onSubmit={submit} onChange={() => setIsWrong(false)} />
+          <TextInput onSubmit={submit} onChange={edit} onKey={act} />
         </>
       ) : (
         <Box height={2}>{readOn}</Box>
@@ -68,7 +81,7 @@ export function Review({ screen, onReply }: ReviewProps) {
       title={title}
       lines={lines}
       keys={mayAgree && !isTyping ? [`y ${verb}`] : []}
-      actions={actions}
+      actions={actionsBeside(text, actions)}
       backLabel="back"
       isTyping={isTyping}
       onEndVisible={setIsAtEnd}

@@ -224,9 +224,12 @@ const keyHelp: readonly Line[] = [
   { label: 'home, end', text: 'go to the start or the end' },
   { label: 'enter', text: 'select' },
   { label: 'tab', text: 'in a question: select, keep the other answers, go to the review' },
+  { label: '', text: 'in a path: complete it' },
   { label: 'esc', text: 'back to the previous screen; your answers are kept' },
   { label: 'ctrl+c', text: 'quit; during a change it stops helm first' },
   { label: '^', text: 'before a key: hold Ctrl, because letters are text there' },
+  { label: 'ctrl+w, u, k', text: 'in a field: delete a word, to the start, or to the end' },
+  { label: 'alt+b, f', text: 'in a field: move a word back or forward' },
   { text: '' },
   { text: 'Nothing changes in the cluster before you agree to the review.' },
 ];

@@ -1,7 +1,8 @@
-import { usePaste } from 'ink';
+import { type Key, usePaste } from 'ink';
 import { hasPassword } from '../base/url-credentials.ts';
+import { FieldText } from './FieldText.tsx';
 import { Text } from './Text.tsx';
-import { type Field, fieldWith, typeInto } from './text-field.ts';
+import { type Field, fieldWith, typeInto, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
@@ -10,15 +11,18 @@ interface TextInputProps {
   readonly value?: string | undefined;
   /** It may hold a password: what is typed appears as dots. */
   readonly isSecret?: boolean | undefined;
-  /** The text after Tab. */
+  /** Completes the text before the cursor. */
   readonly onTab?: ((text: string) => string) | undefined;
+  /** Called when the user edits the text. A completion is no edit. */
   readonly onChange?: (text: string) => void;
+  /** Called for every key, with the text as it was before that key. */
+  readonly onKey?: (input: string, key: Key, text: string) => void;
   readonly onSubmit: (text: string) => void;
 }
 
 /** One line to type into; every printable key is text. */
 export function TextInput(props: TextInputProps) {
-  const { value = '', isSecret = false, onTab, onChange, onSubmit } = props;
+  const { value = '', isSecret = false, onTab, onChange, onKey, onSubmit } = props;
   const [field, newest, setField] = useLiveState<Field>(fieldWith(value));
   const change = (next: Field) => {
     const isEdited = next.text !== newest().text;
@@ -26,8 +30,10 @@ export function TextInput(props: TextInputProps) {
     if (isEdited) onChange?.(next.text);
   };
   useKeys((input, key) => {
-    if (key.return) onSubmit(newest().text);
-    else if (key.tab && onTab) change(fieldWith(onTab(newest().text)));
+    const { text, cursor } = newest();
+    onKey?.(input, key, text);
+    if (key.return) onSubmit(text);
+    else if (key.tab && onTab) setField(withStart(newest(), onTab(text.slice(0, cursor))));
     else if (!key.escape && !key.upArrow && !key.downArrow) change(typeInto(newest(), input, key));
   });
   usePaste((text) => change(typeInto(newest(), text, {})));
@@ -36,9 +42,7 @@ export function TextInput(props: TextInputProps) {
   return (
     <Text>
       <Text color="cyan">❯ </Text>
-      {shown.slice(0, field.cursor)}
-      <Text inverse>{shown[field.cursor] ?? ' '}</Text>
-      {shown.slice(field.cursor + 1)}
+      <FieldText text={shown} cursor={field.cursor} />
     </Text>
   );
 }

@@ -1,5 +1,6 @@
 import { Box } from 'ink';
 import { useState } from 'react';
+import { completeFilePath, describeFolder, expandHome, type Folders } from '../wizard/paths.ts';
 import { completed, describeCompletions, type Reply, type TextScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';
@@ -9,18 +10,33 @@ import { useKeys } from './use-keys.ts';
 
 interface TypingProps {
   readonly screen: TextScreen;
+  readonly folders: Folders;
   readonly onReply: (reply: Reply) => void;
 }
 
 /** Asks for a text; an example and a problem appear below the field, so that neither looks like the answer. */
-export function Typing({ screen, onReply }: TypingProps) {
-  const { title, lines, value, placeholder, isSecret, check, complete } = screen;
-  const [completions, setCompletions] = useState(() => complete?.(value ?? '') ?? []);
+export function Typing({ screen, folders, onReply }: TypingProps) {
+  const { title, lines, value, placeholder, isSecret, isPath, check, complete } = screen;
+  const describeMatches = (text: string) =>
+    describeCompletions((complete?.(text) ?? []).map((match) => match.replace(/[.=]$/, '')));
+  // An empty field for a path begins with the folder's files. Later, only Tab reads a folder, which can be slow.
+  const [matches, setMatches] = useState(() =>
+    isPath && !value ? describeFolder(folders) : describeMatches(value ?? ''),
+  );
   const [problem, setProblem] = useState(screen.problem);
   useKeys((_, key) => {
     if (key.escape) onReply({ kind: 'back' });
   });
-  const submit = (text: string) => {
+  const completeText = (typed: string) => {
+    const path = isPath ? completeFilePath(typed, folders) : undefined;
+    const text = path?.text ?? completed(typed, complete?.(typed) ?? []);
+    if (text !== typed) setProblem(undefined);
+    setMatches(path?.note ?? describeMatches(text));
+    return text;
+  };
+  const onTab = isPath || complete ? completeText : undefined;
+  const submit = (typed: string) => {
+    const text = isPath ? expandHome(typed, folders) : typed;
     const found = check(text);
     if (found) setProblem(found);
     else onReply({ kind: 'chosen', value: text });
@@ -30,17 +46,17 @@ export function Typing({ screen, onReply }: TypingProps) {
       trail={screen.trail}
       title={title}
       lines={lines}
-      keys={[...(complete ? ['tab complete'] : []), 'enter continue']}
+      keys={[...(onTab ? ['tab complete'] : []), 'enter continue']}
       backLabel="back"
       isTyping
     >
       <TextInput
         value={value}
         isSecret={isSecret}
-        onTab={complete && ((text) => completed(text, complete(text)))}
+        onTab={onTab}
         onChange={(text) => {
           setProblem(undefined);
-          if (complete) setCompletions(complete(text));
+          setMatches(describeMatches(text));
         }}
         onSubmit={submit}
       />
@@ -49,9 +65,9 @@ export function Typing({ screen, onReply }: TypingProps) {
           {'  '}e.g. {placeholder}
         </Text>
       )}
-      {completions.length > 0 && (
+      {matches !== '' && (
         <Box paddingLeft={2}>
-          <Text dimColor>{describeCompletions(completions)}</Text>
+          <Text dimColor>{matches}</Text>
         </Box>
       )}
       {problem && (

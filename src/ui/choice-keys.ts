@@ -1,13 +1,13 @@
 import type { Key } from 'ink';
 import { type KeyAction, type Option, type Reply, toggle } from '../wizard/ui.ts';
-import { fieldWith, typeInto } from './text-field.ts';
+import { actionsBeside, type Field, fieldWith, typeInto } from './text-field.ts';
 
 /** A list of options at the moment when a key arrives. */
 interface List {
   /** The options that the filter leaves. */
   readonly options: readonly Option[];
   readonly cursor: number;
-  readonly typed: string;
+  readonly typed: Field;
   /** The ticked values, or undefined if the list has nothing to tick. */
   readonly ticked: readonly string[] | undefined;
   readonly actions: readonly KeyAction[];
@@ -20,12 +20,14 @@ type KeyEffect =
   | { readonly kind: 'reply'; readonly reply: Reply }
   | { readonly kind: 'tick'; readonly ticked: readonly string[] }
   | { readonly kind: 'move'; readonly cursor: number; readonly clearsText: boolean }
-  | { readonly kind: 'type'; readonly text: string };
+  | { readonly kind: 'type'; readonly typed: Field }
+  | { readonly kind: 'complete' };
 
 /** Returns what a key does on a list, or undefined if it does nothing. */
 export function effectOfKey(list: List, input: string, key: Key): KeyEffect | undefined {
-  if (key.escape && list.typed === '') return { kind: 'reply', reply: { kind: 'back' } };
-  if (key.escape) return { kind: 'type', text: '' };
+  if (key.escape && list.typed.text === '') return { kind: 'reply', reply: { kind: 'back' } };
+  if (key.escape) return { kind: 'type', typed: fieldWith('') };
+  if (key.tab && list.options.some(({ isPath }) => isPath)) return { kind: 'complete' };
   const option = list.options[list.cursor];
   if (!option) return effectOnText(list, input, key);
   if (list.ticked && input === ' ')
@@ -39,17 +41,23 @@ export function effectOfKey(list: List, input: string, key: Key): KeyEffect | un
 }
 
 function isTypingInField({ options, cursor, typed }: List): boolean {
-  return options[cursor]?.isField === true && typed !== '';
+  return options[cursor]?.isField === true && typed.text !== '';
 }
 
 /** Returns the reply for a key that closes the screen: Enter, Tab or the key of an action. */
 function replyTo(list: List, option: Option, input: string, key: Key): Reply | undefined {
   const { typed, ticked, actions, takesText, offersReview } = list;
   const value = ticked?.join() ?? option.value;
-  const chosen = { kind: 'chosen', value, ...(isTypingInField(list) && { typed }) } as const;
+  const chosen = {
+    kind: 'chosen',
+    value,
+    ...(isTypingInField(list) && { typed: typed.text }),
+  } as const;
   if (key.return) return chosen;
   if (key.tab && !key.shift && offersReview) return { ...chosen, skipsToReview: true };
-  const action = actions.find((action) => action.key === input && key.ctrl === takesText);
+  const action = actionsBeside(typed.text, actions).find(
+    (action) => action.key === input && key.ctrl === takesText,
+  );
   return action && { kind: 'action', id: action.id, value };
 }
 
@@ -70,6 +78,8 @@ function effectOnText(list: List, input: string, key: Key): KeyEffect | undefine
   if (!list.takesText) return undefined;
   const opensHelp = input === '?' && !isTypingInField(list);
   if (opensHelp) return undefined;
-  const text = typeInto(fieldWith(list.typed), input, key).text.trimStart();
-  return text === list.typed ? undefined : { kind: 'type', text };
+  const edited = typeInto(list.typed, input, key);
+  const text = edited.text.trimStart();
+  const cursor = Math.max(0, edited.cursor - (edited.text.length - text.length));
+  return { kind: 'type', typed: { text, cursor } };
 }

@@ -2,6 +2,7 @@ import { Box, render, useApp } from 'ink';
 import type { ReactNode } from 'react';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Shell } from '../shell/dialects.ts';
+import type { Folders } from '../wizard/paths.ts';
 import type { Reply, Ui } from '../wizard/ui.ts';
 import { Busy } from './Busy.tsx';
 import { Choice } from './Choice.tsx';
@@ -18,6 +19,7 @@ interface InkUiOptions {
   readonly stdout: NodeJS.WriteStream;
   readonly unicode: boolean;
   readonly shell: Shell;
+  readonly folders: Folders;
   /** Aborts on Ctrl+C and on signals, and closes the open screen. */
   readonly signal: AbortSignal;
   /** What Ctrl+C does: the terminal sends it as a key. */
@@ -25,7 +27,8 @@ interface InkUiOptions {
 }
 
 /** The wizard as screens in the terminal's alternate buffer. */
-export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: InkUiOptions): Ui {
+export function openInkUi(options: InkUiOptions): Ui {
+  const { stdin, stdout, unicode, shell, folders, signal, interrupt } = options;
   let place = '';
   let screens = 0;
   /** What was said while a question is open; undefined if none is. */
@@ -79,8 +82,10 @@ export function openInkUi({ stdin, stdout, unicode, shell, signal, interrupt }: 
       signal.throwIfAborted();
       return result;
     },
-    choose: (screen) => ask((onReply) => <Choice screen={screen} onReply={onReply} />),
-    type: (screen) => ask((onReply) => <Typing screen={screen} onReply={onReply} />),
+    choose: (screen) =>
+      ask((onReply) => <Choice screen={screen} folders={folders} onReply={onReply} />),
+    type: (screen) =>
+      ask((onReply) => <Typing screen={screen} folders={folders} onReply={onReply} />),
     review: (screen) => ask((onReply) => <Review screen={screen} onReply={onReply} />),
     follow: async (title, events) => {
       const seen: ReleaseEvent[] = [];

@@ -5,6 +5,7 @@ import { type LineInput, openLineReader } from '../plain/line-reader.ts';
 import type { Palette } from '../plain/palette.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { explainWords } from '../wizard/glossary.ts';
+import { completeFilePath, expandHome, type Folders } from '../wizard/paths.ts';
 import {
   describeStep,
   type Reply,
@@ -20,6 +21,7 @@ interface PlainUiOptions {
   /** Writes text for people. */
   readonly say: (text: string) => void;
   readonly palette: Palette;
+  readonly folders: Folders;
   readonly signal: AbortSignal;
   readonly interrupt: () => void;
 }
@@ -28,7 +30,8 @@ interface PlainUiOptions {
  * The wizard as lines that it only appends: for screen readers, for terminals that cannot move a cursor,
  * and for `--plain`. The same screens, with numbers instead of arrows.
  */
-export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: PlainUiOptions): Ui {
+export function openPlainUi(options: PlainUiOptions): Ui {
+  const { stdin, say: write, palette, folders, signal, interrupt } = options;
   const reader = openLineReader(stdin, write, interrupt);
   let place = '';
   let isFirst = true;
@@ -66,31 +69,43 @@ export function openPlainUi({ stdin, say: write, palette, signal, interrupt }: P
     say(`\n${palette.strong(title)}\n`);
     print(lines);
   };
-  const read = async (prompt: string, isHidden = false): Promise<string> => {
+  const readLine = async (prompt: string, isHidden = false): Promise<string> => {
     for (;;) {
       say(prompt);
       const line = await reader.next(isHidden, signal);
       signal.throwIfAborted();
       if (line === undefined) throw new AskCancelled();
-      if (isHidden || line.trim() !== '?') return line.trim();
+      if (isHidden || line.trim() !== '?') return line;
       const words = explainWords(screen);
       print(words.length > 0 ? words : [{ text: 'No word here is in the glossary.' }]);
     }
   };
+  const read = async (prompt: string) => (await readLine(prompt)).trim();
 
   const type = async (screen: TextScreen) => {
-    const { title, lines, value, check, complete, isSecret, trail } = screen;
+    const { title, lines, check, complete, isSecret, isPath, trail } = screen;
+    let { value = '' } = screen;
     open(title, lines, trail);
     if (complete) say('Type part of it to see the matches.\n');
+    if (isPath) say('To complete a path, press Tab and then Enter.\n');
     // Enter alone keeps the value.
     const empty = value && !check('') ? `, '' for none` : '';
     for (;;) {
-      const answer = await read(
-        `Text${empty}, or b to go back${describeDefault(screen)}: `,
+      const line = await readLine(
+        `Text${empty}, or b to go back${describeDefault({ ...screen, value })}: `,
         isSecret,
       );
+      const answer = line.trim();
+      // The terminal hands over a line only after Enter. A Tab after a whole name changes nothing.
+      const path = isPath && line.endsWith('\t') ? completeFilePath(answer, folders) : undefined;
+      if (path && (path.note !== '' || path.text !== answer)) {
+        if (path.note === '') value = path.text;
+        else print([{ text: path.note }]);
+        continue;
+      }
       if (answer === 'b') return { kind: 'back' } as const;
-      const typed = answer === `''` ? '' : answer || value || '';
+      const given = answer === `''` ? '' : answer || value;
+      const typed = isPath ? expandHome(given, folders) : given;
       const problem = check(typed);
       if (!problem) return { kind: 'chosen', value: typed } as const;
       const completions = complete?.(typed) ?? [];

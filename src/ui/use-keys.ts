@@ -14,13 +14,18 @@ export function useKeys(
   const { isOpen } = useContext(Help);
   useInput(
     (input, key) => {
-      if ([...input].length < 2) return onKey(input, key);
-      for (const character of input) {
-        const isReturn = character === '\r';
-        const tab = character === '\t';
-        onKey(isReturn || tab ? '' : character, { ...key, return: isReturn, tab });
-      }
+      if (input === '' || key.return) return onKey(input, key);
+      for (const character of input.replaceAll('\r\n', '\r')) onKey(...keyOf(character, key));
     },
     { isActive: isOpen === (place === 'help') },
   );
+}
+
+/** Names the key that sends a character. The keypad's Enter sends a line feed on some terminals. */
+function keyOf(character: string, key: Key): [string, Key] {
+  if (character === '\r' || character === '\n') return ['', { ...key, return: true }];
+  if (character === '\t') return ['', { ...key, tab: true }];
+  // Ctrl+A to Ctrl+Z send the codes 1 to 26.
+  const letter = 'abcdefghijklmnopqrstuvwxyz'[character.charCodeAt(0) - 1];
+  return letter ? [letter, { ...key, ctrl: true }] : [character, key];
 }

@@ -26,6 +26,8 @@ export interface Option {
   readonly isField?: boolean;
   /** Whether the option's field may hold a password, which the list masks. */
   readonly isSecret?: boolean;
+  /** Whether the option's field takes a path, as `isPath` of a text screen does. */
+  readonly isPath?: boolean;
 }
 
 /** A longer list does not fit on most screens. */
@@ -53,10 +55,11 @@ export function indexOfValue(options: readonly Option[], value: string | undefin
 /** Returns the text after Tab, which completes it as far as all completions agree. */
 export function completed(text: string, completions: readonly string[]): string {
   const [first = text] = completions;
-  const end = [...first].findIndex((letter, at) =>
-    completions.some((completion) => completion[at] !== letter),
-  );
-  const shared = end === -1 ? first : first.slice(0, end);
+  let shared = '';
+  for (const letter of first) {
+    if (!completions.every((completion) => completion.startsWith(shared + letter))) break;
+    shared += letter;
+  }
   return shared.toLowerCase().includes(text.trim().toLowerCase()) ? shared : text;
 }
 
@@ -64,9 +67,7 @@ export function completed(text: string, completions: readonly string[]): string 
 export function describeCompletions(completions: readonly string[]): string {
   const max = 12;
   const more = completions.length > max ? [`and ${completions.length - max} more`] : [];
-  return [...completions.slice(0, max).map((text) => text.replace(/[.=]$/, '')), ...more].join(
-    '  ',
-  );
+  return [...completions.slice(0, max), ...more].join('  ');
 }
 
 /** A topic of the walk, with its answer so far. */
@@ -154,6 +155,8 @@ export interface TextScreen extends Screen {
   readonly placeholder?: string;
   /** Whether the text may hold a password. Line mode does not echo it, and screens mask it. */
   readonly isSecret?: boolean;
+  /** Whether the text is the path of a file. Tab completes it, and the reply has `~` expanded. */
+  readonly isPath?: boolean;
   /** The texts that the user may mean. Tab takes what they have in common. */
   readonly complete?: (text: string) => readonly string[];
   /** Returns the problem with a text. The screen stays until there is none. */

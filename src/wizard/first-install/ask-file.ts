@@ -33,6 +33,7 @@ export async function askFile(state: WizardState): Promise<WizardState | undefin
           label: 'Other…',
           hint: lastFile in found ? undefined : lastFile,
           isField: true,
+          isPath: true,
         },
       ],
       selected,
@@ -73,6 +74,7 @@ async function typeFile(state: WizardState, typed?: string): Promise<WizardState
       lines: problem ? [{ text: problem, sign: 'failed' }] : [],
       value: path,
       placeholder: './values.yaml',
+      isPath: true,
       check: (text) => (text.trim() === '' ? { message: 'Enter a file path.' } : undefined),
     });
     if (reply.kind !== 'chosen') return undefined;

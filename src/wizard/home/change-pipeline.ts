@@ -35,7 +35,13 @@ export async function changePipeline(
       lines: introduce(state, current, found.length > 0),
       options: [
         ...files,
-        { value: typeOption, label: 'Another file', hint: 'type its path', isField: true },
+        {
+          value: typeOption,
+          label: 'Another file',
+          hint: 'type its path',
+          isField: true,
+          isPath: true,
+        },
         ...(current
           ? [{ value: removeOption, label: 'Remove it', hint: 'your file stays', stays: true }]
           : []),
@@ -95,6 +101,7 @@ async function typePipeline(
       lines: problems.flatMap(problemLines),
       value: path,
       placeholder: './orders.yaml',
+      isPath: true,
       // `-` would mean standard input, which the wizard needs for the keyboard.
       check: (text) =>
         ['', '-'].includes(text.trim()) ? { message: 'Enter a file path.' } : undefined,
@@ -102,9 +109,7 @@ async function typePipeline(
     if (reply.kind !== 'chosen') return undefined;
     path = reply.value.trim();
     problems = [];
-    // The path was not typed in a shell, so nothing has expanded `~` yet.
-    const file = path.replace(/^~(?=[/\\])/, () => context.homeDirectory);
-    const pipeline = await collect(() => readPipelineFile(context, file), problems);
+    const pipeline = await collect(() => readPipelineFile(context, path), problems);
     if (pipeline) return pipeline;
   }
 }

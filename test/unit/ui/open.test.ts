@@ -3,8 +3,10 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
+import type { Ui } from '../../../src/wizard/ui.ts';
+import { foldersWith, noFolders } from '../../support/folders.ts';
 
-function openScreens() {
+function openScreens(folders = noFolders) {
   const nothing = () => {};
   const terminal = { isTTY: true, columns: 80, rows: 24 };
   const keyboard = { ...terminal, setRawMode: nothing, ref: nothing, unref: nothing };
@@ -21,6 +23,7 @@ function openScreens() {
     stdout: stdout as unknown as NodeJS.WriteStream,
     unicode: true,
     shell: 'posix',
+    folders,
     signal: new AbortController().signal,
     interrupt: nothing,
   });
@@ -124,4 +127,91 @@ test('a review takes neither an early y nor Alt+Y as consent', async () => {
   stdin.write('e');
 
   expect(await reply).toMatchObject({ kind: 'action', id: 'edit' });
+});
+
+const [ctrlK, ctrlW, altB, altF] = ['\u000b', '\u0017', '\u001bb', '\u001bf'];
+const keypadEnter = '\u001bOM';
+const save = { id: 'save', key: 'w', label: 'save' };
+const keep = { id: 'keep', key: 'k', label: 'keep' };
+const question = { title: 'Which?', check: () => undefined };
+const list = { title: 'Which?', actions: [save, keep] };
+
+/** It leaves `my-new-app`. */
+const editing = `my-app-old typo ${ctrlW}${altB}${altB}${altF}${ctrlK}${altB}new-`;
+const inField = { value: 'other', typed: 'my-new-app' };
+const names = ['my-app', 'my-new-app'].map((label) => ({ value: label, label }));
+const typedName = { word: 'my-new-app', why: 'It deletes data.' };
+
+test.each<[string, (ui: Ui) => Promise<unknown>, object]>([
+  ['a field', (ui) => ui.type(question), { value: 'my-new-app' }],
+  ['a password', (ui) => ui.type({ ...question, isSecret: true }), { value: 'my-new-app' }],
+  ['the field of a list', (ui) => ui.choose({ ...list, options: [field] }), inField],
+  [
+    'a filter',
+    (ui) => ui.choose({ ...list, options: names, listsNames: true }),
+    { value: 'my-new-app' },
+  ],
+  ['a typed name', (ui) => ui.review({ ...list, verb: 'go', typed: typedName }), { value: 'y' }],
+])('the editing keys of a shell and the keypad work in %s', async (name, ask, expected) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ask(ui);
+  await untilDrawn(name === 'a typed name' ? 'Type my-new-app' : 'Which?');
+
+  stdin.write(editing + keypadEnter);
+
+  expect(await reply).toEqual({ kind: 'chosen', ...expected });
+});
+
+test.each([keypadEnter, '\n', '2\n'])('%j selects an option', async (keys) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'Which?', options: sizes, selected: '4Gi' });
+  await untilDrawn('Which?');
+
+  stdin.write(keys);
+
+  expect(await reply).toEqual({ kind: 'chosen', value: '4Gi' });
+});
+
+test('Ctrl+W saves only while the field of a review is empty', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.review({ title: 'Go?', verb: 'go', typed: typedName, actions: [save, keep] });
+  await untilDrawn('Type my-new-app');
+
+  stdin.write('my');
+  await untilDrawn('\n esc back');
+  stdin.write(`${ctrlK}${ctrlW}${ctrlW}`);
+
+  expect(await reply).toMatchObject({ kind: 'action', id: 'save' });
+});
+
+test('a field for a path lists the folder, and Tab completes the path', async () => {
+  const folders = await foldersWith('base.yaml', 'home/prod-eu.yaml', 'home/prod-us.yaml');
+  const { ui, stdin, untilDrawn } = openScreens(folders);
+  const reply = ui.type({ ...question, isPath: true });
+  await untilDrawn('base.yaml  home/');
+
+  stdin.write('~\t\t');
+  await untilDrawn('prod-eu.yaml  prod-us.yaml');
+  stdin.write('u\t\r');
+
+  expect(await reply).toEqual({ kind: 'chosen', value: `${folders.homeDirectory}/prod-us.yaml` });
+});
+
+test('Tab completes a path on a list, and a whole name selects its file', async () => {
+  const folders = await foldersWith('preprod.yaml', 'prod.yaml', 'home/mine.yaml');
+  const { ui, stdin, untilDrawn } = openScreens(folders);
+  const files = ['./preprod.yaml', './prod.yaml'].map((label) => ({ value: label, label }));
+  const options = [...files, { ...field, isPath: true }];
+
+  const listed = ui.choose({ title: 'First?', options, listsNames: true });
+  await untilDrawn('First?');
+  stdin.write('pr\t');
+  await untilDrawn('preprod.yaml  prod.yaml');
+  stdin.write('o\t\r');
+  expect(await listed).toEqual({ kind: 'chosen', value: './prod.yaml' });
+
+  const other = ui.choose({ title: 'Second?', options, listsNames: true });
+  await untilDrawn('Second?');
+  stdin.write('~/\t\r');
+  expect(await other).toMatchObject({ typed: `${folders.homeDirectory}/mine.yaml` });
 });

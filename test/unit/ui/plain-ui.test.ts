@@ -3,11 +3,13 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { openPlainUi } from '../../../src/ui/plain-ui.ts';
 import type { ChoiceScreen, Reply, Ui } from '../../../src/wizard/ui.ts';
+import { foldersWith, noFolders } from '../../support/folders.ts';
 
-async function answer(keys: string, ask: (ui: Ui) => Promise<Reply>) {
+async function answer(keys: string, ask: (ui: Ui) => Promise<Reply>, folders = noFolders) {
   let said = '';
   const ui = openPlainUi({
     stdin: new PassThrough().end(keys) as never,
+    folders,
     say: (text) => {
       said += text;
     },
@@ -105,6 +107,7 @@ test.each(['y\n', 'y'])('a review forgets the %j that was typed before it', asyn
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   const ui = openPlainUi({
     stdin,
+    folders: noFolders,
     say: (text) => text.endsWith('b: back: ') && stdin.write('\nb\n'),
     palette: createPalette({ colors: false, unicode: true }),
     signal: new AbortController().signal,
@@ -113,4 +116,13 @@ test.each(['y\n', 'y'])('a review forgets the %j that was typed before it', asyn
   stdin.write(early);
   expect(await ui.review({ title: 'Install?', verb: 'install' })).toEqual({ kind: 'back' });
   await ui.close();
+});
+
+test('Tab and Enter list the matches of a path, or offer the only one', async () => {
+  const folders = await foldersWith('home/prod-eu.yaml', 'home/prod-us.yaml');
+  const ask = (ui: Ui) => ui.type({ title: 'Which file?', isPath: true, check: () => undefined });
+  const { reply, said } = await answer('~/p\t\n~/prod-u\t\n\n', ask, folders);
+  expect(said).toContain('prod-eu.yaml  prod-us.yaml\n');
+  expect(said).toContain('[~/prod-us.yaml]: ');
+  expect(reply).toEqual({ kind: 'chosen', value: `${folders.homeDirectory}/prod-us.yaml` });
 });

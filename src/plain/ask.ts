@@ -1,3 +1,4 @@
+import type { Key } from 'node:readline';
 import { confirm, input, select } from '@inquirer/prompts';
 import { toTerminal } from '../base/printable.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -38,11 +39,19 @@ function toMessage(question: string, shell: Shell): string {
 }
 
 async function answered<T>(question: Promise<T>): Promise<T> {
+  process.stdin.prependListener('keypress', nameKeypadEnter);
   try {
     return await question;
   } catch (error) {
     const name = error instanceof Error ? error.name : '';
     if (name === 'ExitPromptError' || name === 'AbortPromptError') throw new AskCancelled();
     throw error;
+  } finally {
+    process.stdin.removeListener('keypress', nameKeypadEnter);
   }
+}
+
+/** Node's readline does not know the sequence that the keypad's Enter sends on some terminals. */
+function nameKeypadEnter(_: unknown, key: Key): void {
+  if (key.sequence === '\u001bOM') key.name = 'return';
 }

@@ -92,11 +92,16 @@ export function openLineReader(
   };
 }
 
-/** Applies backspace and Ctrl+U, which a raw terminal leaves to the program. */
+/** What arrows and keys with Alt send. Their letters must not become part of a password. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it is what is looked for
+const escapeSequence = /\u001b(?:\[[\d;]*|O)?[!-~]/g;
+
+/** Applies backspace, Ctrl+U and Ctrl+W, which a raw terminal leaves to the program. */
 function applyEditingKeys(line: string): string {
   let text: string[] = [];
-  for (const character of line)
+  for (const character of line.replace(escapeSequence, ''))
     if (character === '\u0015') text = [];
+    else if (character === '\u0017') text = [...text.join('').trimEnd().replace(/\S+$/, '')];
     else if (character === '\u007f' || character === '\b') text.pop();
     else if (character >= ' ') text.push(character);
   return text.join('');

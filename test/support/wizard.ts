@@ -14,6 +14,7 @@ const keys: Readonly<Record<string, string>> = {
   'ctrl-c': '\u0003',
   'ctrl-r': '\u0012',
   'ctrl-u': '\u0015',
+  'ctrl-w': '\u0017',
   'ctrl-e': '\u0005',
 };
 

@@ -4,6 +4,8 @@ import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { runInTerminal } from '../support/terminal.ts';
 
 const ctrlC = '\u0003';
+const ctrlW = '\u0017';
+const keypadEnter = '\u001bOM';
 
 describeCluster('a change that deletes data', (cluster) => {
   it('needs more than --yes', async () => {
@@ -52,7 +54,7 @@ describeCluster('install on a terminal', (cluster) => {
 
     const typed = runInTerminal(open, options);
     await typed.until(/type the release's name \(xerv\)/);
-    typed.write('xerv\r');
+    typed.write(`typo${ctrlW}xerv${keypadEnter}`);
     expect((await typed.exit).code).toBe(0);
     expect(await names()).toContain('ingress.networking.k8s.io/xerv');
 

@@ -35,8 +35,12 @@ describeCluster('the home of a running release', (cluster) => {
     await write('orders.txt', pipeline.replace('hello', 'orders'));
     await wizard.open('Pipeline');
     await wizard.on(/❯ Another file/, 'enter');
-    await wizard.on(/Which pipeline file\?/, 'missing.yaml', 'enter');
-    await wizard.on(/✗ .*missing\.yaml/, 'ctrl-u', 'orders.txt', 'enter');
+    await wizard.on(
+      /Which pipeline file\?[\s\S]*hello\.yaml +orders\.txt/,
+      'missing.yaml',
+      'enter',
+    );
+    await wizard.on(/✗ .*missing\.yaml/, 'ctrl-w', 'ord', 'tab', 'enter');
     await wizard.on(/hello is replaced by orders[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 4[\s\S]*Pipeline +orders/);
 

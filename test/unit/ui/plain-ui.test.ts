@@ -126,3 +126,13 @@ test('Tab and Enter list the matches of a path, or offer the only one', async ()
   expect(said).toContain('[~/prod-us.yaml]: ');
   expect(reply).toEqual({ kind: 'chosen', value: `${folders.homeDirectory}/prod-us.yaml` });
 });
+
+test.each([
+  ['Ctrl+W deletes a word', 'my typo \u0017secret\n'],
+  ['keys that move the cursor add no letters', 'my \u001bb\u001bf\u001b[D\u001bOCsecret\n'],
+])('in a hidden answer, %s', async (_, keys) => {
+  const { reply } = await answer(keys, (ui) =>
+    ui.type({ title: 'Password?', isSecret: true, check: () => undefined }),
+  );
+  expect(reply).toEqual({ kind: 'chosen', value: 'my secret' });
+});

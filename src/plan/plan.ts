@@ -151,11 +151,8 @@ export async function makePlan(
       ...noRecordProblem(draft.state, target),
       where: releaseRecordCheck.id,
     });
-  const { report, otherInstalls, written, files, undone, former, changes } = await inspectDraft(
-    context,
-    draft,
-    input,
-  );
+  const { report, otherInstalls, written, complete, files, undone, former, changes } =
+    await inspectDraft(context, draft, input);
   const findings = skipFindings(report.findings, input.skips);
   const typedDescription = readDescription(context.flags);
   const description = [typedDescription, recordSkips(findings)].filter(Boolean).join('; ');
@@ -194,7 +191,7 @@ export async function makePlan(
     draft,
     ...plan,
     steps,
-    editFiles: written?.editFiles ?? [],
+    editFiles: written?.editFiles ?? complete,
     editArguments: skipArguments(input.skips),
     nextEdit: written?.nextEdit,
     filesNote: files.filesNote,
@@ -275,7 +272,7 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
   refuseProblems(exitCodes.usage, [...report.problems, ...fileProblems]);
   const undone = [...undoneByHeader, ...files.undone];
   const changes = diffTrees(running?.values ?? {}, values);
-  return { report, otherInstalls, written, files, undone, former, changes };
+  return { report, otherInstalls, written, complete, files, undone, former, changes };
 }
 
 /** Returns the parts of the review that only a first install has. */

@@ -5,6 +5,7 @@ import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, replacesApiKey, type WizardState } from './state.ts';
+import { writesMergedFile } from './values-files.ts';
 
 /** The choices as input for the plan, in the form that `install` and `upgrade` use. */
 export async function planInput(state: WizardState): Promise<PlanInput> {
@@ -23,7 +24,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
     manualChanges: state.manualChanges,
     newApiKey: replacesApiKey(state),
     startsFromLive: isChange && !choices.resetValues,
-    writesValuesFile: true,
+    writesValuesFile: await writesMergedFile(state),
     findsNoEffect: false,
   };
 }

@@ -4,7 +4,7 @@ import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
-import { type DraftPlan, makePlan } from '../plan/plan.ts';
+import { type DraftPlan, makePlan, type PlanInput } from '../plan/plan.ts';
 import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -25,6 +25,7 @@ import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
 import type { WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
+import { withCurrentFiles, writesMergedFile } from './values-files.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
 const maxPlanAgeMilliseconds = 10 * 60_000;
@@ -55,7 +56,9 @@ export async function reviewPlan(start: WizardState): Promise<ReviewResult> {
 }
 
 /** Makes one plan, shows it, and acts on the user's reply. */
-async function reviewOnce(state: WizardState): Promise<ReviewResult | Replan> {
+async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
+  const { state, problems } = await withCurrentFiles(start);
+  if (problems.length > 0) return showProblems(state, problems);
   const { ui, cluster, choices } = state;
   if (!cluster) return reviewOffline(state);
   const planning = await ui.busy('Checking the plan', () => tryPlan(state, cluster.session));
@@ -76,14 +79,18 @@ async function reviewOnce(state: WizardState): Promise<ReviewResult | Replan> {
   return applyPlan(state, plan);
 }
 
-async function tryPlan(state: WizardState, session: Session): Promise<Planning> {
+async function tryPlan(
+  state: WizardState,
+  session: Session,
+  changes: Partial<PlanInput> = {},
+): Promise<Planning> {
   const { context, choices } = state;
   const target = { ...session.target, typed: () => chosenCommand(state) };
   try {
     const plan = await makePlan(
       contextFor(context, choices),
       { ...session, target },
-      await planInput(state),
+      { ...(await planInput(state)), ...changes },
     );
     return { kind: 'planned', plan };
   } catch (error) {
@@ -111,7 +118,7 @@ async function handleKey(
 ): Promise<Ending | Replan> {
   switch (id) {
     case saveKey.id:
-      return (await savePlannedValues(state, plan)) ?? replan(state);
+      return save(state, plan);
     case checkAgainKey.id:
       await checkAgain(state);
       return replan(state);
@@ -120,6 +127,18 @@ async function handleKey(
     default:
       return replan((await act(state, id, checksWith('fail', plan))) ?? state);
   }
+}
+
+/** Saving asks for a merged file, also where applying the plan would write none. */
+async function save(state: WizardState, plan: DraftPlan): Promise<Ending | Replan> {
+  const planning: Planning = (await writesMergedFile(state))
+    ? { kind: 'planned', plan }
+    : await state.ui.busy('Checking the plan', () =>
+        tryPlan(state, plan.session, { writesValuesFile: true }),
+      );
+  if (planning.kind === 'refused')
+    return replan((await showProblems(state, planning.problems)).state);
+  return (await savePlannedValues(state, planning.plan)) ?? replan(state);
 }
 
 /** Shows the review. Opening its details needs no new plan. */

@@ -64,6 +64,8 @@ export interface WizardState {
   readonly pipeline?: Layers;
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;
+  /** The path in `files` that stands for the release's values with the edits of that file. */
+  readonly editedFile?: string;
   /** The user has chosen to start without a preset and values file. */
   readonly isCustom?: boolean;
   /** The user has chosen to install again on the kept data. */

@@ -18,7 +18,6 @@ import { leaves } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
-import { readFiles } from './first-install/ask-file.ts';
 import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
 import { runHome } from './home/home.ts';
@@ -29,6 +28,7 @@ import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
 import { offerSession, resumeAsFlagged } from './sessions/resume.ts';
 import { liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
+import { readFiles } from './values-files.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.

@@ -17,6 +17,8 @@ import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 export interface KeptValues {
   /** The path of the values file, as the user sees it. */
   readonly valuesFile?: string | undefined;
+  /** The user's own files, if they take the place of the values file. */
+  readonly userFiles?: readonly string[];
   /** The file to write, unless the values file has these values already. */
   readonly toWrite?: PlannedFile;
   /** The user's file with the release's pipeline. If it is unchanged, no copy is written. */
@@ -122,12 +124,14 @@ export function finalState(
 /** Suggests what to do with the PVCs that were kept, and with the file of a saved pipeline. */
 export function nextSteps(
   plan: UninstallPlan,
-  { deleteData, valuesFile }: UninstallChoices,
+  { deleteData, valuesFile, userFiles }: UninstallChoices,
   pipelineFile?: string,
 ): string[] {
   if (deleteData) return retainedSteps(plan);
   const { withData, empty } = keptClaims(plan.namespaceEnds ? { claims: [] } : plan);
   const pipeline = pipelineFile ?? (removesPipeline(plan) ? 'FILE' : undefined);
+  const files = valuesFile ? [valuesFile] : userFiles;
+  const fileFlags = (files ?? ['FILE']).flatMap((file) => ['-f', file]);
   return [
     ...(empty.length > 0
       ? [
@@ -136,7 +140,7 @@ export function nextSteps(
       : []),
     ...(withData.length > 0
       ? [
-          `Install again on the kept data${valuesFile ? '' : ', from your values FILE'}: ${ownCommand(plan.target, 'install', '-f', valuesFile ?? 'FILE', ...(pipeline ? ['--pipeline', pipeline] : []))}`,
+          `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(plan.target, 'install', ...fileFlags, ...(pipeline ? ['--pipeline', pipeline] : []))}`,
           ...describeRemovedUrls(plan),
           `Delete the data: ${ownCommand(plan.target, 'uninstall', '--delete-data')}`,
         ]

@@ -69,6 +69,8 @@ interface RollbackRequest {
   readonly onWait?: (message: string) => void;
   /** The result of {@link readSettled}, if the caller has just read it. */
   readonly liveState?: LiveState | undefined;
+  /** False if the user's own files take the place of the values file. */
+  readonly writesValuesFile?: boolean;
   /** Set for `--rollback-on-failure`: what the failed change had planned. */
   readonly failed?: Pick<Plan, 'valuesFile' | 'live'> & { readonly kept: Tree | undefined };
 }
@@ -80,8 +82,9 @@ interface RollbackRequest {
 export async function makeRollbackPlan(
   context: CommandContext,
   session: Session,
-  { revision, manualChanges, skips, description, onWait, liveState, failed }: RollbackRequest,
+  request: RollbackRequest,
 ): Promise<Plan> {
+  const { revision, manualChanges, skips, description, onWait, liveState, failed } = request;
   const { signal } = context;
   const { target } = session;
   const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
@@ -119,9 +122,12 @@ export async function makeRollbackPlan(
   const problems: Problem[] = [];
   const values = goal.values as Tree;
   const input = { topmostFile: undefined };
-  const plannedFile = await planValuesFile(context, target, input, values, problems, {
-    live: comparedReleaseOf(session.releases, live, signal),
-  });
+  const plannedFile =
+    request.writesValuesFile === false
+      ? { file: undefined, notices: [], editFiles: [] }
+      : await planValuesFile(context, target, input, values, problems, {
+          live: comparedReleaseOf(session.releases, live, signal),
+        });
   const written = failed
     ? restoreValuesFile(failed.valuesFile, plannedFile, live.revision)
     : plannedFile;

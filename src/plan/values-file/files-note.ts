@@ -123,7 +123,13 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
  * Returns the values that the command changes. A default that is only spelled out does not count,
  * nor does a value that every command takes from the live objects.
  */
-function changesOf({ live, values, chartDefaults, effective, overrides }: Draft): Difference[] {
+export function changesOf({
+  live,
+  values,
+  chartDefaults,
+  effective,
+  overrides,
+}: Draft): Difference[] {
   const former = (live?.values ?? {}) as Tree;
   const before = coalesce(chartDefaults, former);
   return compareValues(former, values).filter(

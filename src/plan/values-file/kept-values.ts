@@ -13,6 +13,7 @@ import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
+import { listSome } from './list-paths.ts';
 import { describeOutdated, findNewPasswords } from './passwords.ts';
 import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
@@ -20,15 +21,25 @@ import { readWritten } from './written-file.ts';
 /**
  * Plans to save the values that fit the data which an uninstall keeps. The usual file stays as it
  * is: the user may have edited it for the next install.
+ * @param userFiles the user's own files, if no file is to be written beside them
  */
 export async function planKeptValues(
   context: CommandContext,
   plan: UninstallPlan,
+  userFiles: readonly string[] = [],
 ): Promise<KeptValues> {
   const { target, release } = plan;
   if (plan.namespaceEnds || keptClaims(plan).withData.length === 0)
     return { pipelineFile: await findPipelineFile(context, plan) };
   if (!release) return { valuesFile: await findKeptValues(context, target) };
+  if (userFiles.length > 0) {
+    const lacking = listSome(release.filesNote?.changed ?? []);
+    return {
+      userFiles,
+      pipelineFile: await findPipelineFile(context, plan),
+      ...(lacking && { unsaved: `The values are not saved, and your files lack ${lacking}.` }),
+    };
+  }
   const [usual, spare] = await readCandidateFiles(context, target);
   if (!usual || !spare) return {};
   const stored = release.values as Tree;

@@ -14,7 +14,8 @@ import {
   withChoices,
 } from '../state.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
-import { askFile, readValues, startFrom } from './ask-file.ts';
+import { readValues } from '../values-files.ts';
+import { askFiles, startFrom } from './ask-files.ts';
 import { askMorePresets } from './more-presets.ts';
 
 const custom = '(custom)';
@@ -107,7 +108,7 @@ function startOptions(
       hint: 'Add Istio, KEDA, Linkerd, monitoring or more.',
     },
     { value: custom, label: 'Custom', hint: 'Walk through every choice, from the defaults.' },
-    { value: valuesFile, label: 'Values file', hint: 'Start from an existing one.' },
+    { value: valuesFile, label: 'Values file', hint: 'Start from one or several of your own.' },
   ];
   if (!offer?.state) return options;
   const hint = `Use that data, with ${offer.path ?? 'settings that fit it'}.`;
@@ -210,12 +211,15 @@ async function startOnKeptData(
   }
   const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
   if (typeof values === 'string') return undefined;
-  return withFittingAnswers(state, { ...startFrom(state, path, values), isReinstall: true });
+  return withFittingAnswers(state, {
+    ...startFrom(state, new Map([[path, values]])),
+    isReinstall: true,
+  });
 }
 
-/** Asks for a values file, and for the release if the file names another one. */
+/** Asks for values files, and for the release if a file names another one. */
 async function askFileAndRelease(state: WizardState): Promise<WizardState | undefined> {
-  const withFile = await askFile(state);
+  const withFile = await askFiles(state);
   const withRelease = withFile && (await chooseRelease(withFile, 'back'));
   return withRelease && withFittingAnswers(state, withRelease);
 }

@@ -38,6 +38,7 @@ export async function applyEdits(state: WizardState): Promise<ReviewResult | und
       pipeline: undefined,
     }),
     files: { [shown]: withEdits(live.values, edits) },
+    editedFile: shown,
     secrets: {},
     pipeline: [],
   });

@@ -11,6 +11,7 @@ import { applyEdits } from './apply-edits.ts';
 import { changePipeline } from './change-pipeline.ts';
 import { chooseRevision } from './choose-revision.ts';
 import { showHistory, showLogs } from './inspect.ts';
+import { mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
 import { restartFlow } from './restart.ts';
@@ -86,6 +87,13 @@ export const entries: readonly Entry[] = [
     isOffered: ({ edits }) => edits !== undefined,
     blocked: whyNoChange,
     run: applyEdits,
+  },
+  {
+    label: 'Merge my files',
+    hint: ({ history }) => history?.newest.filesNote?.files.join(', ') ?? '',
+    isOffered: ({ unmergedFiles }) => unmergedFiles !== undefined,
+    blocked: whyNoChange,
+    run: mergeFiles,
   },
   {
     label: 'Upgrade',

@@ -18,6 +18,7 @@ import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
 import { findEdits } from './apply-edits.ts';
+import { findUnmergedFiles } from './merge-files.ts';
 
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {
@@ -30,6 +31,8 @@ export interface ReleaseOverview {
   readonly pipeline: OwnPipeline | undefined;
   /** The notice that the values file has edits that do not run yet. */
   readonly edits: string | undefined;
+  /** The notice that the user's own files differ from the release. */
+  readonly unmergedFiles: string | undefined;
   /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
 }
@@ -55,9 +58,10 @@ export async function readOverview(
   const objects = unrecorded
     ? await readLiveObjects(api, target.namespace, unrecorded.workloads, signal)
     : (history?.newest.manifest.objects ?? []);
-  const [addresses, pipeline] = await Promise.all([
+  const [addresses, pipeline, unmergedFiles] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
+    findUnmergedFiles({ ...state, cluster: { ...state.cluster, history } }),
   ]);
   return {
     status,
@@ -66,6 +70,7 @@ export async function readOverview(
     addresses: listAddresses(objects, target, { addresses }),
     pipeline,
     edits: await findEdits(state),
+    unmergedFiles,
     keptData: describeOtherData(state),
   };
 }

@@ -77,8 +77,15 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
 }
 
 /** The notices of the status, and those that only the wizard has. */
-export function noticesOf({ edits, status, keptData }: ReleaseOverview): readonly string[] {
-  return [edits, ...status.notices, keptData].filter((notice) => notice !== undefined);
+export function noticesOf({
+  edits,
+  unmergedFiles,
+  status,
+  keptData,
+}: ReleaseOverview): readonly string[] {
+  return [edits, unmergedFiles, ...status.notices, keptData].filter(
+    (notice) => notice !== undefined,
+  );
 }
 
 /** Causes come before the summary: a small screen has room for only a few lines. */

@@ -13,6 +13,7 @@ import { act, actionsFor, whyNotYet } from '../fixes.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import type { WizardState } from '../state.ts';
+import { writesMergedFile } from '../values-files.ts';
 
 const verb = 'roll back';
 
@@ -28,6 +29,7 @@ export async function rollBack(
   const session = { ...cluster.session, target };
   const skips = new Map(Object.entries(choices.skips));
   const title = `Roll back to revision ${revision} on ${session.target.context}?`;
+  const writesValuesFile = await writesMergedFile(state);
   const plan = await ui
     .busy(`Planning the rollback to revision ${revision}`, (onWait) =>
       makeRollbackPlan(contextFor(context, choices), session, {
@@ -35,6 +37,7 @@ export async function rollBack(
         skips,
         manualChanges,
         onWait,
+        writesValuesFile,
       }),
     )
     .catch((error: unknown) => {

@@ -8,6 +8,7 @@ import { problemLines } from '../connect.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import type { WizardState } from '../state.ts';
+import { filesInPlaceOfMerged } from '../values-files.ts';
 
 /** Removes the release, and its data only if the user chooses that. @returns undefined to go back */
 export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {
@@ -27,6 +28,7 @@ export async function uninstallFlow(state: WizardState): Promise<Ending | Failur
         return reply.kind === 'chosen';
       },
     },
+    userFiles: await filesInPlaceOfMerged(state),
     chooseData: (plan) => chooseData(state, plan),
     confirm: async ({ lines, problems, effects }) => {
       const reply = await ui.review({

@@ -2,11 +2,11 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
 import { serverOf } from '../../base/servers.ts';
 import type { Choices } from '../choices.ts';
-import { readFiles } from '../first-install/ask-file.ts';
 import { readSavedPipeline } from '../pipeline.ts';
 import { lacksAddress } from '../questions/path.ts';
 import { summarise } from '../questions/topics.ts';
 import { currentValues, type WizardState } from '../state.ts';
+import { readFiles } from '../values-files.ts';
 import { forgetSession, readSession } from './saved-session.ts';
 
 type Start = Omit<WizardState, 'ui'>;

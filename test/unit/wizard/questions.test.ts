@@ -1,10 +1,11 @@
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { readValues } from '../../../src/wizard/first-install/ask-file.ts';
+import { askFiles } from '../../../src/wizard/first-install/ask-files.ts';
 import { installFlow } from '../../../src/wizard/first-install/install.ts';
 import { changeSetting } from '../../../src/wizard/questions/settings.ts';
+import { readValues } from '../../../src/wizard/values-files.ts';
 import { richCluster } from '../../support/questions.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -203,11 +204,38 @@ describe('the questions before the review', () => {
       expect.any(String),
       './xerv-values.yaml',
       expect.any(String),
-      'Values file Start from an existing one.',
+      'Values file Start from one or several of your own.',
       './a.yaml',
       './a.yaml',
       'Other…',
     ]);
+  });
+
+  it.each<[string, Steps, string[]]>([
+    [
+      'one after the other, where going back takes the last one away',
+      [
+        [/Which values file/, 'Several files…'],
+        [/comes first/, './b.yaml'],
+        [/comes next/, './c.yaml'],
+        [/comes next/, 'back'],
+        [/comes next/, './a.yaml'],
+        [/comes next/, 'Continue with 2 files'],
+      ],
+      ['b.yaml', 'a.yaml'],
+    ],
+    ['from one line', [[/Which values file/, 'type DIR/c.yaml, DIR/a.yaml']], ['c.yaml', 'a.yaml']],
+    ['unless the line is a name', [[/Which values file/, 'type DIR/a.yaml b']], ['a.yaml b']],
+  ])('take several values files %s', async (_, steps, expected) => {
+    const state = await stateWith(followScript([]).ui);
+    const folder = state.context.workingDirectory;
+    for (const name of ['a.yaml', 'b.yaml', 'c.yaml', 'a.yaml b'])
+      await writeFile(join(folder, name), 'replicaCount: 1');
+    const { ui } = followScript(
+      steps.map(([title, text]) => [title, text.replaceAll('DIR', folder)]),
+    );
+    const chosen = await askFiles({ ...state, ui });
+    expect(chosen?.choices.files.map((path) => basename(path))).toEqual(expected);
   });
 });
 

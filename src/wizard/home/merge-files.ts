@@ -1,0 +1,69 @@
+import { DeployError } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { joinWithAnd } from '../../base/text.ts';
+import { makeDraft } from '../../plan/draft.ts';
+import { changesOf } from '../../plan/values-file/files-note.ts';
+import { listPaths } from '../../plan/values-file/list-paths.ts';
+import { describeOtherOwner } from '../../plan/values-file/values-path.ts';
+import { readWritten } from '../../plan/values-file/written-file.ts';
+import type { Target } from '../../release/target.ts';
+import { withoutChoices } from '../choose-release.ts';
+import { contextFor } from '../context-for.ts';
+import { planInput } from '../plan-input.ts';
+import type { ReviewResult } from '../results.ts';
+import { reviewPlan } from '../review-plan.ts';
+import { type WizardState, withChoices } from '../state.ts';
+import { deployedFiles, existingFiles, withCurrentFiles } from '../values-files.ts';
+
+/** Reviews the files of the last deploy on top of the release's values, as `upgrade -f` does. */
+export function mergeFiles(state: WizardState): Promise<ReviewResult> {
+  return reviewPlan(withDeployedFiles(state));
+}
+
+function withDeployedFiles(state: WizardState): WizardState {
+  const { skips } = state.choices;
+  return withChoices(withoutChoices(state), {
+    intent: 'change',
+    files: deployedFiles(state),
+    skips,
+  });
+}
+
+/** Says for the home screen that merging the files of the last deploy would change the release. */
+export async function findUnmergedFiles(start: WizardState): Promise<string | undefined> {
+  const session = start.cluster?.session;
+  if (!session || !(await canMerge(start, session.target))) return undefined;
+  const { state, problems } = await withCurrentFiles(withDeployedFiles(start));
+  const { context, choices } = state;
+  if (problems.length > 0) return `There is an error in ${joinWithAnd(problems.map(whereOf))}.`;
+  try {
+    // Only a draft knows whether a URL with a password still leads to the release's Secret.
+    const input = await planInput(state);
+    const draft = await makeDraft(contextFor(context, choices), session, input);
+    const changes = changesOf(draft);
+    if (changes.length === 0) return undefined;
+    return `Your values files differ from the release: ${listPaths(changes)}.`;
+  } catch (error) {
+    if (!(error instanceof DeployError)) throw error;
+    // The status reports a cluster that does not answer.
+    return error.exitCode === exitCodes.usage
+      ? 'There is an error in your values files.'
+      : undefined;
+  }
+}
+
+const whereOf = ({ where = '' }) => where;
+
+/** Whether this folder has all files of the last deploy, and "Apply my edits" does not cover them. */
+async function canMerge(state: WizardState, target: Target): Promise<boolean> {
+  const { context } = state;
+  const paths = deployedFiles(state);
+  if (paths.length === 0 || (await existingFiles(paths)).length < paths.length) return false;
+  const headers = await Promise.all(
+    paths.map(async (path) => ({ path, owner: (await readWritten(context, path)).owner })),
+  );
+  const isForeign = headers.some(
+    ({ path, owner }) => owner && describeOtherOwner(context, path, owner, target),
+  );
+  return !isForeign && !headers.every(({ owner }) => owner);
+}

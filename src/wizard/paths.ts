@@ -1,4 +1,4 @@
-import { type Dirent, readdirSync, statSync } from 'node:fs';
+import { type Dirent, readdirSync, type Stats, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { describeFileProblem } from '../files/file-problem.ts';
 import { completed, describeCompletions } from './ui.ts';
@@ -27,6 +27,12 @@ export function expandHome(path: string, { homeDirectory }: Folders): string {
  */
 export function completeFilePath(typed: string, folders: Folders): Completion {
   const text = typed.trimStart();
+  // A field may take several files, with spaces between them.
+  const [, first = '', rest = ''] = /^([^\s,]+)[\s,]+(.*)$/.exec(text) ?? [];
+  if (first && isFile(resolve(folders.workingDirectory, expandHome(first, folders)))) {
+    const last = completeFilePath(rest, folders);
+    return { ...last, text: text.slice(0, text.length - rest.length) + last.text };
+  }
   if (text === '~' || /(?:^|\/)\.\.$/.test(text)) return { text: `${text}/`, note: '' };
   const folder = text.slice(0, Math.max(text.lastIndexOf('/'), text.lastIndexOf(sep)) + 1);
   const start = text.slice(folder.length);
@@ -65,9 +71,15 @@ function listNames(folder: string, start: string): readonly string[] {
 
 function isFolder(parent: string, entry: Dirent): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory();
+  return statOf(join(parent, entry.name))?.isDirectory() ?? false;
+}
+
+const isFile = (path: string): boolean => statOf(path)?.isFile() ?? false;
+
+function statOf(path: string): Stats | undefined {
   try {
-    return statSync(join(parent, entry.name)).isDirectory();
+    return statSync(path);
   } catch {
-    return false;
+    return undefined;
   }
 }

@@ -1,4 +1,3 @@
-import { expandHome } from '../paths.ts';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { placeholderFor } from '../../base/hidden-content.ts';
@@ -8,6 +7,7 @@ import { isContent } from '../../files/is-content.ts';
 import { defaultName } from '../../plan/values-file/values-path.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import type { Tree } from '../../values/tree.ts';
+import { expandHome } from '../paths.ts';
 import { type WizardState, withChoices } from '../state.ts';
 import { type Option, type Reply, takeOrAsk } from '../ui.ts';
 import { existingFiles, readValues } from '../values-files.ts';
@@ -136,7 +136,8 @@ async function typeFiles(
     if (reply.kind !== 'chosen') return undefined;
     const answer = reply.value.trim();
     value = isContent(answer) ? '' : answer;
-    const paths = value === answer ? await splitPaths(context, answer) : [placeholderFor('your answer')];
+    const paths =
+      value === answer ? await splitPaths(context, answer) : [placeholderFor('your answer')];
     const files = new Map<string, Tree>();
     problems = [];
     for (const path of paths) {
@@ -150,7 +151,10 @@ async function typeFiles(
 
 /** A text is one path, which may hold spaces, unless only its first word names a file. */
 async function splitPaths(context: CommandContext, text: string): Promise<readonly string[]> {
-  const words = text.split(/[\s,]+/).filter(Boolean).map((word) => expandHome(word, context));
+  const words = text
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map((word) => expandHome(word, context));
   const [existing] = await existingFiles([text, ...words.slice(0, 1)]);
   return existing === undefined || existing === text ? [text] : words;
 }

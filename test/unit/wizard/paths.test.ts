@@ -21,6 +21,7 @@ test.each([
   ['my team/', 'my team/prod-', 'prod-eu.yaml  prod-us.yaml'],
   ['my team/..', 'my team/../', ''],
   ['', '', 'base.yaml  home/  my team/  smile/'],
+  ['base.yaml .env.yaml ~/m', 'base.yaml .env.yaml ~/mine.yaml', ''],
   ['.', '.env.yaml', ''],
   ['~', '~/', ''],
   ['~/m', '~/mine.yaml', ''],

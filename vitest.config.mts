@@ -24,7 +24,8 @@ const projects: Readonly<Record<string, Project>> = {
     setupFiles,
     // Files share what they import, which halves the time.
     isolate: false,
-    testTimeout: 60_000,
+    // The slowest tests take 15 seconds alone, and five times as long beside a starting cluster.
+    testTimeout: 180_000,
   },
   chart: {
     setupFiles,

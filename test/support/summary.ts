@@ -11,27 +11,36 @@ const slowestShown = 10;
 export function summary(belongs: (test: TestCase) => boolean): Reporter {
   return {
     onTestRunEnd(modules, errors) {
-      const count = { passed: 0, failed: errors.length, skipped: 0, pending: 0 };
+      const count = { passed: 0, failed: 0, skipped: 0, pending: 0 };
+      const failures = errors.map(({ message }) => describeFailure('outside a test', message));
       printSlowest(modules);
       for (const module of modules) {
         // A file that failed to load has no failed test, nor has a block whose hook threw.
         for (const block of [module, ...module.children.allSuites()])
-          count.failed += block.errors().length;
+          for (const { message } of block.errors())
+            failures.push(describeFailure(module.relativeModuleId, message));
         for (const test of [...module.children.allTests()].filter(belongs)) {
-          count[test.result().state] += 1;
+          const { state, errors: [error] = [] } = test.result();
+          const name = `${module.relativeModuleId} > ${test.fullName}`;
+          count[state] += 1;
+          if (state === 'failed') failures.push(describeFailure(name, error?.message));
           if (!test.diagnostic()?.flaky) continue;
           const cause = causeOf(test.result().errors?.at(-1)?.message ?? '');
-          console.log(
-            `Passed only on its second try (${cause}): ${module.relativeModuleId} > ${test.fullName}`,
-          );
+          console.log(`Passed only on its second try (${cause}): ${name}`);
         }
       }
-      console.log(`${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped`);
-      // .ci/run adds up both halves.
+      const { passed, skipped } = count;
+      console.log(`${passed} passed, ${failures.length} failed, ${skipped} skipped`);
+      // .ci/run adds up both halves, and repeats their failures.
       const file = process.env.XERV_DEPLOY_TEST_COUNTS;
-      if (file) appendFileSync(file, `${count.passed} ${count.failed} ${count.skipped}\n`);
+      const lines = [`${passed} ${failures.length} ${skipped}`, ...failures];
+      if (file) appendFileSync(file, `${lines.join('\n')}\n`);
     },
   };
+}
+
+function describeFailure(name: string, message = ''): string {
+  return `Failed: ${name}: ${message}`.replace(/\s+/g, ' ').slice(0, 1500);
 }
 
 function printSlowest(modules: readonly TestModule[]): void {

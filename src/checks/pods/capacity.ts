@@ -121,8 +121,9 @@ function describeUnplaced(
   const { nodes } = room;
   const { seen, total, complete } = nodes;
   const evidence = evidenceOf(unplaced, room);
-  const fits = (next: readonly ScheduledWorkload[]) =>
-    !tryPlacing(room, next, { unseenNodes: 'empty' });
+  // A fix can open nodes whose pods were not read, because our pods could not use them.
+  const options = { unseenNodes: 'empty' } as const;
+  const fits = (next: readonly ScheduledWorkload[]) => !tryPlacing(room, next, options);
   if (!complete && seen.length < total)
     return unknown(
       `${seen.length} of ${total} nodes were checked, and not every replica fits on them.`,
@@ -135,7 +136,9 @@ function describeUnplaced(
     const next = workloads.map(change);
     // Changed scheduling rules replace the pods.
     const restarts = next.some(({ pod }, index) => pod !== workloads[index]?.pod);
-    return fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts));
+    return (
+      fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts, options))
+    );
   });
   const grows = findGrowth(nodes);
   const taints = seen.flatMap((node) => node.taints);

@@ -74,6 +74,7 @@ export function tryUpdate(
   workloads: readonly ScheduledWorkload[],
   room: Room,
   restarts = false,
+  options: PlaceOptions = {},
 ): Unplaced | undefined {
   const updated = workloads.filter((one) => needsOneMore(one, room.rollouts, restarts));
   if (updated.length === 0 || !room.nodes.complete) return undefined;
@@ -81,13 +82,14 @@ export function tryUpdate(
     ? tryPlacing(
         room,
         updated.map((one) => ({ ...one, replicas: 1 })),
-        { ownPods: 'stay' },
+        { ...options, ownPods: 'stay' },
       )
     : tryPlacing(
         room,
         workloads.map((one) =>
           updated.includes(one) ? { ...one, replicas: one.replicas + 1 } : one,
         ),
+        options,
       );
 }
 

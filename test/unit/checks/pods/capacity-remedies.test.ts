@@ -37,6 +37,12 @@ describe('room for the extra pod of a rolling update', () => {
     const fixed = { spec: { strategy: change?.value } };
     expect((await judge({ nodes, workload: fixed, live: {} }))?.status).toBe('pass');
   });
+  test('a fix that opens nodes whose pods were not read stops no pod first', async () => {
+    const pod = { nodeSelector: { pool: 'none' } };
+    const nodes = allNodes(makeNode('n1', { free: null }));
+    const result = await judge({ nodes, workload: { ...workload, pod }, values: pod, live: {} });
+    expect(result?.remedies?.[0]?.text).toBe('Do not require node labels.');
+  });
   test.each([
     [true, 'fail'],
     [false, 'pass'],

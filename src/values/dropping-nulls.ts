@@ -1,0 +1,25 @@
+import type { Layers } from './layers.ts';
+import { areEqual, deleteNode, getNode, leaves, type Path, type Tree } from './tree.ts';
+
+/** Whether the chart has a default that null would remove, too, such as a memory limit. */
+export function hasDefault(chartDefaults: Tree, path: Path): boolean {
+  const byDefault = getNode(chartDefaults, path);
+  return byDefault !== undefined && !['', [], {}].some((empty) => areEqual(empty, byDefault));
+}
+
+/**
+ * Lets `--set PATH=null` delete a value of the layers below that has no default, such as one label.
+ * helm would pass that null on, and the chart's schema refuses it.
+ */
+export function withDroppingNulls(layers: Layers, chartDefaults: Tree): Layers {
+  return layers.map((layer) => {
+    if (layer.origin.kind !== 'set') return layer;
+    const paths = [...leaves(layer.values)]
+      .filter(({ path, node }) => node === null && !hasDefault(chartDefaults, path))
+      .map(({ path }) => path)
+      .filter((path) => path.every((step) => typeof step === 'string'));
+    if (paths.length === 0) return layer;
+    const values = paths.reduce(deleteNode, layer.values);
+    return { ...layer, values, replaces: [...(layer.replaces ?? []), ...paths] };
+  });
+}

@@ -1,14 +1,15 @@
 import { commandOf } from '../shell/command.ts';
 import { printPath } from '../values/path.ts';
 import { setFlag } from '../values/set-flag.ts';
-import { type Finding, needsReuse, type Remedy, type ValueChange } from './types.ts';
+import { dropsByNull, type Finding, needsReuse, type Remedy, type ValueChange } from './types.ts';
 
 /** A fix as lines: what to do, and indented below it the commands and flags for it. */
 export function describeRemedy(
-  { text, command, flags, changes = [], [needsReuse]: reuses }: Remedy,
+  { text, command, flags, changes = [], [needsReuse]: reuses, [dropsByNull]: byNull }: Remedy,
   emphasise = (line: string) => line,
 ): string[] {
   const sets = changes.map(({ path, value }) => {
+    if (value === undefined && byNull) return commandOf('', '--set', `${printPath(path)}=null`);
     if (value === undefined) return `take ${printPath(path)} out of the values`;
     return commandOf('', ...setFlagsOf({ path, value }));
   });

@@ -30,6 +30,7 @@ export interface ValueChange {
 export const withoutOr = Symbol('withoutOr');
 export const about = Symbol('about');
 export const needsReuse = Symbol('needsReuse');
+export const dropsByNull = Symbol('dropsByNull');
 
 /** A way to fix a finding: a command to run, values to change, or both. */
 export interface Remedy {
@@ -47,6 +48,8 @@ export interface Remedy {
   readonly [withoutOr]?: string;
   /** Set if a `--set` that is added to the typed command would replace the live values. */
   readonly [needsReuse]?: true;
+  /** Set if the live release holds a value to remove, so that only null removes it. */
+  readonly [dropsByNull]?: true;
 }
 
 export const statuses = ['fail', 'unknown', 'warn', 'skip', 'pass'] as const;

@@ -41,8 +41,9 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
     const edits = await describeOwnFile(context, session, plan.draft.values);
-    const { undone, leftBehind = [] } = plan;
-    for (const text of [...undone, ...leftBehind, ...edits])
+    const { undone, leftBehind = [], merge } = plan;
+    const kept = merge?.warning ? [merge.warning] : [];
+    for (const text of [...undone, ...kept, ...leftBehind, ...edits])
       context.showOnStderr(`Warning: ${text}\n`);
     const code = exitCodeOf(context, plan);
     if (out === undefined) return code;

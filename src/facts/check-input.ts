@@ -3,7 +3,7 @@ import type { Release } from '../cluster/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
-import type { Tree } from '../values/tree.ts';
+import type { Path, Tree } from '../values/tree.ts';
 
 /** `unknown`: the user may not read namespaces. */
 export type NamespaceState = 'present' | 'absent' | 'terminating' | 'unknown';
@@ -34,6 +34,8 @@ export interface CheckInput {
   readonly given: Tree;
   /** The live release's own values; undefined for an install. */
   readonly live: Tree | undefined;
+  /** The paths of the values that only the live release holds, if files are merged into it. */
+  readonly inherited?: readonly Path[];
   /** helm's version, such as 4.1.4; empty if unknown. */
   readonly helm: string;
   /** Whether helm applies the objects on the server, as helm 4 does. */

@@ -2,6 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { withReuse } from '../checks/describe-remedy.ts';
+import { withInherited } from '../checks/inherited.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Check, Finding } from '../checks/types.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
@@ -25,6 +26,7 @@ import { isOwnerPaused } from './owned-release.ts';
 import { recordProblems } from './record-problems.ts';
 import { renderValues } from './render.ts';
 import type { Session } from './session.ts';
+import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
 
 /** The results of the checks for a draft, and the cluster that they have read. */
@@ -67,7 +69,9 @@ export async function checkDraft(
     revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
   const objects = manifest?.objects ?? [];
   const serverSide = usesServerSideApply(draft.session.helmVersion, revision ?? draft.live);
-  const input = { ...toCheckInput(draft, objects, action), serverSide };
+  const hasFiles = draft.layers.some(({ origin }) => origin.kind === 'file');
+  const inherited = hasFiles && !revision ? findInherited(draft) : [];
+  const input = { ...toCheckInput(draft, objects, action), serverSide, inherited };
   const getDryRuns =
     manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
   const cluster = openCluster(
@@ -81,8 +85,9 @@ export async function checkDraft(
       ...(getDryRuns && dryRunReaders(draft, { objects, getDryRuns, serverSide, signal })),
     },
   );
-  const findings = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
+  const results = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
   signal.throwIfAborted();
+  const findings = results.map((finding) => withInherited(finding, inherited, draft.values));
   return {
     findings: draft.live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
     cluster,

@@ -67,6 +67,7 @@ import { otherValues } from './values/other-values.ts';
 import { findCompleteFiles } from './values-file/edit-files.ts';
 import { comparedReleaseOf, describeUndone } from './values-file/edits.ts';
 import { compareUserFiles, type FilesInput } from './values-file/files-note.ts';
+import type { FileMerge } from './values-file/merged-files.ts';
 import { planValuesFile } from './values-file/values-file.ts';
 
 /** The values to plan, and the options of the plan. */
@@ -111,6 +112,8 @@ export type Plan = SteppedPlan & {
   readonly earlierWarnings?: readonly Finding[];
   /** Differences from the live values, without secrets. */
   readonly changes?: readonly Difference[];
+  /** Set if values files are merged into the live values. `notices` has its warning, too. */
+  readonly merge?: FileMerge | undefined;
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
   /** The reaction to a failure. Only `--rollback-on-failure` sets it. */
@@ -184,7 +187,8 @@ export async function makePlan(
   const makesRevision = steps.some(({ run }) => run === runHelm);
   const change = await describeChange(draft, plan, preview, signal);
   const described = reviewDescription(typedDescription, makesRevision);
-  const risks = [...change.risks, ...compared.notices];
+  const { forgotten, merge } = files;
+  const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
   const { choices, ...installNotes } = await describeFirstInstall(draft, plan, preview, report);
   return {
     session,
@@ -196,6 +200,7 @@ export async function makePlan(
     nextEdit: written?.nextEdit,
     filesNote: files.filesNote,
     leftBehind: files.leftBehind,
+    merge,
     ranBefore: workingRevision,
     ...(context.flags.isOn('rollback-on-failure') && {
       onFailure: chooseOnFailure(draft, plan, preview, revisions, makesRevision),
@@ -204,6 +209,8 @@ export async function makePlan(
     editedPipeline: compared.pipelines.edited,
     preview: {
       ...preview,
+      ...(forgotten && { forgottenFiles: forgotten }),
+      ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
       upgradeNotes: notesOf(draft, plan.manifest),
       ...wayBackOf(draft, plan.manifest.objects, workingRevision, makesRevision),
     },
@@ -226,6 +233,7 @@ export async function makePlan(
     notices: [
       ...risks,
       ...undone,
+      ...(merge?.warning ? [merge.warning] : []),
       ...files.leftBehind,
       ...otherInstalls,
       ...compared.pipelines.notices,

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { findingOutput, targetOutput } from '../checks/output-schema.ts';
-import { atRiskPipelines, lostMajority, objectActions } from './preview.ts';
+import { atRiskPipelines, forgottenFiles, lostMajority, objectActions } from './preview.ts';
 
 const text = z.string();
 const count = z.int().check(z.minimum(0));
@@ -22,6 +22,10 @@ export const planOutput = z.strictObject({
   opensApi: z.optional(z.literal(true)),
   /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
   untried: z.optional(z.array(text)),
+  /** Set if values go, and the change lacks a values file of the last deploy. */
+  forgottenFiles: z.optional(forgottenFiles),
+  /** The paths of the values that stay although the last deploy's files, merged again, lack them. */
+  onlyInRelease: z.optional(z.array(text)),
   objects: z.array(
     z.strictObject({
       /** `Kind/name`. */

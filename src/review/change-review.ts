@@ -8,6 +8,7 @@ import { ownCommand } from '../cli/own-command.ts';
 import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
+import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { type ChangedRow, describeSides } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -74,6 +75,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
     })),
     ...labelled('Pipeline', pipeline && !keepsPipeline ? [pipeline] : []),
     ...labelled('Values', cut(otherValues, max)),
+    ...labelled('Files', plan.merge ? [mergeNote(plan.merge)] : []),
     ...dataLines(plan),
     ...labelled(
       'New',
@@ -151,11 +153,16 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   const earlierCount = byCause(earlierWarnings).length;
   const passed = describePassed(findings);
   const remains = `${counted(earlierCount, 'earlier warning')} ${earlierCount === 1 ? 'remains' : 'remain'}`;
-  const unchanged = `Everything else stays${earlierCount > 0 ? `; ${remains}` : ''}.`;
+  // Below the warning of a forgotten file, "Everything else stays" would read as an all-clear.
+  const unchanged = [
+    ...(preview.forgottenFiles ? [] : ['Everything else stays']),
+    ...(earlierCount > 0 ? [remains] : []),
+  ].join('; ');
+  const summary = [passed, unchanged].filter(Boolean).join('. ');
   return [
     ...volumeLines('', deleted).map(({ text }): Line => ({ text, sign: 'warning' })),
     ...atRiskLines(preview),
     ...warningLines({ notices, findings: newFindings.map(withFix) }),
-    { text: passed ? `${passed}. ${unchanged}` : unchanged, sign: 'done' },
+    ...(summary ? [{ text: `${summary}.`, sign: 'done' } as const] : []),
   ];
 }

@@ -4,6 +4,7 @@ import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
+import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { warningLines, withFlagRemedies } from './warning-lines.ts';
 
 const isNew = (finding: Finding, { earlierWarnings = [] }: Plan): boolean =>
@@ -15,11 +16,11 @@ export function newWarningLines(plan: Plan): readonly Line[] {
 }
 
 /**
- * Names the written values file and the checks that still warn, because the cluster may have caused
+ * Names the merged and the written values files, and the checks that still warn, because the cluster may have caused
  * a warning since the last run. XERV's own limits never change, so they are left out.
  */
 export function describeIdleRun({ flags }: CommandContext, plan: Plan): string {
-  const { valuesFile, findings } = plan;
+  const { valuesFile, findings, merge } = plan;
   const checks = byCause(findings)
     .filter(
       (finding) =>
@@ -33,6 +34,7 @@ export function describeIdleRun({ flags }: CommandContext, plan: Plan): string {
     valuesFile.path !== '-' &&
     !flags.isOn('dry-run');
   return [
+    ...(merge && !merge.warning ? [mergeNote(merge)] : []),
     ...(writesFile ? [`Wrote ${valuesFile.shown}.`] : []),
     ...(checks.length > 0
       ? [`Warnings remain (${[...new Set(checks)].join(', ')}): the check command shows them.`]

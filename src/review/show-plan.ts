@@ -3,6 +3,7 @@ import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { describeFindings } from '../plan/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
+import { mergeNote } from '../plan/values-file/merged-files.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -38,6 +39,7 @@ function reviewEvents(plan: Plan): ReleaseEvent[] {
       ? [notice(`Namespace ${plan.target.namespace} does not exist and will be created.`)]
       : []),
     ...(plan.onFailure ? [notice(`On failure: ${plan.onFailure.text}.`)] : []),
+    ...(plan.merge ? [notice(mergeNote(plan.merge))] : []),
     ...(plan.live && changes.length === 0 ? [notice('The values do not change.')] : []),
     ...describeTakenSettings(plan.takenSettings).map((line) => notice(line)),
     ...formatChanges(changes).map((line) => notice(`values ${line}`)),

@@ -62,4 +62,46 @@ describeCluster('the user’s own values files', (cluster) => {
     expect(await run(`install ${files} --yes -o json`)).toContain(undoes);
     expect(await run('rollback --dry-run')).toContain('In prod.yaml, set podLabels.tier: new.');
   });
+
+  it('are merged by an upgrade, whose advice drops a deleted line and an old node label', async () => {
+    const place = await newPlace(cluster);
+    const save = (text: string) => writeFile(join(place.directory, 'values.yaml'), text);
+    const run = async (args: string, exitCode = 0) => {
+      const { code, stdout, stderr } = await place.run(args.split(' '));
+      expect(code, stdout + stderr).toBe(exitCode);
+      return stdout + stderr;
+    };
+    const podField = async (path: string) =>
+      (await place.kubectl('get', 'deployment/xerv', '-o', `jsonpath={.spec.template.${path}}`))
+        .stdout;
+    const nullIn = (output: string) => /--set '?([^'\s]+=null)/.exec(output)?.[1];
+    const upgrade = 'upgrade -f values.yaml --yes';
+    const oldPool = 'nodeSelector: {kubernetes.io/hostname: node-1}\n';
+    await save(
+      `${oldPool}podAnnotations: {example.com/debug: "true"}\nextraEnv: [{name: RUST_BACKTRACE, value: full}]\n`,
+    );
+    await run('install -f values.yaml --yes');
+
+    await save(oldPool);
+    const idle = await run(upgrade);
+    expect(idle).toMatch(/keeps 2 values that your files lack.*Already up to date/s);
+    const next = await run(`${upgrade} --set ${nullIn(idle)}`);
+    expect(next).not.toContain('lacks this change');
+    await run(`${upgrade} --set ${nullIn(next.replace('extraEnv=null', ''))}`);
+    expect(await podField('metadata')).not.toContain('example.com/debug');
+    expect(await podField('spec.containers')).not.toContain('RUST_BACKTRACE');
+
+    const zone = await place.kubectl('get', 'node/node-2', '-o', 'jsonpath={.metadata.labels}');
+    const newPool = {
+      'topology.kubernetes.io/zone': JSON.parse(zone.stdout)['topology.kubernetes.io/zone'],
+    };
+    await save(`nodeSelector: ${JSON.stringify(newPool)}\n`);
+    const refusal = await run(upgrade, 3);
+    expect(refusal).toMatch(/nodeSelector\.kubernetes\\\.io\/hostname comes from the release/);
+    expect(refusal).toContain('Require only the node labels of your files.');
+    const move = `${upgrade} --set ${nullIn(refusal)}`;
+    await run(move);
+    expect(JSON.parse(await podField('spec.nodeSelector'))).toEqual(newPool);
+    expect(await run(move)).toMatch(/Already up to date.*Merges values\.yaml into/s);
+  }, 200_000);
 });

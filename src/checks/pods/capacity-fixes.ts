@@ -42,6 +42,7 @@ export function capacityFixes(
   const first = (attempts: readonly Attempt[]) =>
     [...attempts, ...attempts.map(andStopFirst)].find(({ change }) => fits(change));
   return [
+    first(withoutInheritedLabels(input)),
     first(sharedNodes(input)),
     first(withFewerReplicas(input, workload)),
     first(withSmallerRequests(input, workload, nodes)),
@@ -133,6 +134,26 @@ function withSmallerRequests(
   return [...new Map(attempts.map((one) => [one.text, one])).values()];
 }
 
+const withoutLabels = (labels: readonly unknown[]): Change =>
+  withPod(({ nodeSelector }) => ({
+    nodeSelector: Object.fromEntries(
+      Object.entries(nodeSelector).filter(([key]) => !labels.includes(key)),
+    ),
+  }));
+
+/** Files that name another node pool are merged with the old pool's label, and no node has both. */
+function withoutInheritedLabels({ inherited = [] }: CheckInput): readonly Attempt[] {
+  const paths = inherited.filter(([key]) => key === 'nodeSelector');
+  if (paths.length === 0) return [];
+  return [
+    {
+      text: 'Require only the node labels of your files.',
+      changes: paths.map((path) => ({ path, value: undefined })),
+      change: withoutLabels(paths.map(([, label]) => label)),
+    },
+  ];
+}
+
 function withoutNodeSelector({ values }: CheckInput): readonly Attempt[] {
   const own = Object.keys(values.nodeSelector);
   if (own.length === 0) return [];
@@ -140,11 +161,7 @@ function withoutNodeSelector({ values }: CheckInput): readonly Attempt[] {
     {
       text: 'Do not require node labels.',
       changes: [{ path: ['nodeSelector'], value: undefined }],
-      change: withPod(({ nodeSelector }) => ({
-        nodeSelector: Object.fromEntries(
-          Object.entries(nodeSelector).filter(([key]) => !own.includes(key)),
-        ),
-      })),
+      change: withoutLabels(own),
     },
   ];
 }

@@ -10,6 +10,7 @@ import {
 } from '../../cluster/helm/storage/files-note.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
+import type { ForgottenFiles } from '../../release/preview.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import { compareValues } from '../../values/file/drift.ts';
 import { type Layer, userValues } from '../../values/layers.ts';
@@ -20,7 +21,9 @@ import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { isStream } from './edit-files.ts';
 import { findGivenOwnFile } from './edits.ts';
+import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
+import { describeMerge, type FileMerge } from './merged-files.ts';
 
 /** The result of comparing a change with the user's files. */
 export interface FilesReport {
@@ -30,6 +33,10 @@ export interface FilesReport {
   readonly undone: readonly string[];
   /** Names the files that lack this change. */
   readonly leftBehind: readonly string[];
+  /** Set if values go, and the command lacks a file of the last deploy. */
+  readonly forgotten?: ForgottenFiles | undefined;
+  /** Set if the command merges files into the live values. */
+  readonly merge?: FileMerge | undefined;
 }
 
 export interface FilesInput {
@@ -48,16 +55,41 @@ export async function compareUserFiles(
   const writtenValues = (
     await findGivenOwnFile(context, draft.session.target, input)
   )?.document.toTree();
+  const typed = input.layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
+  // An edit of the written file leaves the user's files behind, as a flag does.
+  const isOnlyWritten =
+    writtenValues !== undefined && typed.length === 1 && isWrittenName(typed[0]);
+  const portable = await Promise.all(
+    typed.map((path) => toPortablePath(path, context.workingDirectory)),
+  );
   const given = saved
     ? (saved.filesNote?.files ?? [])
-    : await findUserFiles(context, input, writtenValues !== undefined);
-  if (given.length === 0) return changeWithoutFiles(context, draft);
+    : portable.flatMap((path) => (path === undefined || isOnlyWritten ? [] : path));
   const oldNote = draft.live?.filesNote;
-  const filesNote = saved?.filesNote ?? noteWithFiles(draft, given, startsFromLive);
+  // The written file holds the values of all other files, unless it was one of them.
+  const hasAllValues = isOnlyWritten && !oldNote?.files.some(isWrittenName);
+  const all = saved
+    ? [...given, ...Array<string>(saved.filesNote?.unnamed ?? 0).fill('-')]
+    : typed.map((path, index) => portable[index] ?? portablePath(path));
+  const lacking = oldNote && !hasAllValues ? findLacking(oldNote, all) : undefined;
+  const changes = changesOf(draft);
+  const ofFiles = changes.filter((change) => !isNoted(oldNote, change));
+  const forgotten =
+    lacking && !startsFromLive ? describeForgotten(lacking, ofFiles, draft.layers) : undefined;
+  const merge =
+    draft.live && startsFromLive && typed.length > 0
+      ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)
+      : undefined;
+  if (given.length === 0)
+    return { ...(await changeWithoutFiles(context, draft)), forgotten, merge };
+  const unnamed = Math.max(all.length - given.length, (startsFromLive && oldNote?.unnamed) || 0);
+  const filesNote = saved?.filesNote ?? {
+    ...noteWithFiles(draft, given, startsFromLive),
+    ...(unnamed > 0 && { unnamed }),
+  };
   const givesNotedFile = oldNote?.files.some((noted) =>
     given.some((path) => isSameFile(noted, path)),
   );
-  const changes = changesOf(draft);
   const withoutFlags = valuesOf(draft, ['file', 'preset']);
   const undone = changes.filter(
     (change) =>
@@ -70,6 +102,8 @@ export async function compareUserFiles(
   const byFlags = changes.filter((change) => isNoted(filesNote, change));
   return {
     filesNote,
+    forgotten,
+    merge,
     undone: givesNotedFile ? describeUndone(given, undone) : [],
     leftBehind: await describeLeftBehind(context, draft, {
       files: filesNote.files,
@@ -89,7 +123,7 @@ export async function changeWithoutFiles(
   const change: NotedChange = { files: oldNote.files, changes: changesOf(draft), hasFiles: false };
   const changed = new Set([...oldNote.changed, ...change.changes.map(nameOf)]);
   return {
-    filesNote: { files: oldNote.files, changed: [...changed] },
+    filesNote: { ...oldNote, changed: [...changed] },
     undone: [],
     leftBehind: await describeLeftBehind(context, draft, change),
   };
@@ -161,28 +195,7 @@ function describeUndone(files: readonly string[], undone: readonly Difference[])
   return [`The release was changed without ${files.join(', ')}. This command undoes ${changes}.`];
 }
 
-/** Compares the ends of the paths, because a colleague may run the command from another folder. */
-function isSameFile(a: string, b: string): boolean {
-  const [endOfA = '', endOfB = ''] = [a, b].map((path) => `/${path.replace(/^(\.\.\/)+/, '')}`);
-  return endOfA.endsWith(endOfB) || endOfB.endsWith(endOfA);
-}
-
-/**
- * Returns the given files that a colleague's clone may have, too.
- * @param hasWritten whether one of them has the header of this release
- */
-async function findUserFiles(
-  { workingDirectory }: CommandContext,
-  { layers }: FilesInput['input'],
-  hasWritten: boolean,
-): Promise<string[]> {
-  const typed = layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
-  const isOnlyWritten = typed.every((path) => /^xerv-values(-.+)?\.yaml$/.test(basename(path)));
-  // An edit of the written file leaves the user's files behind, as a flag does.
-  if (hasWritten && isOnlyWritten && typed.length === 1) return [];
-  const paths = await Promise.all(typed.map((path) => toPortablePath(path, workingDirectory)));
-  return paths.filter((path) => path !== undefined);
-}
+const isWrittenName = (path = ''): boolean => /^xerv-values(-.+)?\.yaml$/.test(basename(path));
 
 /** Returns undefined for what other machines lack: a stream, or an absolute path outside the folder. */
 async function toPortablePath(typed: string, folder: string): Promise<string | undefined> {

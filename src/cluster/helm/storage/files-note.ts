@@ -13,6 +13,8 @@ export const isPortablePath = (path: string): boolean => /^(?!\/|[a-z]:)[^\\\p{C
 export const filesNote = z.object({
   /** The last `-f` files, from the weakest to the strongest. */
   files: z.array(z.string().check(z.refine(isPortablePath))).check(z.maxLength(maxNotedFiles)),
+  /** How many more files came from a pipe, or from a path that only one machine has. */
+  unnamed: z.optional(z.int().check(z.minimum(1))),
   /** The paths of the values that have changed without these files since. */
   changed: z.array(z.string()),
 });

@@ -9,7 +9,7 @@ import { parseFilesNote } from '../../../../src/cluster/helm/storage/record.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import type { Draft } from '../../../../src/plan/draft.ts';
 import { fileText, headerFor } from '../../../../src/plan/values-file/file-text.ts';
-import { compareUserFiles } from '../../../../src/plan/values-file/files-note.ts';
+import { compareUserFiles, type FilesReport } from '../../../../src/plan/values-file/files-note.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { chartDefaults } from '../../../../src/values/chart-values.ts';
@@ -18,6 +18,7 @@ import { type Layer, userValues } from '../../../../src/values/layers.ts';
 import { coalesce } from '../../../../src/values/merge.ts';
 import { extractSecrets } from '../../../../src/values/secrets.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { printed } from '../../../support/printed.ts';
 
 const target = { context: 'lab', identity: 'ca:1', namespace: 'xerv', release: 'xerv' } as Target;
 const tag = (version: string): Tree => ({ image: { tag: version } });
@@ -32,6 +33,7 @@ interface Command {
   readonly preset?: Tree;
   readonly flags?: Tree;
   readonly folder?: string;
+  readonly stdin?: Tree;
 }
 
 function newFolder(files: Readonly<Record<string, Tree>>): string {
@@ -49,15 +51,16 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
   const home = newFolder(files);
   let live: { values: Tree; filesNote: FilesNote | undefined } | undefined;
   let secretCount = 0;
+  let report: FilesReport | undefined;
   const run = async (command: Command, startsFromLive: boolean) => {
-    const { files: paths = [], preset = {}, flags = {}, folder = home } = command;
+    const { files: paths = [], preset = {}, flags = {}, folder = home, stdin = {} } = command;
     const context = {
       flags: parseInvocation(['status'], {}).flags,
       workingDirectory: folder,
       env: {},
     } as CommandContext;
     const read = (path: string) =>
-      path === '-' ? {} : parse(readFileSync(resolve(folder, path), 'utf8'));
+      path === '-' ? stdin : parse(readFileSync(resolve(folder, path), 'utf8'));
     const given: Layer[] = [
       { origin: { kind: 'preset', name: 'any' }, values: preset },
       ...paths.map((path): Layer => ({ origin: { kind: 'file', path }, values: read(path) })),
@@ -85,13 +88,15 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
     const path = paths.at(-1) ?? '-';
     const { document } = await readWritten(context, resolve(folder, path));
     const input = { layers: given, topmostFile: document && { path, document } };
-    const report = await compareUserFiles(context, draft, { input, startsFromLive });
+    report = await compareUserFiles(context, draft, { input, startsFromLive });
     live = { values, filesNote: report.filesNote };
     return [...report.undone, ...report.leftBehind].join('\n');
   };
   return {
     home,
     note: () => live?.filesNote,
+    forgotten: () => report?.forgotten,
+    merge: () => report?.merge,
     install: (command: Command) => run(command, false),
     upgrade: (command: Command) => run(command, true),
     save: (name: string, values: Tree) => writeFileSync(join(home, name), stringify(values)),
@@ -234,6 +239,157 @@ describe('secrets', () => {
     const site = await installed(withSecrets);
     const folder = newFolder(team);
     expect(await site.upgrade({ flags: tag('0.1.1'), folder })).toMatch(/^prod\.yaml lacks/);
+  });
+});
+
+describe('a forgotten file', () => {
+  const password = { name: 'DB_PASSWORD', value: 'hunter2' };
+  const secrets = { extraEnv: [password] };
+  const withSecrets = { ...team, 'secrets.yaml': secrets };
+  const all = Object.keys(withSecrets);
+
+  it('is named with the values that go, in a clone that lacks it', async () => {
+    const site = await installed(withSecrets);
+    await site.install({ files: both, folder: newFolder(team) });
+    expect(site.forgotten()).toEqual({
+      files: ['secrets.yaml'],
+      removed: ['extraEnv'],
+      message:
+        'The last deploy used secrets.yaml, but this one does not. It removes extraEnv. If you still need that file, give it too.',
+    });
+  });
+
+  it('is named if a weaker file has the list without its entry', async () => {
+    const other = { extraEnv: [{ name: 'REGION', value: 'eu' }] };
+    const site = await installed({ 'base.yaml': other, 'secrets.yaml': secrets });
+    await site.install({ files: ['base.yaml'] });
+    expect(site.forgotten()?.removed).toEqual(['extraEnv']);
+  });
+
+  it('is named by a command without any file', async () => {
+    const site = await installed();
+    await site.install({ flags: tag('0.1.1') });
+    expect(site.forgotten()).toMatchObject({ files: both, removed: ['replicaCount'] });
+  });
+
+  it('is not mistaken for a file with the same name in another folder', async () => {
+    const site = await installed({ 'values.yaml': tag('0.1.0'), 'secret/values.yaml': secrets });
+    await site.install({ files: ['values.yaml'] });
+    expect(site.forgotten()?.files).toEqual(['secret/values.yaml']);
+  });
+
+  it('is named next to the written file, which alone stands for all files', async () => {
+    const site = await installed();
+    site.saveWritten(tag('0.1.0'));
+    await site.install({ files: ['xerv-values.yaml'] });
+    expect(site.forgotten()).toBeUndefined();
+    site.save('secrets.yaml', secrets);
+    await site.install({ files: ['xerv-values.yaml', 'secrets.yaml'] });
+    await site.install({ files: ['xerv-values.yaml'] });
+    expect(site.forgotten()?.files).toEqual(['secrets.yaml']);
+  });
+
+  it.each(['a pipe', 'a path outside the folder'])('is noticed if it was %s', async (route) => {
+    const site = openSite();
+    const path = route === 'a pipe' ? '-' : join(newFolder(withSecrets), 'secrets.yaml');
+    const command = { files: [...both, path], stdin: secrets };
+    await site.install(command);
+    site.save('base.yaml', {});
+    await site.install(command);
+    expect(site.forgotten()).toBeUndefined();
+    await site.install({ files: both });
+    expect(site.forgotten()?.message).toMatch(/^The last deploy used 1 file from a pipe or /);
+  });
+
+  it.each<[string, (home: string) => Command]>([
+    ['with ./', () => ({ files: all.map((name) => `./${name}`) })],
+    [
+      'from a subfolder',
+      (home) => ({ files: all.map((name) => `../${name}`), folder: join(home, 'sub') }),
+    ],
+    [
+      'by absolute paths',
+      (home) => ({ files: all.map((name) => join(home, name)), folder: newFolder({}) }),
+    ],
+  ])('is no file that is given %s, even if a line is deleted', async (_, commandIn) => {
+    const site = await installed(withSecrets);
+    mkdirSync(join(site.home, 'sub'));
+    site.save('base.yaml', {});
+    await site.install(commandIn(site.home));
+    expect(site.forgotten()).toBeUndefined();
+  });
+
+  it.each<[string, Command]>([
+    ['it is renamed', { files: [...both, 'renamed.yaml'] }],
+    ['it is piped', { files: [...both, '-'], stdin: secrets }],
+    ['a flag removes its values', { files: both, flags: { extraEnv: [] } }],
+  ])('is not named if %s', async (_, command) => {
+    const site = await installed(withSecrets);
+    site.save('renamed.yaml', secrets);
+    await site.install(command);
+    expect(site.forgotten()).toBeUndefined();
+  });
+
+  it('is not blamed for the value of a flag, or by an upgrade that merges', async () => {
+    const site = await installed({ ...team, 'empty.yaml': {} });
+    await site.upgrade({ files: ['prod.yaml'], flags: { podLabels: { a: 'b' } } });
+    expect(site.forgotten()).toBeUndefined();
+    await site.install({ files: both });
+    expect(site.forgotten()).toBeUndefined();
+  });
+});
+
+describe('files that are merged into the release', () => {
+  const debugging = {
+    podAnnotations: { 'example.com/debug': 'true' },
+    extraEnv: [{ name: 'DB_PASSWORD', value: 'hunter2' }],
+  };
+
+  it('list the paths that only the release holds, and show how to drop one', async () => {
+    const site = await installed({ ...team, 'prod.yaml': debugging });
+    site.save('prod.yaml', {});
+    await site.upgrade({ files: both });
+    expect(site.merge()?.onlyInRelease).toEqual(['podAnnotations.example\\.com/debug', 'extraEnv']);
+    expect(printed(site.merge()?.warning ?? '')).toContain(
+      "--set 'podAnnotations.example\\.com/debug=null'",
+    );
+    expect(JSON.stringify(site.merge())).not.toContain('hunter2');
+  });
+
+  it('show how to return to a default, which null would remove', async () => {
+    const site = await installed();
+    site.save('base.yaml', {});
+    await site.upgrade({ files: both });
+    expect(printed(site.merge()?.warning ?? '')).toContain('--set replicaCount=1');
+    await site.upgrade({ files: both, flags: { replicaCount: 1 } });
+    await site.upgrade({ files: both });
+    expect(site.merge()?.onlyInRelease).toEqual([]);
+  });
+
+  it('do not list a dropped value, or a reference to a Secret of this program', async () => {
+    const site = openSite();
+    const pipeline = { existingSecret: 'xerv-pipeline-0123abcd' };
+    const auth = { existingSecret: 'mine' };
+    const flags = { ...redis('password'), ...debugging, pipeline, auth };
+    await site.install({ files: both, flags });
+    await site.upgrade({ files: both, flags: { extraEnv: null, podAnnotations: null } });
+    expect(site.merge()?.onlyInRelease).toEqual(['auth.existingSecret']);
+    await site.upgrade({ files: both });
+    expect(site.merge()?.onlyInRelease).toEqual(['auth.existingSecret']);
+  });
+
+  it('only say that they merge if a file of the last deploy is missing', async () => {
+    const site = await installed();
+    await site.upgrade({ files: ['prod.yaml'] });
+    expect(site.merge()).toEqual({ files: 'prod.yaml', onlyInRelease: [] });
+  });
+
+  it('are not those of an install, and a flag is no file', async () => {
+    const site = await installed();
+    await site.install({ files: both });
+    expect(site.merge()).toBeUndefined();
+    await site.upgrade({ flags: tag('0.1.1') });
+    expect(site.merge()).toBeUndefined();
   });
 });
 

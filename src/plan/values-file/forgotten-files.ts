@@ -1,0 +1,75 @@
+import { counted, joinWithAnd } from '../../base/text.ts';
+import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
+import type { ForgottenFiles } from '../../release/preview.ts';
+import type { Difference } from '../../values/diff.ts';
+import { type Layers, originOf } from '../../values/layers.ts';
+import { printPath } from '../../values/path.ts';
+import { getChild, isList } from '../../values/tree.ts';
+import { listSome } from './list-paths.ts';
+
+/** Some `-f` files: the paths, and the number of those that have none to note. */
+export type FileSet = Pick<FilesNote, 'files' | 'unnamed'>;
+
+/** Compares the ends of the paths, because a colleague may run the command from another folder. */
+export function isSameFile(a: string, b: string): boolean {
+  const [endOfA = '', endOfB = ''] = [a, b].map((path) => `/${path.replace(/^(\.\.\/|\/)+/, '')}`);
+  return endOfA.endsWith(endOfB) || endOfB.endsWith(endOfA);
+}
+
+/**
+ * Returns the files of the last deploy that a command lacks, or undefined if it has them all.
+ * @param given every file of the command, with `/` in its path
+ */
+export function findLacking(note: FileSet, given: readonly string[]): FileSet | undefined {
+  const unmatched = given.filter((path) => !note.files.includes(path));
+  // A given file stands for one noted file only: values.yaml is not also secret/values.yaml.
+  const files = note.files
+    .filter((noted) => !given.includes(noted))
+    .sort((a, b) => b.length - a.length)
+    .filter((noted) => {
+      const index = unmatched.findIndex((path) => isSameFile(noted, path));
+      if (index !== -1) unmatched.splice(index, 1);
+      return index === -1;
+    });
+  const unnamed = Math.max(0, (note.unnamed ?? 0) - unmatched.length);
+  if (files.length === 0 && unnamed === 0) return undefined;
+  return { files: note.files.filter((noted) => files.includes(noted)), unnamed };
+}
+
+/**
+ * Names the lacking files if values go. Nobody knows what these files held, so the text only puts the
+ * two facts side by side.
+ * @param changes the changes of values that came from files
+ */
+export function describeForgotten(
+  { files, unnamed = 0 }: FileSet,
+  changes: readonly Difference[],
+  layers: Layers,
+): ForgottenFiles | undefined {
+  const isByFlag = ({ path }: Difference) =>
+    ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');
+  const removed = changes
+    .filter((change) => removesValue(change) && !isByFlag(change))
+    .map(({ path }) => printPath(path));
+  if (removed.length === 0) return undefined;
+  const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];
+  const advice =
+    files.length + unnamed === 1 ? 'that file, give it too' : 'those files, give them too';
+  return {
+    files: [...files],
+    removed,
+    message: `The last deploy used ${joinWithAnd([...files, ...others])}, but this one does not. It removes ${listSome(removed)}. If you still need ${advice}.`,
+  };
+}
+
+/** A list is one value, so the list of a weaker file removes the entries of a forgotten file. */
+function removesValue(change: Difference): boolean {
+  if (change.kind === 'added') return false;
+  if (change.kind === 'removed') return change.before !== null;
+  const { before, after } = change;
+  if (!isList(before) || !isList(after)) return false;
+  const names = after.map((entry) => getChild(entry, 'name'));
+  return (
+    after.length < before.length || before.some((entry) => !names.includes(getChild(entry, 'name')))
+  );
+}

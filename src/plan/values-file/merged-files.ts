@@ -1,0 +1,64 @@
+import { counted, joinWithAnd } from '../../base/text.ts';
+import { typedCommand } from '../../cli/own-command.ts';
+import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
+import { hasDefault } from '../../values/dropping-nulls.ts';
+import { printPath } from '../../values/path.ts';
+import { setFlag } from '../../values/set-flag.ts';
+import { areEqual, getNode, type Path } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import { findInherited } from '../values/inherited-values.ts';
+
+/** The values files that a change merges into the live values. */
+export interface FileMerge {
+  /** Their names, in words. */
+  readonly files: string;
+  /** The paths of the values that the files lack. Empty unless they are the last deploy's files. */
+  readonly onlyInRelease: readonly string[];
+  /** Lists these paths, and shows how to drop one. */
+  readonly warning?: string;
+}
+
+/**
+ * Describes the merge, which keeps a value whose line the user has deleted.
+ * @param note the release's note, if the command has all of its files. Other files are patches, which
+ *   lack most values on purpose.
+ */
+export function describeMerge(
+  draft: Draft,
+  typed: readonly string[],
+  note: FilesNote | undefined,
+): FileMerge {
+  const files = joinWithAnd(typed.map((path) => (path === '-' ? 'standard input' : path)));
+  const isDefault = (path: Path) =>
+    areEqual(getNode(draft.values, path), getNode(draft.chartDefaults, path));
+  const paths = note ? findInherited(draft).filter((path) => !isDefault(path)) : [];
+  // A deleted line is the best example, so the values of flags come last.
+  const rank = (path: Path) =>
+    (note?.changed.includes(printPath(path)) ? 2 : 0) +
+    Number(hasDefault(draft.chartDefaults, path));
+  const [example] = paths.toSorted((a, b) => rank(a) - rank(b));
+  if (!example) return { files, onlyInRelease: [] };
+  const onlyInRelease = paths.map(printPath);
+  return {
+    files,
+    onlyInRelease,
+    warning: [
+      `The release keeps ${counted(paths.length, 'value')} that your files lack, because an upgrade merges them into its values: ${onlyInRelease.join(', ')}.`,
+      describeDrop(draft, example),
+    ].join('\n'),
+  };
+}
+
+function describeDrop(draft: Draft, path: Path): string {
+  const { target } = draft.session;
+  const name = printPath(path);
+  const { kind, expression } = hasDefault(draft.chartDefaults, path)
+    ? setFlag(name, getNode(draft.chartDefaults, path))
+    : { kind: 'set', expression: `${name}=null` };
+  const typed = target.typed?.().flags.get(kind) ?? [];
+  return `To drop a value, set it to null, or to its default if it has one: ${typedCommand(target, { [kind]: [...typed, expression] })}`;
+}
+
+/** Says what the merge means, in a review and in a run that changes nothing. */
+export const mergeNote = ({ files }: FileMerge): string =>
+  `Merges ${files} into the release's values. A deleted line removes nothing.`;

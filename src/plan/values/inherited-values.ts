@@ -1,0 +1,34 @@
+import { compareValues } from '../../values/file/drift.ts';
+import { originOf } from '../../values/layers.ts';
+import { isPipelineSecret } from '../../values/pipeline.ts';
+import { backendOfSecret } from '../../values/secrets.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+
+/** The keys that this program writes to refer to a Secret. */
+const referenceKeys = ['existingSecret', 'existingSecretKey', 'secretKeys', 'url'];
+
+/**
+ * Returns the paths of the values that a draft has only from the live release. It leaves out what
+ * no file of the user would hold: references to our Secrets, and values taken from the live objects.
+ */
+export function findInherited({ layers, values, overrides, kept }: Draft): Path[] {
+  return compareValues({}, values)
+    .map(({ path }) => path)
+    .filter(
+      (path) =>
+        originOf(layers, path)?.kind === 'live' &&
+        getNode(values, path) !== null &&
+        !hasNode(overrides.values, path) &&
+        !hasNode(kept, path) &&
+        !refersToOwnSecret(values, path),
+    );
+}
+
+function refersToOwnSecret(values: Tree, path: Path): boolean {
+  return path.some((key, index) => {
+    if (!referenceKeys.includes(String(key))) return false;
+    const name = getNode(values, [...path.slice(0, index), 'existingSecret']);
+    return typeof name === 'string' && (isPipelineSecret(name) || Boolean(backendOfSecret(name)));
+  });
+}

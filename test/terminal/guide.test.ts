@@ -95,7 +95,20 @@ describeCluster('the guide', (cluster) => {
       return printed;
     };
 
-    await follow(recipes);
+    const deployed = await follow(recipes);
+    expectNoSecret(deployed, 'change-me');
+    expect(deployed).not.toMatch(/The last deploy used|lacks this change/);
+    expect(await read('deployment/xerv', '.spec.template')).toContain('DB_PASSWORD');
+    // The GitOps page asks for values without a password, and a fresh clone loses it.
+    const fromClone = stepsOf(recipes).at(-1)?.command.replace(' -f secrets.yaml', '') ?? '';
+    const planned = await run('create-xerv-deploy plan -f base.yaml -f prod.yaml -n prod -o json');
+    expect(JSON.parse(planned).forgottenFiles).toMatchObject({
+      files: ['secrets.yaml'],
+      removed: ['extraEnv'],
+    });
+    const forgetful = await run(fromClone);
+    expect(forgetful).toContain('The last deploy used secrets.yaml, but this one does not.');
+    expect(forgetful).not.toContain('Everything else stays');
     const before = {
       key: atob(await read('secret/xerv-api-key', '.data.api-key')),
       template: await read('deployment/xerv', '.spec.template'),
@@ -109,7 +122,9 @@ describeCluster('the guide', (cluster) => {
 
     expect(before.template).toContain('xerv:0.1.1');
     expect(await read('deployment/xerv', '.spec.template')).toBe(before.template);
-    expect(await read('secrets', '.items[*].metadata.name')).toBe('xerv-api-key');
+    expect(await read('secrets', '.items[*].metadata.name')).toMatch(
+      /^xerv-api-key xerv-orders-pipeline-\w+$/,
+    );
     expect(output).toContain('Flux (Kustomization');
     expect(output.trim().split('\n').at(-1)).toBe(before.key);
     expect(await readdir(directory)).not.toContain('xerv-values.yaml');

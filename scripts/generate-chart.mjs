@@ -95,7 +95,7 @@ async function writeChartFiles() {
  *   & typeof import('../src/values/schema/describe.ts')
  *   & typeof import('../src/base/bundled-chart.ts')
  *   & typeof import('../src/base/versions.ts')
- *   & typeof import('../src/base/servers.ts')
+ *   & typeof import('../src/base/backends.ts')
  *   & typeof import('../src/plan/input/preset-files.ts')
  *   & typeof import('../src/base/repository.ts')
  *   & Pick<typeof import('zod/mini'), 'toJSONSchema'>>}
@@ -107,7 +107,7 @@ async function loadSources() {
         export * from './src/values/schema/describe.ts';
         export * from './src/base/bundled-chart.ts';
         export * from './src/base/versions.ts';
-        export * from './src/base/servers.ts';
+        export * from './src/base/backends.ts';
         export * from './src/plan/input/preset-files.ts';
         export * from './src/base/repository.ts';
         export { toJSONSchema } from 'zod/mini';`,

@@ -1,6 +1,6 @@
 // Tells an address from a login, for `findUserInfo`. All texts begin after a URL's `://`.
 // People do not encode passwords, so `app:1234/x@y` may be either.
-import { servers } from './servers.ts';
+import { servers } from './backends.ts';
 
 const ipv6 = String.raw`\[[0-9a-f:.%]+\]`;
 /** A host that is hardly a user name. */

@@ -1,4 +1,4 @@
-import { servers } from './servers.ts';
+import { servers } from './backends.ts';
 import { endOfUserInfo, isWholeUrl, startsWithAddress } from './url-address.ts';
 
 /** The position of a URL's user information in a text, from `start` to `end` (the `@`). */

@@ -1,6 +1,6 @@
+import { serverNames, servers } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
-import { serverNames, servers } from '../base/servers.ts';
 import { namesVersion } from '../questions/image.ts';
 
 /** Two flags that exclude each other: with both, one would have no effect. */

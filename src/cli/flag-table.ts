@@ -1,4 +1,4 @@
-import type { ServerName } from '../base/servers.ts';
+import type { ServerName } from '../base/backends.ts';
 import { questions } from '../questions/catalogue.ts';
 import { type Question, sections, yesNo } from '../questions/question.ts';
 import type { FlagGroup } from './command-table.ts';

@@ -1,4 +1,4 @@
-import { serverNames, servers } from '../base/servers.ts';
+import { serverNames, servers } from '../base/backends.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import { type UsedSecret, usedSecrets } from '../cluster/objects/secret-references.ts';

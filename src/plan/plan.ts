@@ -1,9 +1,9 @@
 import { runHelm } from '../apply/steps/run-helm.ts';
 import type { SteppedPlan } from '../apply/steps/step.ts';
+import { servers } from '../base/backends.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
-import { servers } from '../base/servers.ts';
 import { isNewer } from '../base/versions.ts';
 import { limitsNote } from '../base/xerv-features.ts';
 import { keptVolumesOf } from '../checks/release/kept-volumes.ts';

@@ -1,4 +1,4 @@
-import { serverNames } from '../base/servers.ts';
+import { serverNames } from '../base/backends.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';

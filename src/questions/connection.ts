@@ -1,4 +1,4 @@
-import { type ServerName, serverNames, servers, urlKey } from '../base/servers.ts';
+import { type ServerName, serverNames, servers, urlKey } from '../base/backends.ts';
 import type { Values } from '../values/schema/index.ts';
 import { encodeCredentials, urlProblem } from '../values/server-url.ts';
 import type { Tree } from '../values/tree.ts';

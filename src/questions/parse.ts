@@ -1,4 +1,4 @@
-import { urlKey } from '../base/servers.ts';
+import { urlKey } from '../base/backends.ts';
 import type { MissingUnit } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
 import { type Answer, accept, reject } from './question.ts';

@@ -1,4 +1,4 @@
-import { type ServerName, serverOf, servers } from '../base/servers.ts';
+import { type ServerName, serverOf, servers } from '../base/backends.ts';
 import { hasFeature } from '../base/xerv-features.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';

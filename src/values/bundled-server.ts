@@ -1,4 +1,4 @@
-import { type ServerName, serverNames, serverOf } from '../base/servers.ts';
+import { type ServerName, serverNames, serverOf } from '../base/backends.ts';
 import { getNode, type Path, setNode, type Tree } from './tree.ts';
 
 /** The key of a bundled server's password in its Secret. */

@@ -1,6 +1,6 @@
+import { serverNames } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
-import { serverNames } from '../base/servers.ts';
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { definesSecretVariable, isSecretName } from './mask.ts';

@@ -1,4 +1,4 @@
-import { defaultPort, type ServerName } from '../base/servers.ts';
+import { defaultPort, type ServerName } from '../base/backends.ts';
 import { decode, findUserInfo } from '../base/url-credentials.ts';
 
 /** Port of the NATS monitoring endpoint, which KEDA queries. */

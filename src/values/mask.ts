@@ -1,4 +1,4 @@
-import { servers } from '../base/servers.ts';
+import { servers } from '../base/backends.ts';
 import { decode, findUserInfo, hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
 import type { SecretMaterial } from './secret-material.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';

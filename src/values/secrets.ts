@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type ServerName, serverNames, urlKey } from '../base/servers.ts';
+import { type ServerName, serverNames, urlKey } from '../base/backends.ts';
 import { hasPassword } from '../base/url-credentials.ts';
 import { apiKeySecretIn } from './api-key.ts';
 import { defaultPasswordSecret, isBundled, passwordKey } from './bundled-server.ts';

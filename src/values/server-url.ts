@@ -1,4 +1,4 @@
-import { defaultPort, type ServerName, servers } from '../base/servers.ts';
+import { defaultPort, type ServerName, servers } from '../base/backends.ts';
 import { findUserInfo } from '../base/url-credentials.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type * as z from 'zod/mini';
+import { serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { repositoryUrl } from '../base/repository.ts';
-import { serverOf, servers } from '../base/servers.ts';
 import { suggest } from '../base/suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';

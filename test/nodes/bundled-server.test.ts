@@ -1,5 +1,5 @@
 import { it, vi } from 'vitest';
-import { serverNames } from '../../src/base/servers.ts';
+import { serverNames } from '../../src/base/backends.ts';
 import { describeCluster, kubectl as runKubectl } from '../support/cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { openPlace } from './support/xerv.ts';

@@ -1,6 +1,6 @@
 // In a trial, a node pulls the new images and XERV validates the new pipeline while the old pods still serve.
 
-import { servers } from '../../base/servers.ts';
+import { servers } from '../../base/backends.ts';
 import { cut, joinWithAnd } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { refusalOf } from '../../cluster/failures/refusal.ts';

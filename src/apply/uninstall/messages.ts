@@ -1,5 +1,5 @@
+import { serverNames, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
-import { serverNames, servers } from '../../base/servers.ts';
 import { counted } from '../../base/text.ts';
 import { eraseVolumes, freeVolumes } from '../../checks/storage/released-volumes.ts';
 import { ownCommand } from '../../cli/own-command.ts';

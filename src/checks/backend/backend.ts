@@ -1,5 +1,5 @@
+import { serverOf, servers } from '../../base/backends.ts';
 import { bundledServerVersion } from '../../base/bundled-chart.ts';
-import { serverOf, servers } from '../../base/servers.ts';
 import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Credential, findCredentials } from '../../values/credentials.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
+import { serverOf, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import type { Problem } from '../../base/errors.ts';
-import { serverOf, servers } from '../../base/servers.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';

@@ -1,4 +1,4 @@
-import { type ServerName, serverOf, servers, urlKey } from '../../base/servers.ts';
+import { type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { optional } from '../../cluster/api/api-result.ts';

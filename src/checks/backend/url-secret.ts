@@ -1,5 +1,5 @@
+import { defaultPort, type ServerName, servers, urlKey } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
-import { defaultPort, type ServerName, servers, urlKey } from '../../base/servers.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { secret, service } from '../../cluster/objects/objects.ts';

@@ -1,4 +1,4 @@
-import { serverOf } from '../../base/servers.ts';
+import { serverOf } from '../../base/backends.ts';
 import { hostOf, servicesOf } from '../../values/addresses.ts';
 import type { Values } from '../../values/schema/index.ts';
 

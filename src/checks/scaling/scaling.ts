@@ -1,4 +1,4 @@
-import { serverNames } from '../../base/servers.ts';
+import { serverNames } from '../../base/backends.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { defaultPort, serverNames } from '../../base/servers.ts';
+import { defaultPort, serverNames } from '../../base/backends.ts';
 import { byLabels } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import { defineRead, unwrap } from '../reads.ts';

@@ -1,4 +1,4 @@
-import { defaultPort, type ServerName } from '../../base/servers.ts';
+import { defaultPort, type ServerName } from '../../base/backends.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import { type Cluster, ReadError } from '../reads.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { ServerName } from '../../base/servers.ts';
+import type { ServerName } from '../../base/backends.ts';
 import {
   allWorkloadsOf,
   type ManifestObject,

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { servers } from '../../base/servers.ts';
+import { servers } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';

@@ -1,4 +1,4 @@
-import { servers } from '../../base/servers.ts';
+import { servers } from '../../base/backends.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReadApi } from '../../cluster/types.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { serverNames } from '../../base/servers.ts';
+import { serverNames } from '../../base/backends.ts';
 import { filesNote } from '../../cluster/helm/storage/files-note.ts';
 
 const text = z.string();

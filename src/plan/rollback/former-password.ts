@@ -1,4 +1,4 @@
-import { type ServerName, serverOf, servers, urlKey } from '../../base/servers.ts';
+import { type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { findLogins } from '../../base/url-credentials.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';

@@ -1,4 +1,4 @@
-import { type ServerName, serverOf, servers } from '../../base/servers.ts';
+import { type ServerName, serverOf, servers } from '../../base/backends.ts';
 import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';

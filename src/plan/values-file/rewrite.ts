@@ -1,4 +1,4 @@
-import { serverNames } from '../../base/servers.ts';
+import { serverNames } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { Target } from '../../release/target.ts';
 import type { Difference } from '../../values/diff.ts';

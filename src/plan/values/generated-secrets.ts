@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { isOurs } from '../../apply/secrets.ts';
+import { serverOf, servers } from '../../base/backends.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
-import { serverOf, servers } from '../../base/servers.ts';
 import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';

@@ -1,4 +1,4 @@
-import { type ServerName, serverOf, urlKey } from '../../base/servers.ts';
+import { type ServerName, serverOf, urlKey } from '../../base/backends.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';

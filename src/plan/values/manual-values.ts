@@ -1,4 +1,4 @@
-import type { ServerName } from '../../base/servers.ts';
+import type { ServerName } from '../../base/backends.ts';
 import { maskField } from '../../checks/release/manual-changes.ts';
 import { managedVariables } from '../../checks/shared/managed-environment.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';

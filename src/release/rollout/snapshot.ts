@@ -1,4 +1,4 @@
-import type { ServerName } from '../../base/servers.ts';
+import type { ServerName } from '../../base/backends.ts';
 import type { LostVolume } from '../../checks/storage/lost-volumes.ts';
 import type { ReleasedVolumes } from '../../checks/storage/released-volumes.ts';
 import type { ManifestObject, WorkloadKind } from '../../cluster/objects/manifest.ts';

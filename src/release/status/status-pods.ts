@@ -1,7 +1,7 @@
 // What a status says about the pods, with or without helm's record.
 
+import { servers } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
-import { servers } from '../../base/servers.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
 import { countPods, type RolloutState } from '../rollout/rollout-state.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { type ServerName, serverNames, servers, urlKey } from '../../base/servers.ts';
+import { type ServerName, serverNames, servers, urlKey } from '../../base/backends.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import { section, value } from './documented.ts';
 import { object, optionalImage, optionalName, secretKey, whole } from './formats.ts';

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type ServerName, serverNames, servers } from '../../base/backends.ts';
 import { collect } from '../../base/refuse.ts';
-import { type ServerName, serverNames, servers } from '../../base/servers.ts';
 import { findPipelines } from '../../plan/input/find-pipelines.ts';
 import { readPipelineFile } from '../../plan/input/pipeline-input.ts';
 import { knownFact } from '../../questions/options.ts';

@@ -1,4 +1,4 @@
-import { serverOf, servers } from '../../base/servers.ts';
+import { serverOf, servers } from '../../base/backends.ts';
 import { capitalise } from '../../base/text.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line, Sign } from '../../plain/line.ts';

@@ -1,4 +1,4 @@
-import { defaultPort, type ServerName, servers } from '../../base/servers.ts';
+import { defaultPort, type ServerName, servers } from '../../base/backends.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';

@@ -1,4 +1,4 @@
-import { type ServerName, serverNames, servers } from '../../base/servers.ts';
+import { type ServerName, serverNames, servers } from '../../base/backends.ts';
 import type { Category } from '../../checks/types.ts';
 import type { ClusterFacts, FactName } from '../../facts/facts.ts';
 import { questions } from '../../questions/catalogue.ts';

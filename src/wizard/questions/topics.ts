@@ -1,4 +1,4 @@
-import { serverNames, serverOf } from '../../base/servers.ts';
+import { serverNames, serverOf } from '../../base/backends.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { words } from '../../questions/options.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';

@@ -1,6 +1,6 @@
+import { serverOf } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
-import { serverOf } from '../../base/servers.ts';
 import type { Choices } from '../choices.ts';
 import { readSavedPipeline } from '../pipeline.ts';
 import { lacksAddress } from '../questions/path.ts';

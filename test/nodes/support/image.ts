@@ -4,7 +4,7 @@ import { chown, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { run, runOrThrow } from '../../../scripts/run.mjs';
-import { servers } from '../../../src/base/servers.ts';
+import { servers } from '../../../src/base/backends.ts';
 import { valuesSchema } from '../../../src/values/schema/index.ts';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import { ensureCrateServer } from './crate-server.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from 'vitest';
-import type { ServerName } from '../../../../src/base/servers.ts';
+import type { ServerName } from '../../../../src/base/backends.ts';
 import { adviseUrlSecret } from '../../../../src/checks/backend/url-secret.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { onWindows } from '../../../support/platform.ts';

@@ -3,13 +3,14 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Problem } from '../base/errors.ts';
+import { ownAnnotations } from '../base/labels.ts';
 import { paths } from '../cluster/api/paths.ts';
 import { reservationManager } from '../cluster/objects/field-managers.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { ObjectMetadata } from '../cluster/types.ts';
 import type { StepContext } from './steps/step.ts';
 
-const prefix = 'create-xerv-deploy/reserved-by-';
+const prefix = ownAnnotations.reservationPrefix;
 
 /**
  * A killed command leaves its reservations behind. They expire by revisions, because clocks differ

@@ -1,3 +1,4 @@
+import { managedByUs } from '../base/labels.ts';
 import { isSameText } from '../base/line-ends.ts';
 import { labelQuery, paths } from '../cluster/api/paths.ts';
 import { isBusy, retry } from '../cluster/api/retry.ts';
@@ -21,7 +22,7 @@ import type { StepContext } from './steps/step.ts';
 /** Labels of the Secrets that this program creates. */
 function secretLabels(release: string): Readonly<Record<string, string>> {
   return {
-    'app.kubernetes.io/managed-by': 'create-xerv-deploy',
+    [managedByUs.key]: managedByUs.value,
     'app.kubernetes.io/instance': release,
   };
 }

@@ -1,4 +1,5 @@
 import { type ServerName, serverNames, serverOf } from '../base/backends.ts';
+import { ownLabels } from '../base/labels.ts';
 import { getNode, type Path, setNode, type Tree } from './tree.ts';
 
 /** The key of a bundled server's password in its Secret. */
@@ -24,7 +25,7 @@ export function bundledServerIn(values: unknown): ServerName | undefined {
 export function bundledServerOf(
   object: { readonly metadata: object } | undefined,
 ): ServerName | undefined {
-  return serverOf(getNode(object, ['metadata', 'labels', 'xerv.io/bundled']));
+  return serverOf(getNode(object, ['metadata', 'labels', ownLabels.bundled]));
 }
 
 /** The Secret where the chart expects the bundled server's password, unless the values name one. */

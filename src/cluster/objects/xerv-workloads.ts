@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { ownLabels } from '../../base/labels.ts';
 import type { ApiResult } from '../api/api-result.ts';
 import { listOf, mapOf, optionalText, text } from './parts.ts';
 import type { Pod } from './pods.ts';
@@ -86,7 +87,7 @@ interface Labelled {
 
 /** A canary tries another version beside the release's own. */
 export const isCanary = ({ metadata }: Pick<Labelled, 'metadata'>): boolean =>
-  metadata.labels?.['xerv.io/track'] === 'canary';
+  metadata.labels?.[ownLabels.track] === 'canary';
 
 /** Prefers the selector, because Argo CD may replace the label with the name of its Application. */
 export function releaseOf({ metadata, spec }: Labelled): string | undefined {

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { managedByUs } from '../../base/labels.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { managedMetadata } from '../../cluster/objects/parts.ts';
 import type { ObjectMetadata, ReadApi } from '../../cluster/types.ts';
@@ -44,7 +45,7 @@ export const secretNames = defineRead({
       return own.length > 0 ? [[one.name, own] as const] : [];
     });
     const generated = opaque
-      .filter(({ labels }) => labels?.['app.kubernetes.io/managed-by'] === 'create-xerv-deploy')
+      .filter(({ labels }) => labels?.[managedByUs.key] === managedByUs.value)
       .map(({ name }) => name);
     return {
       opaque: opaque.map(({ name }) => name),

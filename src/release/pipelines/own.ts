@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { ownAnnotations } from '../../base/labels.ts';
 import { isSameText } from '../../base/line-ends.ts';
 import { cut } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
@@ -35,8 +36,6 @@ export interface OwnPipeline {
   readonly file?: string | undefined;
 }
 
-const fileAnnotation = 'create-xerv-deploy/pipeline-file';
-
 export function sourceOfPod(spec: Pod['spec'] | undefined): PipelineSource | undefined {
   const volume = spec?.volumes.find(({ name }) => name === 'pipeline')?.secret;
   const key = getNode(volume, ['items', 0, 'key']) ?? pipelineKey;
@@ -68,7 +67,7 @@ export async function readOwnPipeline(
   const encoded = read.value.data[source.key];
   return describe(
     encoded && Buffer.from(encoded, 'base64').toString(),
-    read.value.metadata.annotations[fileAnnotation],
+    read.value.metadata.annotations[ownAnnotations.pipelineFile],
   );
 }
 
@@ -91,7 +90,7 @@ export async function fileAnnotations(file: string): Promise<Record<string, stri
   const path = relative('', resolve(file));
   if (file === '-' || file.startsWith('/dev/') || isAbsolute(path) || !(await isFile(file)))
     return {};
-  return { [fileAnnotation]: portablePath(path) };
+  return { [ownAnnotations.pipelineFile]: portablePath(path) };
 }
 
 /**

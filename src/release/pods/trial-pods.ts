@@ -1,3 +1,4 @@
+import { ownLabels } from '../../base/labels.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -7,7 +8,7 @@ import { hasEnded } from './leftovers.ts';
 
 /** Marks a trial pod. It lacks the release's own label, so that nothing of the release selects it. */
 export const trialLabels = (release: string): Readonly<Record<string, string>> => ({
-  'create-xerv-deploy/trial-of': release,
+  [ownLabels.trialOf]: release,
 });
 
 /**

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { ownAnnotations } from '../../base/labels.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
@@ -13,8 +14,8 @@ export interface UnfinishedChange {
 }
 
 export const noteKeys = {
-  replicas: 'create-xerv-deploy/members',
-  size: 'create-xerv-deploy/volume-size',
+  replicas: ownAnnotations.members,
+  size: ownAnnotations.volumeSize,
 } as const;
 
 /**

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
+import { managedByUs } from '../../base/labels.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
@@ -93,7 +94,7 @@ function compareTimes({ metadata }: Source, { key, pod, startedAt }: InputUse): 
   // Times have whole seconds. Within one, etcd's counter says which object was written last.
   // It says nothing for our Secrets, where the last write ends a command's reservation.
   const isLast =
-    metadata.labels['app.kubernetes.io/managed-by'] !== 'create-xerv-deploy' &&
+    metadata.labels[managedByUs.key] !== managedByUs.value &&
     writes.every(({ time }) => time <= startedAt) &&
     Number(metadata.resourceVersion) > Number(pod.metadata.resourceVersion);
   const isLater = (time: number) => time > startedAt || (time === startedAt && isLast);

@@ -1,3 +1,4 @@
+import { revisionLabels } from '../../../base/labels.ts';
 import { byLabels } from '../../api/paths.ts';
 import type {
   ApiResult,
@@ -10,11 +11,6 @@ import type {
 /** helm names its objects `sh.helm.release.v1.RELEASE.vREVISION`. */
 export const objectPrefix = 'sh.helm.release.v1.';
 
-/**
- * Says how the rollout of a revision ended, on helm's object of that revision. helm 3.13+ copies
- * labels to later revisions, so the value names the revision that is meant.
- */
-export const labelOf = (mark: RevisionMark) => `create-xerv-deploy/${mark}-revision`;
 /** The marks that still count when a revision is superseded. */
 export const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable', 'halfway'];
 
@@ -81,7 +77,9 @@ function toRevision(metadata: ObjectMetadata, namespace: string | undefined): St
 
 export const marked = (revisions: readonly StoredRevision[], mark: RevisionMark): number[] =>
   revisions.flatMap(({ revision }) =>
-    revisions.some(({ labels }) => labels?.[labelOf(mark)] === String(revision)) ? [revision] : [],
+    revisions.some(({ labels }) => labels?.[revisionLabels[mark]] === String(revision))
+      ? [revision]
+      : [],
   );
 
 /** @param revisions newest first */

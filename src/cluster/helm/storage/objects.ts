@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { inParallel } from '../../../base/in-parallel.ts';
+import { ownLabels, revisionLabels } from '../../../base/labels.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 import { optional } from '../../api/api-result.ts';
 import { paths } from '../../api/paths.ts';
@@ -13,7 +14,6 @@ import type {
   StoredRelease,
 } from '../../types.ts';
 import {
-  labelOf,
   listStored,
   marked,
   marks,
@@ -29,9 +29,6 @@ import { sortReleases } from './sort.ts';
 const parallelReads = 8;
 
 type RevisionObject = Pick<StoredRevision, 'object' | 'namespace' | 'name' | 'revision'>;
-
-/** Marks the backup of a record that we changed. The value names the release. */
-const backupLabel = 'create-xerv-deploy/record-of';
 
 /** Our keys in helm's object; helm reads only `release`. */
 const filesKey = 'create-xerv-deploy.files';
@@ -100,7 +97,7 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
   };
 
   const mark: ReleaseStorage['mark'] = (revision, how) =>
-    setLabel(revision, labelOf(how), String(revision.revision));
+    setLabel(revision, revisionLabels[how], String(revision.revision));
 
   return {
     async revision(wanted, signal) {
@@ -122,7 +119,7 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
       const changed = await changeRecord(encoded, change);
       if (changed === undefined) return unreadable(object);
       if (backup !== undefined) {
-        const labels = { [backupLabel]: wanted.name };
+        const labels = { [ownLabels.recordOf]: wanted.name };
         const copy = { apiVersion: 'v1', kind: 'Secret', metadata: { name: backup, labels } };
         const collection = paths.secrets(wanted.namespace);
         const body = { ...copy, data: { release: inSecret(encoded) } };
@@ -167,7 +164,7 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
       return { ok: true, value: undefined };
     },
     mark,
-    unmark: (revision, how) => setLabel(revision, labelOf(how), null),
+    unmark: (revision, how) => setLabel(revision, revisionLabels[how], null),
     async noteInputs(revision, digests) {
       if (kind !== 'secrets' || Object.keys(digests).length === 0) return;
       const body = { stringData: { [inputsKey]: JSON.stringify(digests) } };

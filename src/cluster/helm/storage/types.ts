@@ -1,3 +1,4 @@
+import type { revisionLabels } from '../../../base/labels.ts';
 import type { ApiResult } from '../../api/api-result.ts';
 import type { Manifest } from '../../objects/manifest.ts';
 import type { FilesNote } from './files-note.ts';
@@ -76,11 +77,8 @@ export interface ReleaseHistory {
   readonly revisions: readonly ReleaseRevision[];
 }
 
-/**
- * How the rollout of a revision ended. `untouched` says that a later upgrade failed without replacing it.
- * `halfway` says that the revision is the first of two in one upgrade.
- */
-export type RevisionMark = 'ran' | 'failed' | 'unwritable' | 'untouched' | 'halfway';
+/** How the rollout of a revision ended. */
+export type RevisionMark = keyof typeof revisionLabels;
 
 /** A change to helm's record of a revision. */
 export interface RecordChange {

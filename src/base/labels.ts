@@ -1,0 +1,54 @@
+// The labels and annotations that this program and its chart define. Running releases carry them, so
+// a key never changes. The keys of Kubernetes, helm and other tools stand beside the code that reads them.
+
+export const ownLabels = {
+  /** The chart sets it on a bundled server's objects and pods. The value is the server, such as `redis`. */
+  bundled: 'xerv.io/bundled',
+  /** The chart sets it to `canary` on a canary's objects and pods. */
+  track: 'xerv.io/track',
+  /** The chart sets it to `peers` or `metrics` on the Services that are not for callers of the API. */
+  service: 'xerv.io/service',
+  /** The program sets it on a trial pod. The value is the release. */
+  trialOf: 'create-xerv-deploy/trial-of',
+  /** The program sets it on the backup of a helm record that it changes. The value is the release. */
+  recordOf: 'create-xerv-deploy/record-of',
+} as const;
+
+/**
+ * The program sets these labels on helm's record of a revision. helm 3.13+ copies labels to later
+ * revisions, so the value is the number of the revision that is meant.
+ */
+export const revisionLabels = {
+  /** Its pods became ready. */
+  ran: 'create-xerv-deploy/ran-revision',
+  /** Its rollout failed or timed out. */
+  failed: 'create-xerv-deploy/failed-revision',
+  /** Its pods became ready, but could not write their data. */
+  unwritable: 'create-xerv-deploy/unwritable-revision',
+  /** A later upgrade failed before it touched XERV. */
+  untouched: 'create-xerv-deploy/untouched-revision',
+  /** It is the first of two revisions in one upgrade. */
+  halfway: 'create-xerv-deploy/halfway-revision',
+} as const;
+
+export const ownAnnotations = {
+  /** The chart sets it on XERV's pods, so that they restart when the backend's URL changes. */
+  urlChecksum: 'checksum/dispatch-url',
+  /** The program notes on the workload how many Raft members an unfinished change is heading for. */
+  members: 'create-xerv-deploy/members',
+  /** The program notes on the workload which volume size an unfinished change is heading for. */
+  volumeSize: 'create-xerv-deploy/volume-size',
+  /** The program notes on a pipeline's Secret which file it came from. */
+  pipelineFile: 'create-xerv-deploy/pipeline-file',
+  /**
+   * A running command sets it on the Secrets that it needs, so that no other command deletes them.
+   * The key ends with a random id. The value is the revision that the command started from.
+   */
+  reservationPrefix: 'create-xerv-deploy/reserved-by-',
+} as const;
+
+/** The program sets this standard label on the Secrets that it creates for passwords, keys and pipelines. */
+export const managedByUs = {
+  key: 'app.kubernetes.io/managed-by',
+  value: 'create-xerv-deploy',
+} as const;

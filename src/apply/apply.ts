@@ -9,12 +9,12 @@ import type { ReleaseWriter } from '../release/types.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly } from './end-early.ts';
 import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
-import { clearingMark, markUntouched, reachesPods } from './mark-untouched.ts';
+import { clearingMark, markUntouched } from './mark-untouched.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
-import { runHelm } from './steps/run-helm.ts';
 import { newProgress, type Step, type StepContext, type SteppedPlan } from './steps/step.ts';
+import { isHelm, reachesPods } from './steps/step-kind.ts';
 
 /** Runs after the steps and before the outcome is reported. Returns that outcome, or a new one. */
 export type AfterSteps = (
@@ -70,11 +70,12 @@ async function* runSteps(
     const cancellation = findCancellation(change, steps.slice(index));
     if (cancellation) return yield* endEarly(change, cancellation);
 
-    const end = yield* runStep(change, step, step.isTrial ? change.deps : clearing);
+    const isTrial = step.kind === 'trial';
+    const end = yield* runStep(change, step, isTrial ? change.deps : clearing);
     if (end) return yield* endEarly(change, end);
 
     // A trial takes time, in which someone else may have changed the release.
-    const conflict = step.isTrial && (await findConflictWithSteps(change.deps, change.plan, steps));
+    const conflict = isTrial && (await findConflictWithSteps(change.deps, change.plan, steps));
     if (conflict) return yield* endEarly(change, { kind: 'conflict-after-trial', conflict });
   }
   return yield* concludeRollout(change);
@@ -87,7 +88,7 @@ function findCancellation(
 ): EarlyEnd | undefined {
   if (!signal.aborted) return undefined;
   if (!progress.startedHelm) return { kind: 'cancelled-before-helm' };
-  if (remainingSteps.some(({ run }) => run === runHelm)) return { kind: 'cancelled-halfway' };
+  if (remainingSteps.some(isHelm)) return { kind: 'cancelled-halfway' };
   return undefined;
 }
 

@@ -2,12 +2,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
-import { runHelm } from './steps/run-helm.ts';
-import { helmMayHaveChangedRelease, type Step, type StepContext } from './steps/step.ts';
-
-/** Whether a step besides helm changes or watches the release's pods. */
-export const reachesPods = ({ run, isGuided, stops, members }: Step): boolean =>
-  run !== runHelm && Boolean(isGuided ?? stops ?? members);
+import { helmMayHaveChangedRelease, type StepContext } from './steps/step.ts';
 
 /**
  * Marks helm's newest record if an upgrade exits with 4, but has left the pods and the revision as they

@@ -9,7 +9,7 @@ import { type CreatedRevision, helmMayHaveChangedRelease, type StepContext } fro
 
 /**
  * Returns the revision that the change has created, or else the reviewed revision.
- * It is undefined if helm may have created a revision whose number is unknchangeRevision.
+ * It is undefined if helm may have created a revision whose number is unknown.
  */
 export function ownRevision({ plan, progress }: StepContext): CreatedRevision | undefined {
   return progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : plan.live);
@@ -42,7 +42,7 @@ function describeReplacement(
 }
 
 /**
- * Whether a rollback would undo this change and no other. The answer is false if that is unknchangeRevision.
+ * Whether a rollback would undo this change and no other. The answer is false if that is unknown.
  * @param goal the revision to roll back to, or 0 for an uninstall
  */
 export async function isOnlyChange(change: StepContext, goal: number): Promise<boolean> {

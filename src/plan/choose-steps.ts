@@ -12,8 +12,8 @@ import {
   takeOverObjects,
 } from '../apply/steps/prepare.ts';
 import { replaceApiKey } from '../apply/steps/replace-api-key.ts';
-import { runHelm } from '../apply/steps/run-helm.ts';
 import type { Step } from '../apply/steps/step.ts';
+import { leadsToNewPods } from '../apply/steps/step-kind.ts';
 import { writeValues } from '../apply/steps/write-values.ts';
 import { deleteEndedTrials, trialStep } from '../apply/trial/trial.ts';
 import type { PlannedObject } from '../release/preview.ts';
@@ -44,6 +44,7 @@ function* openingSteps({ trials, plan: { valuesFile } }: StepsInput): Iterable<S
   yield* trials.map(trialStep);
   if (valuesFile !== undefined)
     yield {
+      kind: 'write-values',
       step: `write the values to ${valuesFile.shown}`,
       why: 'early, so that the install can be repeated whatever happens next',
       writes: false,
@@ -56,6 +57,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   const { plan } = input;
   if (plan.createNamespace)
     yield {
+      kind: 'supporting',
       step: `create namespace ${plan.target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
       writes: true,
@@ -63,6 +65,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
     };
   if (plan.takesOver)
     yield {
+      kind: 'supporting',
       step: 'take over the objects that no helm release manages',
       why: 'before helm, which refuses objects that are not its own',
       writes: true,
@@ -70,6 +73,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
     };
   if (plan.claimsToKeep.length > 0)
     yield {
+      kind: 'supporting',
       step: `mark ${plan.claimsToKeep.join(', ')} to be kept`,
       why: 'before helm, which would delete the PVCs and their data',
       writes: true,
@@ -77,6 +81,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
     };
   if (switchesToRecreate(input.objects))
     yield {
+      kind: 'supporting',
       step: 'set the live Deployment to Recreate',
       why: 'before helm 4, whose apply leaves rolling-update settings that conflict with it',
       writes: true,
@@ -95,6 +100,7 @@ function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
   const kept = keptObjects(plan.live, objects);
   if (kept.length > 0)
     yield {
+      kind: 'supporting',
       step: `add ${kept.join(', ')} to helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
       writes: true,
@@ -102,6 +108,7 @@ function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
     };
   if (plan.lacksReplicas)
     yield {
+      kind: 'supporting',
       step: `add the number of pods to helm’s record of revision ${plan.revision}`,
       why: 'a later change left it to an autoscaler and took it out',
       writes: true,
@@ -113,6 +120,7 @@ function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
   if (superseded.length === 0) return [];
   return [
     {
+      kind: 'supporting',
       step: `delete Secret ${superseded.join(', ')}, if no revision uses ${superseded.length === 1 ? 'it' : 'them'} afterwards`,
       why: 'last, so that a rollback still has what it needs',
       writes: true,
@@ -126,9 +134,7 @@ function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
  * step has not written to them.
  */
 function withReservations(steps: readonly Step[], reserves: readonly string[]): Step[] {
-  const reserving = steps.find(
-    ({ run, isGuided }) => run === makeSecrets || run === runHelm || isGuided,
-  );
+  const reserving = steps.find(leadsToNewPods);
   return steps.map((step) => (step === reserving ? { ...step, reserves } : step));
 }
 
@@ -136,7 +142,15 @@ function withReservations(steps: readonly Step[], reserves: readonly string[]): 
 export function secretSteps(secrets: readonly PlannedSecret[]): Step[] {
   if (secrets.length === 0) return [];
   const step = `create ${secrets.map(describeSecret).join(', ')}`;
-  return [{ step, why: 'before the pods that read it', writes: true, run: makeSecrets }];
+  return [
+    {
+      kind: 'create-secrets',
+      step,
+      why: 'before the pods that read it',
+      writes: true,
+      run: makeSecrets,
+    },
+  ];
 }
 
 const describeSecret = ({ name, pending }: PlannedSecret): string =>

@@ -1,4 +1,5 @@
 import type { Step } from '../apply/steps/step.ts';
+import { isGuided } from '../apply/steps/step-kind.ts';
 import type { Problem } from '../base/errors.ts';
 import { ownerCheck } from '../checks/release/ownership.ts';
 import { describeOwner } from '../cluster/objects/owner.ts';
@@ -24,7 +25,7 @@ export function ownedProblems(
 ): Problem[] {
   const { owner } = draft.state;
   if (!owner || !draft.live || isOwnerPaused(draft)) return [];
-  if (!steps.some(({ isGuided }) => isGuided)) return [];
+  if (!steps.some(isGuided)) return [];
   const { message, next } = describeOwner(owner, draft.session.target);
   const overrule = `This program cannot see whether it is paused. If it is, add --skip-check ${ownerCheck.id}=paused`;
   return [

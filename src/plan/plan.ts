@@ -1,5 +1,5 @@
-import { runHelm } from '../apply/steps/run-helm.ts';
 import type { SteppedPlan } from '../apply/steps/step.ts';
+import { isHelm } from '../apply/steps/step-kind.ts';
 import { servers } from '../base/backends.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -184,7 +184,7 @@ export async function makePlan(
   const keepsPods = live && !preview.objects.some(changesPods) && compared.restarts.length === 0;
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
   const workingRevision = revisions && lastWorkingRevision(revisions);
-  const makesRevision = steps.some(({ run }) => run === runHelm);
+  const makesRevision = steps.some(isHelm);
   const change = await describeChange(draft, plan, preview, signal);
   const described = reviewDescription(typedDescription, makesRevision);
   const { forgotten, merge } = files;

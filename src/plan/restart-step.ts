@@ -12,6 +12,7 @@ export function restartStep(
   const { kind, name, pods } = workload;
   const stopping = rollsByItself(workload) ? pods : inEvictionOrder(pods);
   return {
+    kind: 'restart-pods',
     step: `restart the pods of ${kind} ${name}`,
     why: 'pods read Secrets and ConfigMaps only when they start',
     ...(rollsByItself(workload) && { result: `${kind} ${name} is told to restart its pods` }),

@@ -59,16 +59,17 @@ function* twoRevisionSteps(
   const { plan, objects, stops, raft } = input;
   yield* stepsJustBeforeHelm(input);
   yield {
+    kind: 'guided',
     step: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
     why: 'new pods join by the new rules only when the running ones have them, too',
     writes: true,
     stops: podNames(stops.outdated),
     members: applyEffect(raft, replicas),
     run: (change) => changePodsFirst(change, replicas),
-    isGuided: true,
   };
   yield* replacePodsSteps(input);
   yield {
+    kind: 'watch',
     step: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
     why: 'others join only when all are ready',
     result: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
@@ -90,6 +91,7 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
   if (!members) return [];
   return [
     {
+      kind: 'scale-members',
       step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
       why: 'with several at once, raft can lose its majority and XERV goes down',
       meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
@@ -97,7 +99,6 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
       stops: podNames(input.stops.surplus),
       members: { kind: 'scale', replicas: members.after },
       run: scaleMembers,
-      isGuided: true,
     },
   ];
 }
@@ -108,24 +109,25 @@ function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
   const forKeda = autoscalersForKeda(plan.live?.manifest.objects ?? [], plan.manifest.objects);
   if (forKeda.length > 0)
     yield {
+      kind: 'guided',
       step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
       why: 'KEDA refuses a workload that another autoscaler controls',
       writes: true,
       run: allowKeda,
-      isGuided: true,
     };
   yield* statefulSetSteps(input);
   const handOvers = neededHandOvers(input);
   if (handOvers.length > 0)
     yield {
+      kind: 'guided',
       step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
       why: 'otherwise helm would reduce the number to 1, or fail',
       writes: true,
       run: handOverReplicas,
-      isGuided: true,
     };
   if (plan.unrecorded && !input.serverSide && input.objects.some(losesFields))
     yield {
+      kind: 'restart-pods',
       step: 'remove the fields that the new manifest lacks',
       why: 'before helm 3, which removes only what its record has',
       writes: true,
@@ -134,6 +136,7 @@ function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
     };
   if (plan.copy !== undefined)
     yield {
+      kind: 'supporting',
       step: 'remove helm’s record, which was copied from another namespace',
       why: 'before helm, which would change the release there',
       writes: true,
@@ -151,24 +154,24 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
   const growing = namesThatNeed('growth');
   if (growing.length > 0)
     yield {
+      kind: 'guided',
       step: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
       why: 'before the StatefulSet, which never changes the size of its PVCs',
       meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
       result: `larger volumes are requested for PVC ${growing.join(', ')}`,
       writes: true,
       run: growVolumes,
-      isGuided: true,
     };
   const replaced = namesThatNeed('replacement');
   if (replaced.length > 0)
     yield {
+      kind: 'replace-stateful-set',
       step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
       why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
       meanwhile: 'a pod that fails meanwhile comes back when helm is done',
       result: `StatefulSet ${replaced.join(', ')} is removed without its pods, for helm to create it again`,
       writes: true,
       run: replaceStatefulSets,
-      isGuided: true,
     };
 }
 
@@ -179,10 +182,11 @@ function* finalHelmSteps(
 ): Iterable<Step> {
   if (!isChange) return;
   const members = applyEffect(raft, wantedReplicas(raft));
-  yield { ...shown, writes: true, members, precondition, run: runHelm };
+  yield { kind: 'helm', ...shown, writes: true, members, precondition, run: runHelm };
   const { description } = plan;
   if (plan.action === 'rollback' && description !== undefined)
     yield {
+      kind: 'supporting',
       step: 'record the description',
       why: 'helm rollback cannot set one',
       writes: true,
@@ -208,15 +212,16 @@ function* waitingSteps(input: StepsInput): Iterable<Step> {
   const { plan, smallClaims, stops, precondition } = input;
   if (neededHandOvers(input).length === 0 && startsFromZero(input))
     yield {
+      kind: 'guided',
       step: 'start the first pod',
       why: 'KEDA scaled to zero, and a HorizontalPodAutoscaler cannot scale up from zero',
       writes: true,
       run: startFirstPods,
-      isGuided: true,
     };
   yield watchStep(plan.timeoutSeconds);
   if (smallClaims.length > 0)
     yield {
+      kind: 'guided',
       step: `wait until the volumes of PVC ${smallClaims.map(({ name }) => name).join(', ')} have grown`,
       why: 'the driver grows them in the background',
       meanwhile: 'one pod at a time restarts, where the driver needs that',
@@ -225,11 +230,11 @@ function* waitingSteps(input: StepsInput): Iterable<Step> {
       members: { kind: 'evict' },
       precondition,
       run: awaitVolumes,
-      isGuided: true,
     };
 }
 
 export const watchStep = (seconds: number): Step => ({
+  kind: 'watch',
   step: `watch the pods (time limit: ${describeSeconds(seconds)})`,
   why: 'only ready pods show that it worked',
   result: 'the rollout is complete',

@@ -1,6 +1,7 @@
 // The review of an upgrade, rollback or restart lists the changes, and sums up the rest in one line.
 
 import { isDeepStrictEqual } from 'node:util';
+import { needsOwnRow } from '../apply/steps/step-kind.ts';
 import { counted, cut } from '../base/text.ts';
 import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
@@ -109,9 +110,7 @@ function dataLines({ preview: { data }, live, manifest }: Plan): readonly Line[]
 
 /** The steps that write something which no other row names, such as a Secret. */
 function otherSteps({ steps }: Plan): string[] {
-  return steps
-    .filter((step) => step.isAlwaysShown || (step.writes && !step.isGuided && !step.stops))
-    .map(({ step }) => step);
+  return steps.filter(needsOwnRow).map(({ step }) => step);
 }
 
 function podLines({ preview: { disruption, steps } }: Plan): readonly Line[] {

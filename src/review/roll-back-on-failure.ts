@@ -2,8 +2,8 @@
 // The user has agreed only to the undo that the review announced, so a riskier undo does not run.
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
-import { runHelm } from '../apply/steps/run-helm.ts';
 import { helmMayHaveChangedRelease, type StepContext } from '../apply/steps/step.ts';
+import { isHelm } from '../apply/steps/step-kind.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -197,7 +197,7 @@ async function prepareRollback(
       failed: { valuesFile, live, kept },
     },
   );
-  if (!rollback.steps.some(({ run }) => run === runHelm)) return nothingChanged;
+  if (!rollback.steps.some(isHelm)) return nothingChanged;
   refuseProblems(exitCodes.unfit, findingProblems(rollback.findings, false));
   const typed = typedNameFor(rollback.findings, plan.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);

@@ -19,6 +19,7 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
   const listed = cut(names, 3).join(', ');
   return [
     {
+      kind: 'supporting',
       step:
         pods.length === 1
           ? `delete the old pod ${listed}, which has ended`

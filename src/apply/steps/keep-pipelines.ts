@@ -38,6 +38,7 @@ export function pipelineSteps(
   if (pipelines.length === 0 && !hasStash) return { before: [], after: [] };
   const secret = `Secret ${stashName(target)}`;
   const save: Step = {
+    kind: 'supporting',
     step: `save ${listIds(pipelines)} in ${secret}`,
     why: 'pods lose their pipelines when they stop',
     writes: true,
@@ -48,6 +49,7 @@ export function pipelineSteps(
     ...(leftOut.length > 0 ? [`write ${listIds(leftOut)} to a file`] : []),
   ];
   const restore: Step = {
+    kind: 'supporting',
     step: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
     why: 'as soon as the pods are ready',
     writes: true,

@@ -11,6 +11,7 @@ import type { Step, StepContext } from './step.ts';
 /** One write replaces the key, so new pods always find one and no copy of the old key stays. */
 export function replaceApiKey({ name, pending: { key, material } }: PlannedSecret): Step {
   return {
+    kind: 'supporting',
     step: `replace the API key in Secret ${name}`,
     why: 'before the pods that read it',
     meanwhile: 'each pod accepts the old key until it restarts',

@@ -8,6 +8,7 @@ import type { XervAnswer } from '../../release/pods/ask-xerv.ts';
 import type { PlanStep } from '../../release/preview.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import type { InstallPlan, ReleaseWriter, RestartPlan, RollbackPlan } from '../../release/types.ts';
+import type { StepKind } from './step-kind.ts';
 
 export interface CreatedRevision {
   readonly revision: number;
@@ -114,15 +115,10 @@ export type MemberEffect =
  * change needs no journal: the next attempt runs the same steps.
  */
 export interface Step extends PlanStep {
-  /** Set for a step that changes the release without helm. No other tool may manage that release. */
-  readonly isGuided?: true;
-  /** Set for the trial. It takes time, so the check for a conflict runs again after it. */
-  readonly isTrial?: true;
+  readonly kind: StepKind;
   readonly members?: MemberEffect | undefined;
   /** Our existing Secrets that the change needs. They are reserved before this step starts. */
   readonly reserves?: readonly string[];
-  /** Set if the review must list this step, because its row of stopping pods does not explain it. */
-  readonly isAlwaysShown?: true;
   /** The text for the finished step, if the step's name would then mislead. */
   readonly result?: string;
   /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */

@@ -31,12 +31,12 @@ export function describeTrial({ template, newImages, hasNewPipeline }: Trial): s
 
 export function trialStep(trial: Trial): Step {
   return {
+    kind: 'trial',
     step: `try ${describeTrial(trial)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
     result: 'the trial is over',
     writes: true,
-    isTrial: true,
     run: (change) => runTrial(change, trial),
   };
 }
@@ -100,6 +100,7 @@ export function deleteEndedTrials(pods: readonly Pod[]): Step[] {
   if (names.length === 0) return [];
   return [
     {
+      kind: 'supporting',
       step: `delete the ended trial ${names.length === 1 ? 'pod' : 'pods'} ${cut(names, 3).join(', ')}`,
       why: 'a command that was killed could not do it',
       writes: true,

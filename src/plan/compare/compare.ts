@@ -1,8 +1,6 @@
 import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
 import { listOurSecrets } from '../../apply/secrets.ts';
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
-import { replaceStatefulSets } from '../../apply/steps/replace-stateful-set.ts';
-import { scaleMembers } from '../../apply/steps/scale-members.ts';
 import type { Step } from '../../apply/steps/step.ts';
 import { shownSteps } from '../../apply/steps/step.ts';
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -165,8 +163,10 @@ export async function compareWithLive(
 }
 
 function addsMembersFirst(steps: readonly Step[]): boolean {
-  const earliest = steps.find(({ run }) => run === scaleMembers || run === replaceStatefulSets);
-  return earliest?.run === scaleMembers;
+  const earliest = steps.find(
+    ({ kind }) => kind === 'scale-members' || kind === 'replace-stateful-set',
+  );
+  return earliest?.kind === 'scale-members';
 }
 
 /** Finds the ended pods that would stall this change's rollout, or a rollout that has begun. */

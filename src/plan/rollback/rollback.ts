@@ -1,5 +1,5 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
-import { runHelm } from '../../apply/steps/run-helm.ts';
+import { isHelm } from '../../apply/steps/step-kind.ts';
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
@@ -184,7 +184,7 @@ export async function makeRollbackPlan(
     ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
   const change = await describeChange(draft, plan, compared.preview, signal);
-  const makesRevision = compared.steps.some(({ run }) => run === runHelm);
+  const makesRevision = compared.steps.some(isHelm);
   const described = reviewDescription(description, makesRevision);
   return {
     session,

@@ -33,7 +33,7 @@ export class ValuesDocument {
     const edited = editText(this.#text, mergeTrees(this.#ignored, values));
     if (edited !== undefined) return new ValuesDocument(edited, values, this.#ignored);
     // Rare syntax, such as explicit keys (`? a`), cannot be edited in place.
-    // Such a file is written anew, with all its comments at the top.
+    // We rewrite such a file, with all its comments at the top.
     const lines = [
       ...findComments(this.#text).map(([, , text]) => text.trimEnd()),
       formatYaml(values, styleOf(this.#text)),

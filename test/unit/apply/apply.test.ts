@@ -15,6 +15,7 @@ const problem = { message: 'The disk is on fire.' };
 const succeed = async () => undefined;
 const fail = async () => stepFailed(problem);
 const step = (name: string, run: Step['run'] = succeed): Step => ({
+  kind: 'supporting',
   step: name,
   why: '',
   writes: true,

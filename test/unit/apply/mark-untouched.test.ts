@@ -10,6 +10,7 @@ import { fakeTransport } from '../cluster/fake-transport.ts';
 
 /** A step that deletes the pod of this name. The cluster refuses that for `guarded`. */
 const deleting = (pod: string, more: Partial<Step> = {}): Step => ({
+  kind: 'restart-pods',
   step: `delete ${pod}`,
   why: '',
   writes: true,
@@ -64,7 +65,7 @@ test('a change that the cluster refuses writes nothing, so the mark stays', asyn
 });
 
 test('a trial is no change yet', async () => {
-  const trial = deleting('xerv-trial', { isTrial: true });
+  const trial = deleting('xerv-trial', { kind: 'trial' });
   expect(await restart(() => [trial])).toMatchObject({ isUntouched: true });
 });
 

@@ -62,8 +62,14 @@ const labels = {
   'helm.toolkit.fluxcd.io/namespace': 'flows',
 };
 const flux = ownerOf({ ...marks, labels }) as Owner;
-const helm: Step = { step: 'helm', writes: true, why: '', run: async () => undefined };
-const guided: Step = { ...helm, isGuided: true };
+const helm: Step = {
+  kind: 'helm',
+  step: 'helm',
+  writes: true,
+  why: '',
+  run: async () => undefined,
+};
+const guided: Step = { ...helm, kind: 'guided' };
 
 function problemsOf(owner: Owner | undefined, steps: Step[], skipped: string[] = []) {
   const skips = new Map(skipped.map((id) => [id, 'paused']));

@@ -2,7 +2,6 @@ import { environmentVariable } from '../base/environment-variable.ts';
 import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
 import { commandTable, type FlagGroup } from './command-table.ts';
-import { contradictions, exclusions } from './exclusive-flags.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagText } from './flag-table.ts';
 import { groupTitles } from './help.ts';
@@ -30,6 +29,8 @@ export function commandLinePage(): string {
     'never from the argument list.',
     '',
     'A flag never takes the next flag as its value. Attach a value that looks like one: `--values-out=-a.yaml`.',
+    'Flags that exclude each other, such as `--redis-url` and `--redis-secret`, are refused. If one of them is only a',
+    'variable, the flag wins, except between `--delete-data` and `--keep-data`.',
     '',
     '`XERV_DEPLOY_HELM` and `XERV_DEPLOY_KUBECTL` have no flag. They name the helm and kubectl to use instead of',
     'those on the `PATH`.',
@@ -61,20 +62,6 @@ export function commandLinePage(): string {
     '## Flags',
     '',
     ...groups.flatMap(flagSection),
-    '## Flags that exclude each other',
-    '',
-    'With both, the command is refused. If one of them is only a variable, the flag wins; the last pair is',
-    'refused even then.',
-    '',
-    ...contradictions.map(
-      ({ flag, answer, other }) =>
-        `- \`--${answer === 'false' ? 'no-' : ''}${flag}\` and \`--${other}\``,
-    ),
-    ...exclusions.map(
-      ({ flag, value, only, other }) =>
-        `- \`--${flag}${value ? ` ${value}` : ''}\`${only ? ` ${only.text}` : ''} and \`--${other}\``,
-    ),
-    '',
     '## Exit codes',
     '',
     '| code | when |',
@@ -136,11 +123,8 @@ function anchorOf(title: string): string {
 }
 
 function flagSection(group: FlagGroup): string[] {
-  const commands = commandNames.filter((name) => commandTable[name].groups.includes(group));
   return [
     `### ${titles[group]}`,
-    '',
-    `For ${commands.map((name) => `\`${name}\``).join(', ')}.`,
     ...(group === 'values'
       ? [
           '',

@@ -95,8 +95,8 @@ function* rollOut(
   const leavingMembers = resize(members, wanted);
   if (leavingMembers.length > 0) yield leavingMembers;
   const order = wanted.toReversed();
-  // The API server keeps maxUnavailable only if the controller supports it. The controller then
-  // counts unready pods against it.
+  // The API server keeps maxUnavailable only with the feature MaxUnavailableStatefulSet, which is on in
+  // Kubernetes 1.35.0 to 1.35.3 and from 1.37. The controller then counts unready pods against it.
   if (spec.updateStrategy?.rollingUpdate?.maxUnavailable === undefined)
     return yield* replace(members, order, outdated);
   const room = maxUnavailable(spec, 'updateStrategy', wanted.length, 1);

@@ -39,8 +39,8 @@ export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCaus
 
 /**
  * Finds broken old pods that block an update forever: the controller waits for them to become ready
- * (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback). Some
- * versions also do with Parallel, so we judge by whether the controller acts.
+ * (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback). Kubernetes
+ * 1.35.0 to 1.35.3 also waits with Parallel, so we judge by whether the controller acts.
  */
 export function findBlockedUpdates(
   workload: WorkloadSnapshot,

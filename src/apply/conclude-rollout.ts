@@ -87,16 +87,17 @@ function briefOutcome(
   const before = live.manifest.objects;
   const after = manifest.objects;
   const changedAddresses = newAddresses(before, after, target, reachability);
+  const addressLines = [
+    ...changedAddresses,
+    ...(changedAddresses.length > 0 ? testAddress(plan) : []),
+    ...(firstRequest(before, target, reachability).length > 0
+      ? []
+      : firstRequest(after, target, reachability)),
+  ];
   return {
     state: [deployed, ...(areEqual(describeCallers(before), callers) ? [] : callers)].join(' '),
-    next: [
-      ...notices,
-      ...changedAddresses,
-      ...(changedAddresses.length > 0 ? testAddress(plan) : []),
-      ...(firstRequest(before, target, reachability).length > 0
-        ? []
-        : firstRequest(after, target, reachability)),
-    ],
+    next: [...notices, ...addressLines],
+    addresses: addressLines,
   };
 }
 

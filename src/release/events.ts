@@ -130,6 +130,8 @@ export type ReleaseEvent =
         readonly diagnoses?: readonly Diagnosis[];
         readonly problems?: readonly Problem[];
         readonly next?: readonly string[];
+        /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
+        readonly addresses?: readonly string[];
       };
       /** Set if an upgrade failed after a write, but before it touched XERV, as in a failed trial. */
       readonly untouched?: true;

@@ -47,14 +47,31 @@ export function completeEnding({ context, ended }: WizardState, result: Ending |
     if (result.kind === 'ended') return result;
     return { kind: 'ended', exitCode: exitCodes.cancelled, lines: [context.writes.describe()] };
   }
-  const { exitCode, lines } = result.kind === 'quit' ? endingOf(context, last) : result;
-  const earlier = ended
-    .slice(0, -1)
-    .filter(({ event }) => event.outcome === 'done')
-    .flatMap(({ outcome, event }) => {
-      // Only the last change can say what runs now, so earlier changes leave that out.
-      const brief = { ...event, state: '', xerv: [], next: [] };
-      return endingOf(context, { outcome, event: brief }).lines;
-    });
-  return { kind: 'ended', exitCode, lines: [...earlier, ...lines] };
+  const earlier = ended.slice(0, -1).filter(({ event }) => event.outcome === 'done');
+  const { exitCode, lines } =
+    result.kind === 'quit' ? endingOf(context, withAddresses(last, earlier)) : result;
+  const summaries = earlier.flatMap((change, index) => {
+    const event = summarise(change, [...earlier.slice(index + 1), last]);
+    return endingOf(context, { ...change, event }).lines.filter((line) => line !== '');
+  });
+  return {
+    kind: 'ended',
+    exitCode,
+    lines: summaries.length > 0 ? ['', ...summaries, ...lines] : lines,
+  };
+}
+
+/** Only the last change can say what runs now. An earlier one keeps the advice that no later one repeats. */
+function summarise({ event }: Followed, later: readonly Followed[]): Followed['event'] {
+  const { next = [], addresses = [] } = event.brief ?? {};
+  const repeated = later.flatMap((change) => change.event.brief?.next ?? change.event.next);
+  const advice = next.filter((line) => !addresses.includes(line) && !repeated.includes(line));
+  return { ...event, xerv: [], brief: { ...event.brief, state: '', next: advice } };
+}
+
+/** The brief outcome omits addresses that stay. The full one replaces it if an earlier change had new addresses. */
+function withAddresses(last: Followed, earlier: readonly Followed[]): Followed {
+  const { brief, ...event } = last.event;
+  const hadNewAddresses = earlier.some((change) => change.event.brief?.addresses?.length);
+  return hadNewAddresses && brief?.addresses?.length === 0 ? { ...last, event } : last;
 }

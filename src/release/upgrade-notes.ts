@@ -95,8 +95,7 @@ function isCompleted({ whenCompleted }: CarriedNote, { values, objects }: Releas
 
 /** A warning for an XERV version that the chart has no notes about. */
 function undescribed(version: string): UpgradeNote {
-  const note = `This chart has no notes on XERV ${version}. An older XERV may not read the data that it writes.`;
-  return { of: 'server', version, note };
+  return { of: 'server', version, note: `This chart has no notes on XERV ${version}.` };
 }
 
 /** XERV's version from the image tag; undefined if the tag is not a full version. */

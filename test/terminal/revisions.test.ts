@@ -44,7 +44,7 @@ describeCluster('revisions', (cluster) => {
       '--yes',
     ]);
     expect(failed.stdout).toMatch(/To undo +create-xerv-deploy rollback 2 /);
-    expect(failed.stdout).toMatch(/XERV 0\.1\.1 may not read the data that 0\.1\.2-never-ready/);
+    expect(failed.stdout).toMatch(/Version +0\.1\.1 \S+ 0\.1\.2-never-ready/);
     expect(await records(place)).toContain('ran-revision":"2"');
     const status = await run(['status']);
     expect(status.code).toBe(1);

@@ -51,7 +51,7 @@ export async function describeChange(
     ],
     risks: [
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
-      ...(version ? describeDataFormat(version, action) : []),
+      ...(version && storesData(newSettings, data) ? describeDataFormat(version, action) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
     ],
   };
@@ -116,6 +116,11 @@ function shorten(
       ...(size && { 'storage-size': size, 'persistence-size': size }),
     },
   };
+}
+
+/** With the memory backend and no volume, no data outlasts a pod. */
+function storesData({ values }: Settings, data: Preview['data']): boolean {
+  return data.length > 0 || values.persistence.enabled || values.dispatch.backend !== 'memory';
 }
 
 /** Warns that an older XERV may not read newer data. XV-904 gives this warning for a rollback. */

@@ -88,8 +88,17 @@ test('the image comes from the objects, even if only the chart sets it', async (
   expect(await describe({}, { image: 'own/xerv:0.2.0' })).toEqual([
     'Version: 0.1.0 → 0.2.0',
     'Image: xerv:0.1.0 → own/xerv:0.2.0',
-    expect.stringContaining('may not read the data'),
   ]);
+});
+
+test.each<[string, Side, boolean]>([
+  ['nothing', {}, false],
+  ['a volume', { size: '1Gi' }, true],
+  ['your own PVC', { values: { persistence: { enabled: true, existingClaim: 'own' } } }, true],
+  ['Redis', bundled, true],
+])('another version warns of the data only if XERV stores some: %s', async (_, side, warns) => {
+  for (const image of ['xerv:0.2.0', 'xerv:0.0.9'])
+    expect((await describe(side, { ...side, image })).join().includes('may not read')).toBe(warns);
 });
 
 test('a default that null removes is not named', async () => {

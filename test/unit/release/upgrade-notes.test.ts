@@ -53,7 +53,7 @@ describe('a newer server', () => {
   test('is named if the chart does not know it', () => {
     const [note] = notesBetween(release(chart), release(chart, {}, 'xerv:0.1.1'), notes);
     expect(note).toMatchObject({ of: 'server', version: '0.1.1' });
-    expect(note?.note).toContain('no notes on XERV 0.1.1');
+    expect(note?.note).toBe('This chart has no notes on XERV 0.1.1.');
   });
 
   test('is not guessed from a tag that is not a version', () => {

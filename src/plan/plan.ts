@@ -69,6 +69,7 @@ import { comparedReleaseOf, describeUndone } from './values-file/edits.ts';
 import { compareUserFiles, type FilesInput } from './values-file/files-note.ts';
 import type { FileMerge } from './values-file/merged-files.ts';
 import { planValuesFile } from './values-file/values-file.ts';
+import { wantsNoFile } from './values-file/values-path.ts';
 
 /** The values to plan, and the options of the plan. */
 export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState'> {
@@ -266,7 +267,7 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
     draft.state.kind !== 'nothing' || isTargetTyped(context)
       ? []
       : describeOtherInstalls(api, target, signal),
-    input.writesValuesFile
+    input.writesValuesFile && !wantsNoFile(context)
       ? planValuesFile(context, target, input.input, values, fileProblems, {
           live: running,
           complete,

@@ -17,6 +17,7 @@ describeCluster('an install over a XERV without a record', (cluster) => {
       const result = await place.run([...args, '--values-out', '/dev/null']);
       const text = `${result.stdout}${result.stderr}`.replace(/\s+/g, ' ');
       expect(result.code, text).toBe(code);
+      expect(text).not.toMatch(/(write the values to|Wrote) \/dev\/null/);
       return text;
     };
     const loseRecord = () => place.kubectl('delete', 'secret', '-l', 'owner=helm');

@@ -46,6 +46,7 @@ import { comparedReleaseOf } from '../values-file/edits.ts';
 import { changeWithoutFiles } from '../values-file/files-note.ts';
 import { restoreValuesFile } from '../values-file/restored-file.ts';
 import { planValuesFile } from '../values-file/values-file.ts';
+import { wantsNoFile } from '../values-file/values-path.ts';
 import { describeFormerPassword } from './former-password.ts';
 import { keepInRevision } from './kept-revision.ts';
 import { readRollbackRevision } from './rollback-revision.ts';
@@ -123,7 +124,7 @@ export async function makeRollbackPlan(
   const values = goal.values as Tree;
   const input = { topmostFile: undefined };
   const plannedFile =
-    request.writesValuesFile === false
+    request.writesValuesFile === false || wantsNoFile(context)
       ? { file: undefined, notices: [], editFiles: [] }
       : await planValuesFile(context, target, input, values, problems, {
           live: comparedReleaseOf(session.releases, live, signal),

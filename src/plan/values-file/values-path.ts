@@ -30,6 +30,9 @@ export function namedPath(
   return isNull ? nullDevice : resolve(workingDirectory, named);
 }
 
+/** Whether --values-out asks for no file. */
+export const wantsNoFile = (context: CommandContext): boolean => namedPath(context) === nullDevice;
+
 /** Returns the path of a values file. `npm start` runs in the clone, so its playground has its own folder. */
 export function pathOf({ env, workingDirectory }: CommandContext, name = defaultName): string {
   return resolve(workingDirectory, env.XERV_PLAYGROUND ?? '', name);

@@ -35,12 +35,20 @@ export async function addOnsToShow(
 ): Promise<readonly AddOn[]> {
   const missing = missingAddOns(await failuresWith(state, answers));
   if (missing.length === 0) return [];
+  const postponed = await postponedAddOns(state, answers);
+  return missing.every(({ name }) => postponed.includes(name)) ? [] : missing;
+}
+
+/** Returns the names of the missing add-ons that the answers before these ones need. */
+export async function postponedAddOns(
+  state: WizardState,
+  answers: DecisionOption['answers'],
+): Promise<readonly string[]> {
   const position = questions.findIndex(({ id }) => id in answers);
   const ids = questions.slice(0, position).map(({ id }) => id);
   const earlier = Object.entries(state.choices.answers).filter(([id]) => ids.includes(id));
-  const postponed = missingAddOns(await failuresWith(state, Object.fromEntries(earlier)));
-  const isPostponed = ({ name }: AddOn) => postponed.some((addOn) => addOn.name === name);
-  return missing.every(isPostponed) ? [] : missing;
+  const failed = await failuresWith(state, Object.fromEntries(earlier));
+  return missingAddOns(failed).map(({ name }) => name);
 }
 
 /** Says how to install the add-on, after the check's message unless the title already says the same. */

@@ -14,7 +14,7 @@ import {
   writtenPaths,
 } from '../state.ts';
 import type { ChoiceScreen, Option, Reply } from '../ui.ts';
-import { addOnNote, addOnsToShow } from './add-ons.ts';
+import { addOnNote, addOnsToShow, postponedAddOns } from './add-ons.ts';
 import { checkOptions } from './check-options.ts';
 import {
   type Decision,
@@ -62,7 +62,9 @@ export async function showOptions(
       // The next screens ask for the server and the replicas, or show how to install the add-on.
       if (!option || option.needsAddOn || question.id === 'backend')
         return { lines: [], actions: [] };
-      failed = await findFailures(withAnswers(state, option.answers), signal);
+      const postponed = await postponedAddOns(state, option.answers);
+      const found = await findFailures(withAnswers(state, option.answers), signal);
+      failed = found.filter(({ addOn }) => !addOn || !postponed.includes(addOn));
       return adviceOn(failed, option.answers);
     },
   });

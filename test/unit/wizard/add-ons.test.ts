@@ -1,8 +1,18 @@
 import { expect, test, vi } from 'vitest';
 import { awaitAddOns } from '../../../src/wizard/questions/add-ons.ts';
+import { askOption } from '../../../src/wizard/questions/ask-option.ts';
+import { decisionOn, findQuestion } from '../../../src/wizard/questions/path.ts';
 import { withAnswers } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';
+
+// The real checks of an option need helm.
+vi.mock('../../../src/wizard/questions/check-options.ts', () => ({
+  checkOptions: () => async () => [
+    { check: 'XV-405', status: 'fail', message: 'KEDA is not installed.', addOn: 'KEDA' },
+    { check: 'XV-404', status: 'fail', message: 'Another failure.' },
+  ],
+}));
 
 test('the screen of a missing add-on says only once that it is missing', async () => {
   const { ui } = followScript([[/Not installed/, 'back']]);
@@ -26,4 +36,15 @@ test('after "Install it later", only the same question stops for that add-on aga
   expect(seen).toHaveLength(1);
   expect(await awaitAddOns(state, monitor)).toBe(true);
   expect(seen).toHaveLength(2);
+});
+
+test('after "Install it later", the next questions do not repeat that the add-on is missing', async () => {
+  const { ui } = followScript([[/minimum/, 'back']]);
+  const choose = vi.spyOn(ui, 'choose');
+  const start = await stateWith(ui, { keda: { served: false, controllers: [] } } as object);
+  const state = withAnswers(start, { backend: 'redis', autoscaling: 'keda' });
+  await askOption(state, decisionOn(findQuestion('min-replicas')));
+  const advice = await choose.mock.lastCall?.[0].advise?.('0', state.context.signal);
+  expect(advice?.lines.map(({ text }) => text)).toEqual(['Another failure. (XV-404)']);
+  expect(advice?.actions?.map(({ label }) => label)).toEqual(['skip XV-404']);
 });

@@ -23,8 +23,8 @@ export async function reviewWithDetails(
 }
 
 /**
- * Returns everything that the review cuts or leaves out: the checks, values and objects, then the
- * command and the manifests.
+ * Returns everything that the review cuts or leaves out: the values and objects, then the warnings
+ * and the command. Only a first install gets the manifests, because its plan lists no fields.
  * @param command the command that does the same without the wizard
  */
 export function describeDetails(
@@ -35,16 +35,14 @@ export function describeDetails(
   // Details are wrapped as plain text, which colours would break.
   const palette = createPalette({ colors: false, unicode });
   return [
-    ...formatFindings(findings, palette, false),
-    ...notices.map((text) => `${palette.signs.warning} ${text}`),
-    ...(live && changes.length > 0 ? ['', 'Values:', ...formatChanges(changes)] : []),
-    '',
+    ...(live && changes.length > 0 ? ['Values:', ...formatChanges(changes), ''] : []),
     ...formatPreview(preview, [], palette),
+    '',
+    ...notices.map((text) => `${palette.signs.warning} ${text}`),
+    ...formatFindings(findings, palette, false),
     '',
     'The same without the wizard:',
     command,
-    '',
-    'Manifests:',
-    maskManifest(manifest.text),
+    ...(live ? [] : ['', 'Manifests:', maskManifest(manifest.text)]),
   ].join('\n');
 }

@@ -64,6 +64,6 @@ function matches(finding: Finding, [id, test]: Match): boolean {
   return test?.(finding) ?? true;
 }
 
-/** Whether it says no more than the note on XERV's limits. */
+/** Whether it names a limit of XERV itself. An install's review has one note on those limits instead. */
 export const isLimit = ({ check, remedies = [] }: Finding): boolean =>
-  check === 'XV-607' || check === 'XV-613' || (check === 'XV-210' && remedies.length === 0);
+  ['XV-607', 'XV-613', 'XV-705'].includes(check) || (check === 'XV-210' && remedies.length === 0);

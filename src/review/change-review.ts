@@ -1,6 +1,5 @@
 // The review of an upgrade, rollback or restart lists the changes, and sums up the rest in one line.
 
-import { isDeepStrictEqual } from 'node:util';
 import { needsOwnRow } from '../apply/steps/step-kind.ts';
 import { counted, cut } from '../base/text.ts';
 import { byCause } from '../checks/causes.ts';
@@ -11,12 +10,19 @@ import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { type ChangedRow, describeSides } from '../questions/describe.ts';
-import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { carriedNotes } from '../release/upgrade-notes.ts';
 import { wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../values/quantity.ts';
-import { blank, maxOnScreen, objectLines, onFailureLines, stepLines, volumeLines } from './rows.ts';
+import {
+  blank,
+  keepsPipeline,
+  maxOnScreen,
+  objectLines,
+  onFailureLines,
+  stepLines,
+  volumeLines,
+} from './rows.ts';
 import {
   atRiskLines,
   describePassed,
@@ -60,28 +66,24 @@ export function changeLines(plan: Plan): readonly Line[] {
 }
 
 function settingLines(plan: Plan, max?: number): readonly Line[] {
-  const { choices, summary = [], otherValues = [], preview, live, manifest } = plan;
+  const { choices, summary = [], otherValues = [], preview } = plan;
   const { pipeline, upgradeNotes = [] } = preview;
   const isForNewVolumes = ({ id, before, after }: ChangedRow) =>
     id === 'volumes' && /\bclass\b/.test(before + after) && Boolean(plan.keptVolumes?.length);
-  const keepsPipeline = isDeepStrictEqual(
-    pipelineSourceOf(live?.manifest.objects ?? []),
-    pipelineSourceOf(manifest.objects),
-  );
   return [
     ...choices,
     ...summary.map((row, index) => ({
       label: row.label === summary[index - 1]?.label ? '' : row.label,
       text: describeSides(row) + (isForNewVolumes(row) ? ', for new volumes only' : ''),
     })),
-    ...labelled('Pipeline', pipeline && !keepsPipeline ? [pipeline] : []),
+    ...labelled('Pipeline', pipeline && !keepsPipeline(plan) ? [pipeline] : []),
     ...labelled('Values', cut(otherValues, max)),
     ...labelled('Files', plan.merge ? [mergeNote(plan.merge)] : []),
     ...dataLines(plan),
     ...labelled(
       'New',
       upgradeNotes
-        // A version without notes appears among the risks instead.
+        // The lack of notes on a version is not worth a row.
         .filter(({ note }) => carriedNotes.some((carried) => carried.note === note))
         .map(({ of, version, note }) => `${of === 'chart' ? 'Chart' : 'XERV'} ${version}: ${note}`),
     ),
@@ -150,7 +152,7 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
   const earlierCount = byCause(earlierWarnings).length;
-  const passed = describePassed(findings);
+  const passed = describePassed(plan);
   const remains = `${counted(earlierCount, 'earlier warning')} ${earlierCount === 1 ? 'remains' : 'remain'}`;
   // Below the warning of a forgotten file, "Everything else stays" would read as an all-clear.
   const unchanged = [

@@ -45,7 +45,7 @@ function foldUnused(rows: readonly Line[]): readonly Line[] {
 function countLines(plan: Plan): readonly Line[] {
   const count = warningLines(plan).filter(({ sign }) => sign === 'warning').length;
   if (count === 0) return passedLines(plan);
-  const counts = [`${counted(count, 'warning')} below`, describePassed(plan.findings)];
+  const counts = [`${counted(count, 'warning')} below`, describePassed(plan)];
   return [{ text: counts.filter(Boolean).join(', '), sign: 'warning' }];
 }
 
@@ -105,7 +105,7 @@ function creationLines(plan: Plan, max?: number): readonly Line[] {
   ];
 }
 
-function passedLines({ findings }: Plan): readonly Line[] {
-  const text = describePassed(findings);
+function passedLines(plan: Plan): readonly Line[] {
+  const text = describePassed(plan);
   return text ? [{ text, sign: 'done' }] : [];
 }

@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { counted, cut } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
+import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
 
 /** How many entries of a list the review's screen shows. The details show all of them. */
@@ -53,6 +55,13 @@ export function volumeLines(label: string, data: readonly PlannedData[]): readon
     return `${counted(count, 'volume')} ${kind}`;
   });
   return labelled(label, texts);
+}
+
+export function keepsPipeline({ live, manifest }: Plan): boolean {
+  return isDeepStrictEqual(
+    pipelineSourceOf(live?.manifest.objects ?? []),
+    pipelineSourceOf(manifest.objects),
+  );
 }
 
 export function onFailureLines({ onFailure }: Plan): readonly Line[] {

@@ -6,7 +6,7 @@ import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import type { Preview } from '../release/preview.ts';
-import { maxOnScreen } from './rows.ts';
+import { keepsPipeline, maxOnScreen } from './rows.ts';
 
 /** Shows the first failed check in full, and only the message of the others, so that they fit on a screen. */
 export function firstFailureLines(findings: readonly Finding[], hasKey: boolean): readonly Line[] {
@@ -70,8 +70,10 @@ export function warningLines(
   ];
 }
 
-export function describePassed(findings: readonly Finding[]): string | undefined {
-  const passed = findings.filter(({ status }) => status === 'pass').length;
+/** No check reads a pipeline. Beside a new one, the count would seem to say that it is valid. */
+export function describePassed(plan: Plan): string | undefined {
+  if (plan.preview.pipeline && !keepsPipeline(plan)) return undefined;
+  const passed = plan.findings.filter(({ status }) => status === 'pass').length;
   return passed > 0 ? `${counted(passed, 'check')} passed` : undefined;
 }
 

@@ -140,7 +140,7 @@ function judgeClients(values: CheckInput['values'], objects: CheckInput['objects
         exposures.length === 0
           ? [
               {
-                text: 'Let the sidecar preserve client addresses.',
+                text: `Set the pod annotation ${interceptionMode} to TPROXY.`,
                 changes: [{ path: ['podAnnotations', interceptionMode], value: 'TPROXY' }],
               },
             ]

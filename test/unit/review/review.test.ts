@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
 import type { Finding } from '../../../src/checks/types.ts';
 import { advise, startedAs } from '../../../src/cli/own-command.ts';
+import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/review.ts';
 
@@ -102,4 +103,30 @@ test('without a planned restart, the loss of pipelines is possible, not certain'
   };
   expect(warningFor(1)).toMatch(/^Stopping the pods clears/);
   expect(warningFor(0)).toMatch(/^If a pod must restart for its volume to grow, that clears/);
+});
+
+test('the review of an install leaves the limit of requests to the checks', () => {
+  const limited = { ...plan, limits: 'XERV has limits.', findings: [finding('XV-705', 'warn')] };
+  for (const lines of [reviewScreen, reviewLines])
+    expect(JSON.stringify(lines(limited))).not.toContain('XV-705');
+});
+
+test('a review counts no passed checks for a new pipeline, which no check reads', () => {
+  const manifestWith = (secretName: string) => {
+    const spec = { containers: [], volumes: [{ name: 'pipeline', secret: { secretName } }] };
+    const workload = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'xerv' } };
+    return new Manifest(JSON.stringify({ ...workload, spec: { template: { spec } } }));
+  };
+  const reviewAfter = (secretName?: string) =>
+    JSON.stringify(
+      reviewScreen({
+        ...plan,
+        live: secretName && { manifest: manifestWith(secretName) },
+        manifest: manifestWith('new'),
+        preview: { ...plan.preview, pipeline: 'every pod loads orders' },
+      } as Plan),
+    );
+  expect(reviewAfter('new')).toContain('1 check passed');
+  expect(reviewAfter('old')).not.toContain('passed');
+  expect(reviewAfter()).not.toContain('passed');
 });

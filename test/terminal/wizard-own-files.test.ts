@@ -47,7 +47,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
 
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, ...'0.1.1', 'enter');
-    await wizard.on(/prod\.yaml lacks this change|secrets\.yaml lacks this change/, 'y');
+    await wizard.on(/(prod|secrets)\.yaml lacks this change[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 3[\s\S]*esc quit/);
     expect(await liveValues(place)).toMatchObject({
       image: { tag: '0.1.1' },
@@ -59,6 +59,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     await wizard.on(/\by roll back/, 'y');
     await wizard.on(/revision 4[\s\S]*esc quit/, 'escape');
     expect(await wizard.exit).toMatchObject({ code: 0 });
+    expect(wizard.screen().match(/Release xerv is deployed/g)).toHaveLength(1);
     expect(await git('status', '--short')).toBe(' M prod.yaml');
   });
 });

@@ -42,6 +42,10 @@ export interface CheckInput {
   readonly serverSide?: boolean;
   /** What the user chose for fields that were changed by hand. */
   readonly manualChanges?: ManualChoice | undefined;
+  /** The ids of the checks that the user skips. */
+  readonly skipped?: readonly string[];
+  /** Set to judge a fix that changes every pod, whatever the draft itself does to them. */
+  readonly replacesPods?: true;
   /** Empty if helm could not render, or has not yet. */
   readonly objects: readonly ManifestObject[];
   readonly namespaceState?: NamespaceState;

@@ -235,7 +235,7 @@ export function checksFor({ bundled }: Chart): readonly Check[] {
 }
 
 function toCheckInput(
-  { session, state, secrets, effective, values, live, chart, manualChanges }: Draft,
+  { session, state, secrets, effective, values, live, chart, manualChanges, skips }: Draft,
   objects: readonly ManifestObject[],
   action: ChangePlan['action'],
 ): CheckInput {
@@ -249,6 +249,7 @@ function toCheckInput(
     live: live?.values as Tree | undefined,
     helm: session.helmVersion.version,
     manualChanges,
+    skipped: [...(skips?.keys() ?? [])],
     objects,
     namespaceState: state.namespace,
     contextNamespace: session.contextNamespace,

@@ -5,10 +5,12 @@ import { applyChanges } from '../../src/checks/fixes.ts';
 import type { CheckId, Finding, ValueChange } from '../../src/checks/types.ts';
 import { getNode, type Tree } from '../../src/values/tree.ts';
 import { checkInput } from '../support/check-input.ts';
+import { quota } from '../support/limit-situations.ts';
 import { changes } from './support/advice/changes.ts';
 import { draw } from './support/advice/draw.ts';
 import { findOfferingChecks } from './support/advice/offering-checks.ts';
 import { judge, type World } from './support/advice/world.ts';
+import { redis } from './support/situations/some-values.ts';
 
 const { ADVICE_SEED = '1', ADVICE_RUNS = '8', ADVICE_LOG } = process.env;
 const seeds = Array.from({ length: Number(ADVICE_RUNS) }, (_, run) => Number(ADVICE_SEED) + run);
@@ -110,6 +112,27 @@ test.concurrent.each(changes.filter(({ live }) => live))(
   'a running release gets fixes that it can take: $what',
   ({ values, ...world }) => followAll(world.what, world, values),
 );
+
+test.concurrent('keeping the sidecar out leaves room to replace the running pods', async () => {
+  const world = {
+    on: 'add-ons-broken',
+    live: redis(),
+    facts: { quotas: [quota({ 'limits.cpu': '4', 'limits.memory': '4Gi' })] },
+  };
+  const values = redis({ replicaCount: 4 });
+  await followAll('a sidecar in a quota', world, values);
+  expect(offersOf(await judge(world, values)).map(({ text }) => text)).toContain(
+    'Or keep Istio’s sidecar out of the pods, and stop a pod before its replacement starts.',
+  );
+});
+
+test.concurrent('a volume that cannot grow fails before the fix that brings it back into use', () => {
+  const volume = (size: string) => ({
+    persistence: { enabled: true, size, storageClass: 'fixed' },
+  });
+  const values = { ...volume('20Gi'), replicaCount: 3 };
+  return followAll('a larger volume and three replicas', { live: volume('1Gi') }, values);
+});
 
 test.concurrent.each(seeds)('seed %i: every fix works, and none is taken back', async (seed) => {
   const { world, values } = draw(seed);

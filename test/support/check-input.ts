@@ -31,6 +31,7 @@ export interface CheckSituation {
   readonly action?: CheckInput['action'];
   readonly target?: Partial<CheckInput['target']>;
   readonly helm?: string;
+  readonly skipped?: CheckInput['skipped'];
 }
 
 /** The check input for a situation. Values and facts are validated against their schemas. */
@@ -41,6 +42,7 @@ export function checkInput({
   action = live ? 'upgrade' : 'install',
   target = {},
   helm = '4.1.4',
+  skipped,
 }: CheckSituation): CheckInput {
   const effective = coalesce(z.parse(valuesSchema, {}) as Tree, values);
   // Throws if a test passes values that the chart refuses.
@@ -54,6 +56,7 @@ export function checkInput({
     live,
     helm,
     objects,
+    ...(skipped && { skipped }),
   };
 }
 

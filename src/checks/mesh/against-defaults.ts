@@ -4,6 +4,7 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { getNode, setNode, type Tree } from '../../values/tree.ts';
+import { stopFirst, withStopFirst } from '../pods/rollouts.ts';
 import { orElse } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
@@ -55,7 +56,15 @@ export const countingProxies = (check: Check): Check => ({
     const results = [await check.run(input, cluster)].flat();
     const defaults = results.some(isProblem) ? await unaskedProxies(input.values, cluster) : [];
     if (defaults.length === 0) return results;
-    const without = [await check.run(withoutProxies(input, defaults), cluster)].flat();
+    const optedOut = withoutProxies(input, defaults);
+    const without = [await check.run(optedOut, cluster)].flat();
+    // Opting out replaces the running pods, which may need room for one more.
+    const replacing = input.live
+      ? [await check.run({ ...optedOut, replacesPods: true }, cluster)].flat()
+      : [];
+    const stopsFirst = replacing.some(
+      ({ status, remedies }) => status === 'fail' && remedies?.includes(stopFirst),
+    );
     return results.map((result) => {
       if (!isProblem(result)) return result;
       if (without.some(({ status }) => status === 'fail' || status === result.status))
@@ -64,7 +73,7 @@ export const countingProxies = (check: Check): Check => ({
           : result;
       // A proxy's resources are an estimate. Only Istio's labels have always led to a refusal.
       const status = defaults.some(({ by }) => by === 'label') ? result.status : 'warn';
-      return { ...withOptOut(result, defaults), status };
+      return { ...withOptOut(result, defaults, { stopsFirst }), status };
     });
   },
 });
@@ -82,7 +91,7 @@ export const quotingProxies = (check: Check): Check => ({
       const namesXerv = result.evidence?.some((line) => ownContainer.test(line));
       const own = namesXerv ? (result.remedies ?? []).flatMap(({ changes = [] }) => changes) : [];
       const remedies = (result.remedies ?? []).filter(({ changes }) => !changes);
-      return withOptOut({ ...result, remedies }, quoted, own);
+      return withOptOut({ ...result, remedies }, quoted, { more: own });
     });
   },
 });
@@ -100,20 +109,27 @@ const quotedIn = ({ message, evidence = [] }: CheckResult, defaults: readonly Me
       mode !== 'ambient' && [message, ...evidence].some((line) => traces[mode].test(line)),
   );
 
+interface OptOutExtras {
+  /** Changes of XERV's own container. */
+  readonly more?: NonNullable<Remedy['changes']>;
+  readonly stopsFirst?: boolean;
+}
+
 /** Leaving the mesh is the last choice, because the namespace's owner has asked for it. */
 function withOptOut(
   result: CheckResult,
   defaults: readonly MeshDefault[],
-  more: NonNullable<Remedy['changes']> = [],
+  { more = [], stopsFirst = false }: OptOutExtras,
 ): CheckResult {
   const { message, remedies = [] } = result;
   const proxies = defaults.map(({ mode }) => meshModes[mode].words).join(' and ');
   const text = `${proxies} out of the pods${more.length > 0 ? ', and correct XERV’s container' : ''}.`;
   const fix = remedies.length > 0 ? orElse(`keep ${text}`) : { text: `Keep ${text}` };
+  const optOut = { ...fix, changes: [...optOutsOf(defaults), ...more] };
   return {
     ...result,
     message: withCause(message, defaults),
-    remedies: [...remedies, { ...fix, changes: [...optOutsOf(defaults), ...more] }],
+    remedies: [...remedies, stopsFirst ? withStopFirst(optOut) : optOut],
   };
 }
 

@@ -4,15 +4,21 @@ import type { Cluster, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { DryRunResult } from '../cluster/refusals.ts';
-import type { Remedy } from '../types.ts';
+import { type Remedy, withoutOr } from '../types.ts';
 
 export type Rollouts = ValueOf<typeof rollouts>;
 
 /** What an upgrade does to each workload; empty for an install, or if it was not determined. */
-export const rolloutsOf = async (
-  { live }: Pick<CheckInput, 'live'>,
+export async function rolloutsOf(
+  { live, replacesPods }: Pick<CheckInput, 'live' | 'replacesPods'>,
   cluster: Cluster,
-): Promise<Rollouts> => (live && (await cluster.hint(rollouts))) ?? {};
+): Promise<Rollouts> {
+  const found = (live && (await cluster.hint(rollouts))) ?? {};
+  if (!replacesPods) return found;
+  return Object.fromEntries(
+    Object.entries(found).map(([workload, one]) => [workload, { ...one, restarts: true }]),
+  );
+}
 
 /**
  * Whether the update starts a new pod before it stops an old one. If it is unknown whether pods
@@ -40,10 +46,15 @@ export const stopFirst: Remedy = {
 };
 
 /** Extends a fix that leaves no room for an extra pod while the running ones are replaced. */
-export const withStopFirst = ({ text, changes = [] }: Remedy) => ({
-  text: text.replace(/\.$/, ', and stop a pod before its replacement starts.'),
-  changes: [...changes, ...(stopFirst.changes ?? [])],
-});
+export function withStopFirst({ text, changes = [], [withoutOr]: alone }: Remedy) {
+  const extend = (words: string) =>
+    words.replace(/\.$/, ', and stop a pod before its replacement starts.');
+  return {
+    text: extend(text),
+    ...(alone && { [withoutOr]: extend(alone) }),
+    changes: [...changes, ...(stopFirst.changes ?? [])],
+  };
+}
 
 /**
  * Finds refusals that do not matter. The dry run adds a pod to the running ones, but the controller

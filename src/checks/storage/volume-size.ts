@@ -34,7 +34,10 @@ export const volumeSizeChecks: readonly Check[] = [
     applies: ({ live }) => live !== undefined,
     run: async (input, cluster) => {
       const existing = await cluster.read(claims);
-      const { path, size } = dataVolume(input) ?? {};
+      // XV-203 sends the memory backend back to one replica, which then uses the volume.
+      const runsAlone =
+        input.values.dispatch.backend === 'memory' && !input.skipped?.includes('XV-203');
+      const { path, size } = dataVolume(input, runsAlone ? 1 : undefined) ?? {};
       if (!path || !size) return pass('There is no volume.');
       const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
       if (growing.length === 0) return pass('No volume grows.');
@@ -72,12 +75,15 @@ export const volumeSizeChecks: readonly Check[] = [
 const bytesOfTrace = 16 * 2 ** 20;
 
 /** The value that sets the size of /data; undefined for scratch space or an existing PVC. */
-export function dataVolume({ values }: Pick<CheckInput, 'values'>) {
+export function dataVolume(
+  { values }: Pick<CheckInput, 'values'>,
+  maxReplicas = replicaRange(values).max,
+) {
   if (values.dispatch.backend === 'raft')
     return { path: ['storage', 'size'], size: String(values.storage.size) };
   const { enabled, existingClaim, accessMode, size } = values.persistence;
-  const { max } = replicaRange(values);
-  if (!enabled || existingClaim || (max > 1 && accessMode !== 'ReadWriteMany')) return undefined;
+  if (!enabled || existingClaim || (maxReplicas > 1 && accessMode !== 'ReadWriteMany'))
+    return undefined;
   return { path: ['persistence', 'size'], size: String(size) };
 }
 

@@ -247,6 +247,19 @@ test.each([
   expect(result?.evidence).toEqual([`PVC data-xerv-0: 10Gi, ${words}`]);
 });
 
+describe('XV-307 with a volume that three replicas cannot share', () => {
+  const values = kept({ size: '20Gi' }, { replicaCount: 3 });
+  const situation = { ...grows('fixed', '20Gi'), values };
+
+  test('fails with the memory backend, which must return to one replica', async () => {
+    expect(await statusesOf('XV-307', situation)).toEqual(['fail']);
+  });
+  test('passes if the replicas stay, because they use scratch space', async () => {
+    expect(await statusesOf('XV-307', { ...situation, skipped: ['XV-203'] })).toEqual(['pass']);
+    expect(await statusesOf('XV-307', { ...situation, values: redis(values) })).toEqual(['pass']);
+  });
+});
+
 describe('fixes', () => {
   test.each<[CheckId, CheckSituation]>([
     ['XV-306', { values: kept({ size: '1Gi' }) }],

@@ -1,5 +1,5 @@
 import { optional } from '../cluster/api/api-result.ts';
-import { findResources, kindKey, resourcePath } from '../cluster/api/resources.ts';
+import { locateObjects } from '../cluster/api/resources.ts';
 import { withHelmMetadata } from '../cluster/objects/as-helm.ts';
 import { isController } from '../cluster/objects/field-managers.ts';
 import { helmAnnotations } from '../cluster/objects/helm-fields.ts';
@@ -20,12 +20,8 @@ export async function takeOver(
   objects: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
   const { namespace, release } = taker;
-  const resources = await findResources(api, objects);
-  for (const object of objects) {
-    const resource = resources.get(kindKey(object));
-    if (!resource) continue;
-    const { name, namespace: objectNamespace = namespace } = object.metadata;
-    const path = resourcePath(object.apiVersion, resource, objectNamespace, name);
+  const { located } = await locateObjects(api, namespace, objects);
+  for (const { path } of located) {
     const found = await optional(api.get(path, managedObject));
     if (!found.ok) return found;
     if (!found.value || !mayTakeOver(found.value.metadata, taker)) continue;
@@ -55,12 +51,8 @@ export async function applyAsHelm(
   target: Taker,
   objects: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
-  const resources = await findResources(api, objects);
-  for (const object of objects.filter(isPartOfRelease)) {
-    const resource = resources.get(kindKey(object));
-    if (!resource) continue;
-    const { name, namespace = target.namespace } = object.metadata;
-    const path = resourcePath(object.apiVersion, resource, namespace, name);
+  const { located } = await locateObjects(api, target.namespace, objects.filter(isPartOfRelease));
+  for (const { object, resource, path } of located) {
     const sent = withHelmMetadata(object, target, resource.namespaced);
     const applied = await api.apply(`${path}?fieldManager=helm&force=true`, sent);
     if (!applied.ok) return applied;

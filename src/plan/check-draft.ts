@@ -15,12 +15,13 @@ import { readScopeOf } from '../facts/read-scope.ts';
 import { readNodePage } from '../facts/reads/node-page.ts';
 import { releaseFact } from '../facts/reads/release.ts';
 import { type Cluster, endingWith, openCluster, ReadError, unwrap } from '../facts/reads.ts';
+import type { ReleaseName } from '../release/target.ts';
 import type { ChangePlan, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
-import { dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
+import { type DryRunInput, dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
 import { typedValuesFor } from './input/chart.ts';
 import { isOwnerPaused } from './owned-release.ts';
 import { recordProblems } from './record-problems.ts';
@@ -152,6 +153,25 @@ export function releaseReaders(
   };
 }
 
+export function dryRunInputOf(
+  { namespace, release }: ReleaseName,
+  draft: Pick<Draft, 'state' | 'live' | 'skips'>,
+  objects: readonly ManifestObject[],
+  serverSide: boolean,
+): DryRunInput {
+  const { state, live } = draft;
+  return {
+    namespace,
+    release,
+    objects,
+    state: state.namespace,
+    serverSide,
+    former: live?.manifest.objects ?? [],
+    isUnrecorded: state.unrecorded !== undefined,
+    isOwnerPaused: isOwnerPaused(draft),
+  };
+}
+
 type GetDryRuns = () => Promise<readonly ObjectDryRun[]>;
 
 /** Returns a function that sends the dry run on its first call, and then reuses the answers. */
@@ -161,22 +181,10 @@ function dryRunOnce(
   serverSide: boolean,
   signal: AbortSignal,
 ): GetDryRuns {
-  const { session, api, state, live } = draft;
-  const { namespace, release } = session.target;
-  const former = live?.manifest.objects ?? [];
-  const input = {
-    namespace,
-    release,
-    objects,
-    state: state.namespace,
-    serverSide,
-    former,
-    isUnrecorded: state.unrecorded !== undefined,
-    isOwnerPaused: isOwnerPaused(draft),
-  };
+  const input = dryRunInputOf(draft.session.target, draft, objects, serverSide);
   let answers: ReturnType<GetDryRuns> | undefined;
   return () => {
-    answers ??= dryRunObjects(api, input, signal);
+    answers ??= dryRunObjects(draft.api, input, signal);
     return answers;
   };
 }

@@ -12,7 +12,7 @@ import { findSecretMaker, isInRelease } from '../facts/own-objects.ts';
 import { type CommandTarget, kubectlCommand } from '../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../values/api-key.ts';
 import { bundledPath, bundledServerIn, passwordSecretName } from '../values/bundled-server.ts';
-import { isSecretFor, type Pipeline, pipelineSecretPath } from '../values/pipeline.ts';
+import { onlyFileFor, type Pipeline, pipelineSecretPath } from '../values/pipeline.ts';
 import { connectionPaths, type PendingSecret } from '../values/secrets.ts';
 import { getNode, type Tree } from '../values/tree.ts';
 
@@ -108,6 +108,5 @@ function findPipelineFile(
 ): string | undefined {
   const given = pending.find((candidate) => candidate.backend === 'pipeline')?.pipeline;
   if (given) return given.file === '-' ? undefined : given.file;
-  const named = pipelines.filter((pipeline) => isSecretFor(secret, target.release, pipeline));
-  return named.length === 1 ? named[0]?.file : undefined;
+  return onlyFileFor(secret, target.release, pipelines);
 }

@@ -25,8 +25,13 @@ import type { ObjectDryRun } from './dry-run/dry-run.ts';
 import { restartStep } from './restart-step.ts';
 import type { StepsInput } from './steps-input.ts';
 
+interface RolloutInput extends StepsInput {
+  readonly handOvers: ReturnType<typeof neededHandOvers>;
+}
+
 /** Yields the steps that change the workloads, and wait until their pods are ready. */
-export function* rolloutSteps(input: StepsInput): Iterable<Step> {
+export function* rolloutSteps(given: StepsInput): Iterable<Step> {
+  const input = { ...given, handOvers: neededHandOvers(given) };
   const interimReplicas = podsToChangeFirst(input);
   const scaling = scaleMembersSteps(input, interimReplicas);
   if (interimReplicas === undefined) yield* oneRevisionSteps(input, scaling);
@@ -35,7 +40,7 @@ export function* rolloutSteps(input: StepsInput): Iterable<Step> {
 }
 
 /** Yields the usual rollout: Raft gets its new number of members, then helm runs once. */
-function* oneRevisionSteps(input: StepsInput, scaling: readonly Step[]): Iterable<Step> {
+function* oneRevisionSteps(input: RolloutInput, scaling: readonly Step[]): Iterable<Step> {
   const { plan, objects, stops } = input;
   yield* scaling;
   yield* stepsJustBeforeHelm(input);
@@ -52,7 +57,7 @@ function* oneRevisionSteps(input: StepsInput, scaling: readonly Step[]): Iterabl
  * pods, and then again with all of them.
  */
 function* twoRevisionSteps(
-  input: StepsInput,
+  input: RolloutInput,
   scaling: readonly Step[],
   replicas: number,
 ): Iterable<Step> {
@@ -104,8 +109,8 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
 }
 
 /** Yields the changes that helm cannot make itself, and that must precede its first run. */
-function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
-  const { plan } = input;
+function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
+  const { plan, handOvers } = input;
   const forKeda = autoscalersForKeda(plan.live?.manifest.objects ?? [], plan.manifest.objects);
   if (forKeda.length > 0)
     yield {
@@ -116,7 +121,6 @@ function* stepsJustBeforeHelm(input: StepsInput): Iterable<Step> {
       run: allowKeda,
     };
   yield* statefulSetSteps(input);
-  const handOvers = neededHandOvers(input);
   if (handOvers.length > 0)
     yield {
       kind: 'guided',
@@ -208,9 +212,9 @@ function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInpu
 }
 
 /** Yields the steps that end when the pods are ready and the volumes have grown. */
-function* waitingSteps(input: StepsInput): Iterable<Step> {
+function* waitingSteps(input: RolloutInput): Iterable<Step> {
   const { plan, smallClaims, stops, precondition } = input;
-  if (neededHandOvers(input).length === 0 && startsFromZero(input))
+  if (input.handOvers.length === 0 && startsFromZero(input))
     yield {
       kind: 'guided',
       step: 'start the first pod',

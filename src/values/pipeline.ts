@@ -20,6 +20,16 @@ export function isSecretFor(secret: string, release: string, pipeline: Pipeline)
   return secret.replace(/-[0-9a-f]{8}$/, '') === `${release}-${pipelineSecretStem(pipeline)}`;
 }
 
+/** Returns the file of the pipeline that a Secret is named after, unless several fit that name. */
+export function onlyFileFor(
+  secret: string,
+  release: string,
+  pipelines: readonly Pipeline[],
+): string | undefined {
+  const fitting = pipelines.filter((pipeline) => isSecretFor(secret, release, pipeline));
+  return fitting.length === 1 ? fitting[0]?.file : undefined;
+}
+
 /**
  * Returns the middle of the name of a pipeline's Secret, so that reviews and kubectl show which
  * pipeline the Secret holds.

@@ -74,7 +74,7 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   // A retry cannot be saved: saving ends with exit code 0, which would hide the failed change.
   const reply = await showPlan(state, plan, failed, isRetry ? [] : [saveKey]);
   if (reply.kind === 'back') return { kind: 'back', state };
-  if (reply.kind === 'action') return handleKey(state, plan, reply.id);
+  if (reply.kind === 'action') return handleKey(state, plan, failed, reply.id);
   if (Date.now() - madeAt > maxPlanAgeMilliseconds) return replan(state);
   return applyPlan(state, plan);
 }
@@ -114,6 +114,7 @@ async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | 
 async function handleKey(
   state: WizardState,
   plan: DraftPlan,
+  failed: readonly Finding[],
   id: string,
 ): Promise<Ending | Replan> {
   switch (id) {
@@ -125,7 +126,7 @@ async function handleKey(
     case editKey.id:
       return replan((await changeSetting(state, checksWith('warn', plan))) ?? state);
     default:
-      return replan((await act(state, id, checksWith('fail', plan))) ?? state);
+      return replan((await act(state, id, failed)) ?? state);
   }
 }
 

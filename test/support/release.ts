@@ -25,7 +25,7 @@ import {
 } from '../../src/cluster/writes.ts';
 import type { CommandContext } from '../../src/command-context.ts';
 import { createCleanup } from '../../src/files/cleanup.ts';
-import { usesServerSideApply } from '../../src/plan/check-draft.ts';
+import { dryRunInputOf, usesServerSideApply } from '../../src/plan/check-draft.ts';
 import { compareWithLive } from '../../src/plan/compare/compare.ts';
 import { dryRunObjects } from '../../src/plan/dry-run/dry-run.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -169,16 +169,8 @@ export async function makePlan(
   };
   if (!version.ok) throw new Error(version.failure.detail);
   const serverSide = usesServerSideApply(version.value, live);
-  const { namespace, release } = target;
-  const former = live?.manifest.objects ?? [];
-  const dryRuns = await dryRunObjects(deps.api, {
-    namespace,
-    release,
-    objects,
-    state: state.namespace,
-    serverSide,
-    former,
-  });
+  const input = dryRunInputOf(target, { state, live }, objects, serverSide);
+  const dryRuns = await dryRunObjects(deps.api, input);
   const { steps, preview } = await compareWithLive(deps, {
     plan,
     dryRuns,

@@ -1,5 +1,5 @@
 import { optional } from '../../cluster/api/api-result.ts';
-import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
+import { locateObjects } from '../../cluster/api/resources.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
@@ -56,17 +56,13 @@ async function findExisting(
   target: CommandTarget,
   objects: readonly ManifestObject[],
 ): Promise<{ readonly found: ExistingObject[]; readonly unseen: CheckResult[] }> {
-  const { found: resources, failed } = await discoverResources(api, objects);
-  const reads = await Promise.all(
-    objects.map(async (object) => {
-      const resource = resources.get(kindKey(object));
-      if (!resource) return [];
-      const namespace = object.metadata.namespace ?? target.namespace;
-      const path = resourcePath(object.apiVersion, resource, namespace, object.metadata.name);
-      return [{ object, answer: await optional(api.get(path, anyObject)) }];
-    }),
+  const { located, failed } = await locateObjects(api, target.namespace, objects);
+  const answers = await Promise.all(
+    located.map(async ({ object, path }) => ({
+      object,
+      answer: await optional(api.get(path, anyObject)),
+    })),
   );
-  const answers = reads.flat();
   return {
     found: answers.flatMap(({ object, answer }) =>
       answer.ok && answer.value ? [{ object, existing: answer.value.metadata }] : [],

@@ -100,6 +100,36 @@ export async function discoverResources(
   return { found, failed };
 }
 
+interface NamedObject extends KindReference {
+  readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
+}
+
+interface LocatedObject<T> {
+  readonly object: T;
+  readonly resource: Resource;
+  readonly path: string;
+}
+
+/**
+ * Finds the API path of each object. Leaves out kinds that are not served or could not be looked up.
+ * @param defaultNamespace for the objects that name none
+ */
+export async function locateObjects<T extends NamedObject>(
+  api: ReadApi,
+  defaultNamespace: string,
+  objects: readonly T[],
+): Promise<{ readonly located: LocatedObject<T>[]; readonly failed: ApiResult<never>[] }> {
+  const { found, failed } = await discoverResources(api, objects);
+  const located = objects.flatMap((object) => {
+    const resource = found.get(kindKey(object));
+    if (!resource) return [];
+    const { name, namespace } = object.metadata;
+    const path = resourcePath(object.apiVersion, resource, namespace ?? defaultNamespace, name);
+    return [{ object, resource, path }];
+  });
+  return { located, failed };
+}
+
 export function kindKey({ apiVersion, kind }: KindReference): string {
   return `${apiVersion}/${kind}`;
 }

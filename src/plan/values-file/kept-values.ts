@@ -8,7 +8,7 @@ import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums, withHeader } from '../../values/file/header.ts';
-import { isSecretFor, pipelineSecretPath } from '../../values/pipeline.ts';
+import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
@@ -81,10 +81,7 @@ async function findPipelineFile(
 ): Promise<string | undefined> {
   const [pipeline, ...otherPipelines] = ownPipelines;
   if (!pipeline || otherPipelines.length > 0) return undefined;
-  const fitting = (await findPipelines(context)).filter((candidate) =>
-    isSecretFor(pipeline.secret, target.release, candidate),
-  );
-  return fitting.length === 1 ? fitting[0]?.file : undefined;
+  return onlyFileFor(pipeline.secret, target.release, await findPipelines(context));
 }
 
 /** Whether the file has edits, or comments that its new text lacks. */

@@ -3,31 +3,21 @@ import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objec
 import { askXerv } from '../pods/ask-xerv.ts';
 import type { TargetState } from '../record/target-state.ts';
 import { describeUnrecorded } from '../record/unrecorded.ts';
-import { diagnose, findPossibleCauses } from '../rollout/diagnose.ts';
+import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
-import { isPodReady } from '../rollout/snapshot.ts';
 import { compareInputs } from '../start-inputs/compare.ts';
 import { describeInput } from '../start-inputs/outdated.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
-import { runningVersion, versionIn } from '../xerv-version.ts';
+import { versionIn } from '../xerv-version.ts';
 import { callersOf } from './callers.ts';
 import { judgeHealth } from './health.ts';
 import { readLiveObjects } from './live-objects.ts';
-import { describeAddresses, firstCommands, row } from './next-steps.ts';
-import { outsideAccessOf } from './outside-access.ts';
 import { readAddresses } from './read-addresses.ts';
 import type { ReleaseStatus } from './release-status.ts';
-import {
-  describeRollout,
-  leftoverNotices,
-  podsOf,
-  runningSpecs,
-  stoppedServerProblems,
-  toWorkloadStatus,
-} from './status-pods.ts';
-import { imagesOf } from './status-setup.ts';
+import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
+import { describeRunning } from './status-running.ts';
 
 /**
  * Judges a release by its live objects alone: it has no helm record, or the user may not read Secrets,
@@ -69,34 +59,25 @@ async function readWithoutRecord(
   // A viewer can never read Secrets, so a note about that would always be there.
   const readable = inputs.filter(({ state }) => state !== 'unreadable');
   const outdated = [...new Set(readable.flatMap(describeInput))];
+  // `hasPipelines` leaves out the command that adds a pipeline, which needs the record.
+  const running = describeRunning(target, {
+    objects,
+    snapshot,
+    rollout,
+    addresses,
+    callers,
+    hasPipelines: true,
+    now,
+  });
   return {
     ...known,
+    ...running,
     health: problems.length > 0 ? 'failing' : judged.health,
     summary: `${describeRollout(rollout, judged)}.`,
-    version: runningVersion(snapshot) ?? known.version,
-    images: imagesOf(snapshot),
-    callers: callers.protection,
-    outside: outsideAccessOf(objects, addresses, snapshot),
-    workloads: snapshot.workloads.map(toWorkloadStatus),
-    pods: rollout.pods,
     xerv,
-    claims: rollout.claims,
-    diagnoses: diagnose(snapshot, { target, now }),
     outdated,
-    notices: [
-      ...outdated,
-      ...(callers.warning ? [callers.warning] : []),
-      ...leftoverNotices(snapshot, target),
-    ],
+    notices: [...outdated, ...running.notices],
     problems,
-    next: podsOf(snapshot).some(isPodReady)
-      ? [
-          ...describeAddresses(objects, target, { addresses }),
-          ...(callers.protection ? [row('Callers', callers.protection)] : []),
-          // Leaves out the command that adds a pipeline, which needs the record.
-          ...firstCommands(objects, target, { addresses, hasPipelines: true }),
-        ]
-      : [],
   };
 }
 

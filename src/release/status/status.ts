@@ -17,35 +17,26 @@ import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import { readRevisions } from '../record/working-revisions.ts';
-import { findPossibleCauses, toDiagnoses } from '../rollout/diagnose.ts';
+import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
-import { isPodReady } from '../rollout/snapshot.ts';
 import { findOutdated } from '../start-inputs/outdated.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
-import { runningVersion, versionIn } from '../xerv-version.ts';
+import { versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
 import { judgeHealth } from './health.ts';
-import { describeAddresses, firstCommands, row } from './next-steps.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
-import { outsideAccessOf } from './outside-access.ts';
 import { readAddresses } from './read-addresses.ts';
 import type { ReleaseStatus } from './release-status.ts';
-import {
-  describeRollout,
-  leftoverNotices,
-  podsOf,
-  runningSpecs,
-  stoppedServerProblems,
-  toWorkloadStatus,
-} from './status-pods.ts';
+import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
 import { judgeRevision } from './status-revision.ts';
-import { autoscalerOf, imagesOf, meshOf } from './status-setup.ts';
+import { describeRunning } from './status-running.ts';
+import { autoscalerOf, meshOf } from './status-setup.ts';
 import { readUnreadableRelease, readUnrecordedRelease } from './status-without-record.ts';
 
 /**
@@ -189,21 +180,23 @@ async function readRecordedRelease(
     states.map(({ live, object }) => live ?? object),
     runningSpecs(snapshot),
   );
+  const running = describeRunning(target, {
+    objects,
+    snapshot,
+    rollout,
+    addresses,
+    callers,
+    hasPipelines: hasPipelines(xerv),
+    now,
+  });
   return {
     ...known,
+    ...running,
     health,
-    callers: callers.protection,
-    outside: outsideAccessOf(objects, addresses, snapshot),
     summary: `${latest.summary} ${describeRollout(rollout, judged)}.`,
     rollout: latest.rollout,
     outdated: stale,
-    workloads: snapshot.workloads.map(toWorkloadStatus),
-    version: runningVersion(snapshot) ?? known.version,
-    images: imagesOf(snapshot),
-    pods: rollout.pods,
     xerv,
-    claims: rollout.claims,
-    diagnoses: toDiagnoses(possibleCauses),
     problems: [...wrong, ...unfinished],
     notices: [
       ...known.notices,
@@ -214,16 +207,8 @@ async function readRecordedRelease(
       ...stale,
       ...outdated.movingTags,
       ...sizeNotices(target, objects, rollout.claims),
-      ...(callers.warning ? [callers.warning] : []),
-      ...leftoverNotices(snapshot, target),
+      ...running.notices,
     ],
-    next: podsOf(snapshot).some(isPodReady)
-      ? [
-          ...describeAddresses(objects, target, { addresses }),
-          ...(callers.protection ? [row('Callers', callers.protection)] : []),
-          ...firstCommands(objects, target, { addresses, hasPipelines: hasPipelines(xerv) }),
-        ]
-      : [],
   };
 }
 

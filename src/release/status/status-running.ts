@@ -1,0 +1,49 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { diagnose } from '../rollout/diagnose.ts';
+import type { RolloutState } from '../rollout/rollout-state.ts';
+import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
+import type { Target } from '../target.ts';
+import { runningVersion, versionIn } from '../xerv-version.ts';
+import type { Callers } from './callers.ts';
+import { describeAddresses, firstCommands, row } from './next-steps.ts';
+import { outsideAccessOf } from './outside-access.ts';
+import type { readAddresses } from './read-addresses.ts';
+import type { ReleaseStatus } from './release-status.ts';
+import { leftoverNotices, podsOf, toWorkloadStatus } from './status-pods.ts';
+import { imagesOf } from './status-setup.ts';
+
+interface Seen {
+  readonly objects: readonly ManifestObject[];
+  readonly snapshot: Snapshot;
+  readonly rollout: RolloutState;
+  readonly addresses: Awaited<ReturnType<typeof readAddresses>>;
+  readonly callers: Callers;
+  /** If false, the first commands include the one that adds a pipeline. */
+  readonly hasPipelines: boolean;
+  readonly now: number;
+}
+
+/** The part of a status that is the same with and without helm's record. */
+export function describeRunning(
+  target: Target,
+  { objects, snapshot, rollout, addresses, callers, hasPipelines, now }: Seen,
+) {
+  return {
+    callers: callers.protection,
+    outside: outsideAccessOf(objects, addresses, snapshot),
+    workloads: snapshot.workloads.map(toWorkloadStatus),
+    version: runningVersion(snapshot) ?? versionIn(objects),
+    images: imagesOf(snapshot),
+    pods: rollout.pods,
+    claims: rollout.claims,
+    diagnoses: diagnose(snapshot, { target, now }),
+    notices: [...(callers.warning ? [callers.warning] : []), ...leftoverNotices(snapshot, target)],
+    next: podsOf(snapshot).some(isPodReady)
+      ? [
+          ...describeAddresses(objects, target, { addresses }),
+          ...(callers.protection ? [row('Callers', callers.protection)] : []),
+          ...firstCommands(objects, target, { addresses, hasPipelines }),
+        ]
+      : [],
+  } satisfies Partial<ReleaseStatus>;
+}

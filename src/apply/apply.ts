@@ -66,6 +66,7 @@ async function* runSteps(
   clearing: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
+    await change.progress.marking;
     // An abort counts only between steps, so that every write gets its answer.
     const cancellation = findCancellation(change, steps.slice(index));
     if (cancellation) return yield* endEarly(change, cancellation);

@@ -29,11 +29,12 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   const { target, manifest } = plan;
   const { objects } = manifest;
   const [replacement, states, addresses, outdated] = await Promise.all([
-    // The steps after the watch can take minutes, in which someone may have replaced the revision.
+    // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
     findReplacement(change),
     readObjectStates(deps.api, target, objects),
     readAddresses(deps.api, target.namespace, objects),
     findOutdated(deps.api, target, { manifest, inputDigests: plan.live?.inputDigests }),
+    progress.marking,
   ]);
   if (replacement) return yield* concludeReplaced(change, replacement);
   const problems = objectProblems(states, target);

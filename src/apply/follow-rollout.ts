@@ -15,7 +15,7 @@ import {
   noRollback,
   ownRevision,
 } from './own-revision.ts';
-import { probeVolume } from './probe-volume.ts';
+import { probeVolume, type VolumeProbe } from './probe-volume.ts';
 import {
   concluded,
   helmMayHaveChangedRelease,
@@ -53,14 +53,22 @@ export async function* watchPods(
   const isComplete = watched.kind === 'ready' && isLast;
   // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
   const answers = isComplete ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
-  const result = isComplete ? yield* failIfUnwritable(deps, target, watched, signal) : watched;
-  if (result.kind !== 'unwatchable') replacement ??= await findReplacement(change);
+  const checkRevision = async () => {
+    if (watched.kind !== 'unwatchable') replacement ??= await findReplacement(change);
+  };
+  const [probe] = await Promise.all([
+    isComplete ? probeVolume(deps, target, watched.pods, signal) : undefined,
+    checkRevision(),
+  ]);
+  // The probe may have failed because someone replaced the revision while it ran.
+  if (probe && probe.kind !== 'writable') await checkRevision();
+  const result = isComplete && probe ? yield* failIfUnwritable(watched, probe, signal) : watched;
   if (replacement) return concluded(yield* concludeReplaced(change, replacement));
   if (result.kind !== 'ready') {
     const mark = watched.kind === 'ready' ? 'unwritable' : 'failed';
     return concluded(yield* concludeUnready(change, result, mark));
   }
-  if (isLast) await markRevision(change, 'ran');
+  if (isLast) progress.marking = markRevision(change, 'ran');
   progress.rollout = result.state;
   progress.pods = result.pods;
   if (answers) progress.xervAnswers = await answers;
@@ -116,14 +124,12 @@ async function markRevision(change: StepContext, mark: RevisionMark): Promise<vo
   if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
 }
 
-/** Probes the volume of a ready rollout, because XERV becomes ready even if it cannot write its data. */
-async function* failIfUnwritable(
-  deps: StepContext['deps'],
-  target: ChangePlan['target'],
+/** XERV becomes ready even if it cannot write its data, so the probe of its volume has the last word. */
+function* failIfUnwritable(
   ready: Extract<WatchResult, { kind: 'ready' }>,
+  probe: VolumeProbe,
   signal: AbortSignal,
-): AsyncGenerator<ReleaseEvent, WatchResult> {
-  const probe = await probeVolume(deps, target, ready.pods, signal);
+): Generator<ReleaseEvent, WatchResult> {
   if (probe.kind === 'unwritable')
     return { kind: 'failing', state: ready.state, diagnoses: [probe.diagnosis] };
   if (probe.kind === 'unknown' && !signal.aborted)

@@ -28,10 +28,11 @@ export async function applyWithHelm(change: StepContext): Promise<StepEnd | unde
   const release = { namespace: plan.target.namespace, name: plan.target.release };
   const readHistory = (expected: number | undefined) =>
     releases.history({ ...release, expected }).then((read) => (read.ok ? read.value : undefined));
-  let [historyBefore, restoreMarks] = await Promise.all([
-    readHistory(plan.live?.revision),
-    releases.rememberMarks(release),
-  ]);
+  // A first install into a namespace that it has just created has no records to read.
+  const hasNoRecords = progress.createdNamespace && !plan.live;
+  let [historyBefore, restoreMarks] = hasNoRecords
+    ? []
+    : await Promise.all([readHistory(plan.live?.revision), releases.rememberMarks(release)]);
   // Mark the revision now: only its pods may prove that it ran, and helm is about to replace them.
   if (plan.ranBefore !== undefined && !historyBefore?.ranRevisions.includes(plan.ranBefore)) {
     await releases.mark({ ...release, revision: plan.ranBefore }, 'ran');
@@ -41,7 +42,7 @@ export async function applyWithHelm(change: StepContext): Promise<StepEnd | unde
   const result = await callHelm(change, plan, historyBefore);
 
   const newestBefore = (historyBefore?.newest ?? plan.live)?.revision ?? 0;
-  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks()]);
+  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
   const baseRevision = (progress.createdRevision ?? plan.live)?.revision ?? newestBefore;
   const run = { plan, history, newestBefore, baseRevision };
   if (!result.ok) {

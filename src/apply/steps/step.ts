@@ -47,6 +47,8 @@ export interface Progress {
   foundConflict?: boolean;
   /** The saved pipelines that are not deployed again yet, and whether a Secret holds them. */
   savedPipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
+  /** The write that marks the revision as one that ran. Only the reads for the outcome run beside it. */
+  marking?: Promise<void>;
   /** The state of the rollout when its pods became ready. */
   rollout?: RolloutState;
   /** The pods when the rollout became ready. With OnDelete or a partition, some may lack this change. */

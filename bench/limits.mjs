@@ -1,5 +1,5 @@
 // Measures speed and size of the program, and prints the table of docs/performance.md:
-// node bench/limits.mjs [ROUNDS] [PART…]. All parts take 5 minutes or more on an otherwise idle machine.
+// node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 10 minutes on an otherwise idle machine.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { compareWithApiKey } from './api-key.mjs';
 import { compareInstalls, compareUpgrades } from './changes.mjs';
+import { compareFailures } from './failures.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
@@ -21,6 +22,8 @@ const parts = {
   check: () => onCluster('check', measureCheck),
   install: () => onCluster('install', measureInstall),
   upgrade: () => onCluster('upgrade', measureUpgrade),
+  // helm needs five minutes to give up. The parts below run meanwhile, beside its idle control plane.
+  failures: measureFailures,
   large: measureLarge,
   list: measureList,
   logs: measureLogs,
@@ -95,7 +98,7 @@ function addRow(name, measured, isFine, limit) {
  */
 function addRows(limit, results) {
   for (const { name, baseline, milliseconds, ratio } of results) {
-    const measured = `${milliseconds.toFixed(0)} ms, ${ratio.toFixed(1)} × \`${baseline}\``;
+    const measured = `${milliseconds.toFixed(0)} ms, ${ratio.toFixed(ratio < 2 ? 2 : 1)} × \`${baseline}\``;
     addRow(name, measured, ratio <= limit, String(limit));
   }
 }
@@ -172,12 +175,28 @@ function changesOn({ near, far }) {
 
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureInstall(kubeconfigs) {
-  addRows(1.7, await compareInstalls(changesOn(kubeconfigs), times(5)));
+  addRows(1.5, await compareInstalls(changesOn(kubeconfigs), times(5)));
 }
 
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureUpgrade(kubeconfigs) {
   addRows(1.7, await compareUpgrades(changesOn(kubeconfigs), times(5)));
+}
+
+/** Adds the rows of {@link measureFailures}, when helm has given up. */
+let finishFailures = async () => {};
+
+async function measureFailures() {
+  const cluster = await start('failures');
+  const env = environment(cluster.kubeconfig);
+  const awaitHelm = await compareFailures({ program, helm: helm4, directory, env });
+  finishFailures = async () => {
+    say('Waiting until helm gives up');
+    for (const { name, seconds, helmSeconds } of await awaitHelm().finally(() => cluster.stop())) {
+      const measured = `${seconds.toFixed(0)} s; \`helm install --wait\` gives up after ${helmSeconds.toFixed(0)} s`;
+      addRow(`\`install\` explains ${name}`, measured, seconds <= 30, '30 s');
+    }
+  };
 }
 
 async function measureLarge() {
@@ -289,6 +308,7 @@ try {
     say(`Measuring ${what}`);
     await measure();
   }
+  await finishFailures();
   console.log(['| what | measured |', '| --- | --- |', ...rows].join('\n'));
   for (const text of exceeded) say(`Over its limit: ${text}`);
 } finally {

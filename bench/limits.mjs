@@ -185,14 +185,16 @@ async function measureUpgrade(kubeconfigs) {
 
 /** Adds the rows of {@link measureFailures}, when helm has given up. */
 let finishFailures = async () => {};
+let stopFailureCluster = async () => {};
 
 async function measureFailures() {
   const cluster = await start('failures');
+  stopFailureCluster = () => cluster.stop();
   const env = environment(cluster.kubeconfig);
   const awaitHelm = await compareFailures({ program, helm: helm4, directory, env });
   finishFailures = async () => {
     say('Waiting until helm gives up');
-    for (const { name, seconds, helmSeconds } of await awaitHelm().finally(() => cluster.stop())) {
+    for (const { name, seconds, helmSeconds } of await awaitHelm()) {
       const measured = `${seconds.toFixed(0)} s; \`helm install --wait\` gives up after ${helmSeconds.toFixed(0)} s`;
       addRow(`\`install\` explains ${name}`, measured, seconds <= 30, '30 s');
     }
@@ -312,5 +314,6 @@ try {
   console.log(['| what | measured |', '| --- | --- |', ...rows].join('\n'));
   for (const text of exceeded) say(`Over its limit: ${text}`);
 } finally {
+  await stopFailureCluster();
   await rm(directory, { recursive: true, force: true });
 }

@@ -71,9 +71,15 @@ const projects: Readonly<Record<string, Project>> = {
 const coreProjects = ['unit', 'chart'];
 const journey = 'journey';
 
+/** `npm run test:newest` runs these projects, except the tests that compare recordings of 1.34. */
+const newestProjects = ['cluster', 'terminal'];
+const recordings = 'test/cluster/recorded-*.test.ts';
+
 /** Which tests of a project run. `npm test` has the mode `core`, `npm run test:full` has `full`. */
-function select(name: string, mode: string): { include: string[]; tagsFilter?: string[] } {
+function select(name: string, mode: string): Project & { tagsFilter?: string[] } {
   const include = [`test/${name}/**/*.test.ts`];
+  if (mode === 'newest')
+    return { include: newestProjects.includes(name) ? include : [], exclude: [recordings] };
   if (coreProjects.includes(name)) return { include: mode === 'full' ? [] : include };
   // vitest's types know `tagsFilter` only for a whole run, but it reads that of each project.
   if (mode === 'core') return { include: filesWithJourneys(name), tagsFilter: [journey] };
@@ -94,20 +100,24 @@ function belongs(test: TestCase, mode: string): boolean {
   return mode !== (isCore ? 'full' : 'core');
 }
 
-export default defineConfig(({ mode }) => ({
-  test: {
-    reporters: ['default', summary((test) => belongs(test, mode))],
-    hideSkippedTests: mode === 'core' || mode === 'full',
-    // Most tests wait for pods and processes; on two cores vitest would take one worker.
-    maxWorkers: 4,
-    projects: Object.entries(projects).map(([name, project]) => ({
-      test: {
-        name,
-        tags: [{ name: journey }],
-        setupFiles: [failOnWarnings],
-        ...project,
-        ...select(name, mode),
-      },
-    })),
-  },
-}));
+export default defineConfig(({ mode }) => {
+  // The global set-up and the tests read this through `ensureTestedPrograms`.
+  if (mode === 'newest') process.env.XERV_DEPLOY_TEST_NEWEST = '1';
+  return {
+    test: {
+      reporters: ['default', summary((test) => belongs(test, mode))],
+      hideSkippedTests: mode === 'core' || mode === 'full',
+      // Most tests wait for pods and processes; on two cores vitest would take one worker.
+      maxWorkers: 4,
+      projects: Object.entries(projects).map(([name, project]) => ({
+        test: {
+          name,
+          tags: [{ name: journey }],
+          setupFiles: [failOnWarnings],
+          ...project,
+          ...select(name, mode),
+        },
+      })),
+    },
+  };
+});

@@ -4,6 +4,7 @@
 //   npm run test:full            all other tests, except the real add-ons
 //   npm test -- test/unit        only these tests, of either half, without the checks
 //   npm run test:quick           the tests that need no cluster
+//   npm run test:newest          the cluster and terminal tests on the newest Kubernetes and helm
 //   npm run test:addons          the real add-ons: Istio, KEDA, Prometheus and others
 //   npm run test:windows         Windows builds under Wine
 import { join } from 'node:path';

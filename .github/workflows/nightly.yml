@@ -23,6 +23,16 @@ jobs:
       - uses: ./.github/actions/setup
       - run: npm run test:addons
 
+  newest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: npm run test:newest
+
   histories:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -1,4 +1,4 @@
-import { rename } from 'node:fs/promises';
+import { copyFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from './cached-folder.mjs';
 import { compile } from './compile.mjs';
@@ -13,17 +13,38 @@ import { ensureGo } from './go.mjs';
 
 export const KUBERNETES = '1.34.3';
 export const OLDEST_KUBERNETES = '1.25.3';
-const HELM_4 = '4.2.0';
+export const HELM_4 = '4.2.0';
 const HELM_3 = '3.19.0';
 
-/** The version that the programs report. */
-const VERSIONS = [
-  `k8s.io/component-base/version.gitVersion=v${KUBERNETES}`,
+/** conda-forge lacks these two. `newest/go.mod` pins them. */
+export const NEWEST_KUBERNETES = '1.37.2';
+export const NEWEST_HELM = '4.3.2';
+
+/**
+ * The versions that compiled programs report.
+ * @param {string} kubernetes
+ * @param {string} helm4
+ */
+const versionsOf = (kubernetes, helm4) => [
+  `k8s.io/component-base/version.gitVersion=v${kubernetes}`,
   `k8s.io/component-base/version.gitMajor=1`,
-  `k8s.io/component-base/version.gitMinor=${KUBERNETES.split('.')[1]}`,
-  `helm.sh/helm/v4/internal/version.version=v${HELM_4}`,
+  `k8s.io/component-base/version.gitMinor=${kubernetes.split('.')[1]}`,
+  `helm.sh/helm/v4/internal/version.version=v${helm4}`,
   `helm.sh/helm/v3/internal/version.version=v${HELM_3}`,
 ];
+
+const SERVERS = {
+  'kube-apiserver': 'k8s.io/kubernetes/cmd/kube-apiserver',
+  'kube-controller-manager': 'k8s.io/kubernetes/cmd/kube-controller-manager',
+  'kube-scheduler': 'k8s.io/kubernetes/cmd/kube-scheduler',
+};
+const KUBECTL = { kubectl: 'k8s.io/kubernetes/cmd/kubectl' };
+const HELM = { helm: 'helm.sh/helm/v4/cmd/helm' };
+const ETCD = {
+  spec: 'etcd=3.4.16',
+  module: 'kubernetes',
+  programs: { etcd: 'go.etcd.io/etcd/server/v3' },
+};
 
 /**
  * What is installed together: packages of conda-forge, and for each program the package that Go
@@ -35,37 +56,19 @@ const SETS = {
     title: `Kubernetes ${KUBERNETES} and helm ${HELM_4}`,
     megabytes: 127,
     minutes: 12,
+    versions: versionsOf(KUBERNETES, HELM_4),
     packages: [
-      {
-        spec: `kubernetes-server=${KUBERNETES}`,
-        module: 'kubernetes',
-        programs: {
-          'kube-apiserver': 'k8s.io/kubernetes/cmd/kube-apiserver',
-          'kube-controller-manager': 'k8s.io/kubernetes/cmd/kube-controller-manager',
-          'kube-scheduler': 'k8s.io/kubernetes/cmd/kube-scheduler',
-        },
-      },
-      {
-        spec: 'etcd=3.4.16',
-        module: 'kubernetes',
-        programs: { etcd: 'go.etcd.io/etcd/server/v3' },
-      },
-      {
-        spec: `kubernetes-client=${KUBERNETES}`,
-        module: 'kubernetes',
-        programs: { kubectl: 'k8s.io/kubernetes/cmd/kubectl' },
-      },
-      {
-        spec: `kubernetes-helm=${HELM_4}`,
-        module: 'helm',
-        programs: { helm: 'helm.sh/helm/v4/cmd/helm' },
-      },
+      { spec: `kubernetes-server=${KUBERNETES}`, module: 'kubernetes', programs: SERVERS },
+      ETCD,
+      { spec: `kubernetes-client=${KUBERNETES}`, module: 'kubernetes', programs: KUBECTL },
+      { spec: `kubernetes-helm=${HELM_4}`, module: 'helm', programs: HELM },
     ],
   },
   helm3: {
     title: `helm ${HELM_3}`,
     megabytes: 15,
     minutes: 2,
+    versions: versionsOf(KUBERNETES, HELM_4),
     packages: [
       {
         spec: `kubernetes-helm=${HELM_3}`,
@@ -91,16 +94,35 @@ const SETS = {
  * @throws MissingGo where the user has to install something first
  */
 export function ensurePrograms(set, options) {
-  const { title, packages } = SETS[set];
+  const { title, packages, versions } = SETS[set];
   return ensureFolder(
     join(options.cacheDirectory, 'programs'),
     folderName(packages),
     async (folder) => {
       const missing = await download(SETS[set], folder, options);
-      if (missing.length > 0) await compileInto(folder, missing, options);
+      if (missing.length > 0) await compileInto(folder, missing, versions, options);
     },
     () => options.log(`Waiting for another process that installs ${title}.`),
   );
+}
+
+/**
+ * The programs that the tests run: the playground's, or the newest for `npm run test:newest`.
+ * @param {Options} options
+ * @returns {Promise<string>} the folder
+ * @throws MissingGo where the user has to install something first
+ */
+export async function ensureTestedPrograms(options) {
+  const playground = await ensurePrograms('playground', options);
+  if (!process.env.XERV_DEPLOY_TEST_NEWEST) return playground;
+  const programs = { ...SERVERS, ...KUBECTL, ...HELM };
+  const spec = `kubernetes=${NEWEST_KUBERNETES}+helm-${NEWEST_HELM}`;
+  const packages = [{ spec, module: 'newest', programs }];
+  const parent = join(options.cacheDirectory, 'programs');
+  return ensureFolder(parent, folderName([...packages, ETCD]), async (folder) => {
+    await copyFile(join(playground, executable('etcd')), join(folder, executable('etcd')));
+    await compileInto(folder, packages, versionsOf(NEWEST_KUBERNETES, NEWEST_HELM), options);
+  });
 }
 
 /**
@@ -155,9 +177,10 @@ async function download({ title, megabytes, minutes, packages }, folder, { log }
 /**
  * @param {string} folder
  * @param {readonly Package[]} packages
+ * @param {readonly string[]} variables
  * @param {Options} options
  */
-async function compileInto(folder, packages, { cacheDirectory, ...progress }) {
+async function compileInto(folder, packages, variables, { cacheDirectory, ...progress }) {
   const go = await ensureGo({ cacheDirectory, ...progress });
   for (const module of new Set(packages.map((one) => one.module))) {
     const own = packages.filter((one) => one.module === module);
@@ -167,7 +190,7 @@ async function compileInto(folder, packages, { cacheDirectory, ...progress }) {
       packages: own.flatMap(({ programs }) => Object.values(programs)),
       output: folder,
       name: own.flatMap(({ programs }) => Object.keys(programs)).join(', '),
-      variables: VERSIONS,
+      variables,
       ...progress,
     });
   }

@@ -1,0 +1,31 @@
+import { readFile } from 'node:fs/promises';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import {
+  HELM_4,
+  KUBERNETES,
+  NEWEST_HELM,
+  NEWEST_KUBERNETES,
+} from '../../scripts/programs/programs.mjs';
+import { describeCluster } from '../support/cluster.ts';
+
+describeCluster('the tested versions', ({ tools, kubeconfigs }) => {
+  test('are those that the command names', async () => {
+    const [kubernetes, helm] = process.env.XERV_DEPLOY_TEST_NEWEST
+      ? [NEWEST_KUBERNETES, NEWEST_HELM]
+      : [KUBERNETES, HELM_4];
+    const args = ['version', '--kubeconfig', kubeconfigs.admin, '-o', 'json'];
+    expect(JSON.parse((await execa(tools.kubectl, args)).stdout)).toMatchObject({
+      clientVersion: { gitVersion: expect.stringContaining(`v${kubernetes}`) },
+      serverVersion: { gitVersion: expect.stringContaining(`v${kubernetes}`) },
+    });
+    expect((await execa(tools.helm4, ['version', '--short'])).stdout).toContain(`v${helm}`);
+  });
+
+  // Compiled programs report whatever version the linker gives them.
+  test('are those that the newest Go module pins', async () => {
+    const module = await readFile('scripts/programs/newest/go.mod', 'utf8');
+    expect(module).toContain(`k8s.io/kubernetes v${NEWEST_KUBERNETES}\n`);
+    expect(module).toContain(`helm.sh/helm/v4 v${NEWEST_HELM}\n`);
+  });
+});

@@ -23,7 +23,7 @@ const logInAgain = "Log in again with your provider's CLI, then run this again."
 
 /**
  * Classifies helm's messages, the most specific first. Only the message tells failures apart,
- * because helm always exits with 1. Tested with helm 3.17 and 4.1.
+ * because helm always exits with 1.
  */
 const rules: readonly FailureRule[] = [
   {

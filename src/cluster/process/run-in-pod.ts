@@ -28,6 +28,9 @@ interface RunInPodDependencies {
   readonly access: ClusterAccess;
 }
 
+/** Newer kubectls leave out the server's reason and print only its message. */
+const refused = /\(Forbidden\)|\bis forbidden\b|admission webhook "[^"]*" denied the request/;
+
 /** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
 export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
   return async ({ namespace, pod, container, command, input }, signal) => {
@@ -50,7 +53,7 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
     // kubectl itself fails with exit code 1, too.
     const [, code] = /^command terminated with exit code (\d+)$/m.exec(stderr) ?? [];
     if (code !== undefined) return { ran: true, exitCode: Number(code), stdout };
-    if (/\(Forbidden\)/.test(stderr))
+    if (refused.test(stderr))
       return { ran: false, why: 'you may not run commands in its pods', isForbidden: true };
     if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };
     return { ran: false, why: startFailure?.message ?? stderr.trim() };

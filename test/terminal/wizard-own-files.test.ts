@@ -14,7 +14,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     const git = async (...args: string[]) => (await execa('git', args, { cwd: repository })).stdout;
     await mkdir(repository);
     await write('base.yaml', 'dispatch: {backend: redis}\npodLabels: {team: data, tier: base}\n');
-    await write('prod.yaml', 'podLabels: {tier: prod}\n');
+    await write('prod.yaml', 'podLabels: {tier: prod, debug: deleted}\n');
     await write('secrets.yaml', 'dispatch: {redis: {url: "redis://:hunter2@cache:6379"}}\n');
     await write('.gitignore', 'secrets.yaml\n');
     await git('init');
@@ -42,12 +42,14 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     await wizard.on(/Cannot continue[\s\S]*prod\.yaml/, 'down');
     await write('prod.yaml', 'podLabels: {tier: gold}\n');
     await wizard.on(/❯ Try again/, 'enter');
-    expectNoSecret(await wizard.on(/podLabels\.tier.*gold[\s\S]*\by upgrade/, 'y'), 'hunter2');
+    const review = await wizard.on(/podLabels\.tier.*gold[\s\S]*\by upgrade/, 'y');
+    expectNoSecret(review, 'hunter2');
+    expect(review).toMatch(/keeps 1 value that your files lack[\s\S]*podLabels\.debug=null/);
     expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Merge my files');
 
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, ...'0.1.1', 'enter');
-    await wizard.on(/(prod|secrets)\.yaml lacks this change[\s\S]*\by upgrade/, 'y');
+    await wizard.on(/prod\.yaml lacks this change[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 3[\s\S]*esc quit/);
     expect(await liveValues(place)).toMatchObject({
       image: { tag: '0.1.1' },

@@ -147,9 +147,11 @@ async function pressKeys(
         expect(screen !== before && question.test(screen), report()).toBe(true),
       );
     const wide = await drawAt(wideColumns);
-    const screen = await drawAt(columns);
-    if (!wizard.hasEnded())
-      expect(findBrokenWords(screen, wide, columns), `broken words ${report()}`).toEqual([]);
+    await drawAt(columns);
+    // A list can take the new width one frame later than the header.
+    await until((screen) =>
+      expect(findBrokenWords(screen, wide, columns), `broken words ${report()}`).toEqual([]),
+    );
     const stderr = await readFile(stderrFile, 'utf8');
     expect(stderr.replace(showCursor, ''), `standard error ${report()}`).toBe('');
   };

@@ -67,9 +67,28 @@ const projects: Readonly<Record<string, Project>> = {
   },
 };
 
-/** `npm test` runs these projects whole, and of the others the tests with this tag. */
+/** `npm test` runs these projects, and of the others the tests with this tag. */
 const coreProjects = ['unit', 'chart'];
 const journey = 'journey';
+
+/** These files try hundreds of cases each, so they run in the other half. */
+const slowFiles = [
+  'test/chart/advice.test.ts',
+  'test/chart/alerts-promtool.test.ts',
+  'test/chart/archive.test.ts',
+  'test/chart/drop-in.test.ts',
+  'test/chart/helm-3.test.ts',
+  'test/chart/kube-versions.test.ts',
+  'test/chart/random-values.test.ts',
+  'test/chart/recorded-checks.test.ts',
+  'test/chart/released-values.test.ts',
+  'test/chart/secret-urls.test.ts',
+  'test/unit/checks/harmless-commands.test.ts',
+  'test/unit/plan/values-file/edits.test.ts',
+  'test/unit/plan/values-file/users-file.test.ts',
+  'test/unit/values/helm-yaml.test.ts',
+  'test/unit/values/merge.test.ts',
+];
 
 /** `npm run test:newest` runs these projects, except the tests that compare recordings of 1.34. */
 const newestProjects = ['cluster', 'terminal'];
@@ -80,7 +99,11 @@ function select(name: string, mode: string): Project & { tagsFilter?: string[] }
   const include = [`test/${name}/**/*.test.ts`];
   if (mode === 'newest')
     return { include: newestProjects.includes(name) ? include : [], exclude: [recordings] };
-  if (coreProjects.includes(name)) return { include: mode === 'full' ? [] : include };
+  if (coreProjects.includes(name)) {
+    const slow = slowFiles.filter((file) => file.startsWith(`test/${name}/`));
+    if (mode === 'full') return { include: slow };
+    return mode === 'core' ? { include, exclude: slow } : { include };
+  }
   // vitest's types know `tagsFilter` only for a whole run, but it reads that of each project.
   if (mode === 'core') return { include: filesWithJourneys(name), tagsFilter: [journey] };
   return mode === 'full' ? { include, tagsFilter: [`!${journey}`] } : { include };
@@ -91,28 +114,29 @@ function filesWithJourneys(name: string): string[] {
   const folder = join(import.meta.dirname, 'test', name);
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.test.ts'))
-    .filter((file) => readFileSync(join(folder, file), 'utf8').includes(journey))
+    .filter((file) => readFileSync(join(folder, file), 'utf8').includes(`'${journey}'`))
     .map((file) => `test/${name}/${file.replaceAll('\\', '/')}`);
 }
 
 function belongs(test: TestCase, mode: string): boolean {
-  const isCore = coreProjects.includes(test.project.name) || test.tags.includes(journey);
-  return mode !== (isCore ? 'full' : 'core');
+  if (coreProjects.includes(test.project.name)) return true;
+  return mode !== (test.tags.includes(journey) ? 'full' : 'core');
 }
 
 export default defineConfig(({ mode }) => {
   // The global set-up and the tests read this through `ensureTestedPrograms`.
   if (mode === 'newest') process.env.XERV_DEPLOY_TEST_NEWEST = '1';
+  const isWholeRun = ['core', 'full', 'newest'].includes(mode);
   return {
     test: {
-      reporters: ['default', summary((test) => belongs(test, mode))],
-      hideSkippedTests: mode === 'core' || mode === 'full',
+      reporters: [isWholeRun ? 'minimal' : 'default', summary((test) => belongs(test, mode))],
+      hideSkippedTests: isWholeRun,
       // Most tests wait for pods and processes; on two cores vitest would take one worker.
       maxWorkers: 4,
       projects: Object.entries(projects).map(([name, project]) => ({
         test: {
           name,
-          tags: [{ name: journey }],
+          tags: [{ name: journey }, { name: 'strict' }],
           setupFiles: [failOnWarnings],
           ...project,
           ...select(name, mode),

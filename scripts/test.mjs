@@ -1,6 +1,6 @@
 // `npm test`: sets up what is missing, then runs the checks and the core tests.
 //
-//   npm test                     checks, unit and chart tests, and the journeys
+//   npm test                     checks, the quick unit and chart tests, and the journeys
 //   npm run test:full            all other tests, except the real add-ons
 //   npm test -- test/unit        only these tests, of either half, without the checks
 //   npm run test:quick           the tests that need no cluster

@@ -51,7 +51,7 @@ describeCluster('the number of pods', (cluster) => {
     expect(await replicasOf(api, namespace)).toBeGreaterThan(0);
   }
 
-  test('never drops while another autoscaler takes over (helm4)', { tags: 'journey' }, () =>
+  test('never drops while another autoscaler takes over (helm4)', { tags: 'strict' }, () =>
     changeAutoscalers('helm4'),
   );
 

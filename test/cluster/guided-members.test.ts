@@ -71,7 +71,7 @@ describeCluster('raft members', (cluster) => {
   });
 
   test('join on other members’ nodes once the running pods allow it, as printed', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);

@@ -50,7 +50,7 @@ describeCluster('larger volumes', (cluster) => {
   };
 
   test('grow in the planned steps while every pod keeps running, unless a quota is too small', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);

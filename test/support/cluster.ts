@@ -86,14 +86,14 @@ export async function clientOf({ kubeconfigs }: SharedCluster): Promise<Client> 
 }
 
 /**
- * A namespace for the running test, emptied afterwards. A journey gets a strict one.
+ * A namespace for the running test, emptied afterwards. The tags `journey` and `strict` make it strict.
  * @param labels of the namespace, such as those of Pod Security
  */
 export async function makeNamespace(
   cluster: SharedCluster,
   labels: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const isJourney = TestRunner.getCurrentTest()?.tags?.includes('journey');
+  const tags = TestRunner.getCurrentTest()?.tags ?? [];
   const client = await clientOf(cluster);
   const name = `test-${randomBytes(4).toString('hex')}`;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } };
@@ -108,7 +108,7 @@ export async function makeNamespace(
     ];
     await Promise.allSettled(paths.map((path) => client.send('DELETE', path)));
   });
-  if (isJourney) await makeStrict(cluster, name);
+  if (tags.includes('journey') || tags.includes('strict')) await makeStrict(cluster, name);
   return name;
 }
 

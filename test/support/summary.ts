@@ -5,11 +5,21 @@ import { causeOf } from './retry.ts';
 const slowestShown = 10;
 
 /**
- * Ends a run with its slowest files, and the line that CI counts the tests by.
+ * Reports each quarter of a long run. Ends a run with its slowest files, and the line that CI counts the tests by.
  * @param belongs false for a test of the other half, which vitest reports as skipped
  */
 export function summary(belongs: (test: TestCase) => boolean): Reporter {
+  let files = 0;
+  let done = 0;
   return {
+    onTestRunStart(specifications) {
+      files = specifications.length;
+    },
+    onTestModuleEnd() {
+      done += 1;
+      if (files > slowestShown && done < files && done % Math.ceil(files / 4) === 0)
+        console.log(`${done} of ${files} files`);
+    },
     onTestRunEnd(modules, errors) {
       const count = { passed: 0, failed: 0, skipped: 0, pending: 0 };
       const failures = errors.map(({ message }) => describeFailure('outside a test', message));

@@ -25,7 +25,7 @@ describeCluster('the API key', (cluster) => {
   }
 
   test('is printed and replaced, and appears nowhere else', {
-    tags: 'journey',
+    tags: 'strict',
     timeout: 300_000,
   }, async () => {
     const { run, end, shown, storedKey, pods, directory } = await open();

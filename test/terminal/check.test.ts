@@ -134,7 +134,7 @@ describeCluster('check', (cluster) => {
     expect(both).toMatchObject({ code: 2 });
   });
 
-  test('explain needs no cluster', { tags: 'journey' }, async () => {
+  test('explain needs no cluster', async () => {
     const { run } = await place();
     const { code, stdout } = await run(['explain', 'xv-301'], { env: { KUBECONFIG: '/nowhere' } });
     expect(code).toBe(0);

@@ -27,32 +27,28 @@ const shells = [
 ] as const;
 
 for (const [shell, args, load] of shells)
-  test.skipIf(isMissing(shell))(
-    `the Tab key completes in ${shell}`,
-    { tags: 'journey' },
-    async () => {
-      const terminal = openTerminal(shell, args, { cwd: folder, env, columns: 120 });
-      terminal.write(`${load}; echo rea''dy\r`);
-      await terminal.until(/^ready/m);
-      for (const [typed, completed] of [
-        ['unin', 'uninstall'],
-        ['install --no-inter', 'install --no-interactive'],
-        ['install --backend n', 'install --backend nats'],
-        ['install --backend=n', 'install --backend=nats'],
-        ['install -f my', 'install -f my\\ values.yaml'],
-        ['install --values=my', 'install --values=my\\ values.yaml'],
-      ] as const) {
-        terminal.write(`create-xerv-deploy ${typed}\t`);
-        await expect
-          .poll(terminal.visible, { timeout: 30_000 })
-          .toContain(`create-xerv-deploy ${completed}`);
-        // Clears the line.
-        terminal.write('\u0015');
-      }
-      terminal.write('exit\r');
-      await terminal.exit;
-    },
-  );
+  test.skipIf(isMissing(shell))(`the Tab key completes in ${shell}`, async () => {
+    const terminal = openTerminal(shell, args, { cwd: folder, env, columns: 120 });
+    terminal.write(`${load}; echo rea''dy\r`);
+    await terminal.until(/^ready/m);
+    for (const [typed, completed] of [
+      ['unin', 'uninstall'],
+      ['install --no-inter', 'install --no-interactive'],
+      ['install --backend n', 'install --backend nats'],
+      ['install --backend=n', 'install --backend=nats'],
+      ['install -f my', 'install -f my\\ values.yaml'],
+      ['install --values=my', 'install --values=my\\ values.yaml'],
+    ] as const) {
+      terminal.write(`create-xerv-deploy ${typed}\t`);
+      await expect
+        .poll(terminal.visible, { timeout: 30_000 })
+        .toContain(`create-xerv-deploy ${completed}`);
+      // Clears the line.
+      terminal.write('\u0015');
+    }
+    terminal.write('exit\r');
+    await terminal.exit;
+  });
 
 test.skipIf(isMissing('pwsh'))('the Tab key completes in PowerShell', () => {
   const script = `create-xerv-deploy completion powershell | Out-String | Invoke-Expression

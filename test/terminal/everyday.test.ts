@@ -15,7 +15,7 @@ describeCluster('the week after an install', (cluster) => {
   });
 
   test('list, history, logs and status describe a release and its failed upgrade', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl, paste } = await openWorkplace(cluster, namespace);
@@ -67,7 +67,7 @@ describeCluster('the week after an install', (cluster) => {
   });
 
   test('the wizard shows history and logs, and restarts the pods', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await newPlace(cluster);
     await place.run(['install', '--preset', 'evaluation', '--yes']);
@@ -135,7 +135,7 @@ describeCluster('the week after an install', (cluster) => {
     [['port-forward', '70000'], 2, /The port cannot be "70000"/],
     [['logs'], 3, /Found no XERV pods.*create-xerv-deploy list -A/s],
     [['history'], 3, /Found no XERV revisions.*create-xerv-deploy list -A/s],
-  ] as const)('%j is refused', { tags: 'journey' }, async ([args, code, message]) => {
+  ] as const)('%j is refused', async ([args, code, message]) => {
     const { run } = await openWorkplace(cluster, 'no-such-namespace');
     expect(await run(args)).toMatchObject({ code, stderr: expect.stringMatching(message) });
   });

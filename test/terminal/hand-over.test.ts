@@ -69,7 +69,7 @@ describeCluster('hand-over', (cluster) => {
   }
 
   test('lets a Kustomization remove fields, and shuts out an old helm job', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await open('helm4');
     const { namespace, run, get, handOver, heldByHelm, annotated, records } = place;

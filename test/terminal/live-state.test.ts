@@ -4,7 +4,7 @@ import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 describeCluster('what changes outside the release', (cluster) => {
-  test('a rotated password shows until the pods restart', { tags: 'journey' }, async () => {
+  test('a rotated password shows until the pods restart', { tags: 'strict' }, async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     const url = (word: string) => `redis://:${word}@redis.example:6379`;
     const create = () =>

@@ -24,9 +24,7 @@ test.each(['', ...commandNames])('the help of %j is ASCII', async (name) => {
   expect(stdout).toMatch(/^[\n -~]+$/);
 });
 
-test('dockerfile builds the pinned crate, and needs no other file', {
-  tags: 'journey',
-}, async () => {
+test('dockerfile builds the pinned crate, and needs no other file', async () => {
   const { code, stdout, stderr } = await runProgram(['dockerfile']);
 
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

@@ -124,7 +124,7 @@ test('without a command it is an install', async () => {
   expect(await run(['--facts', 'facts.json'])).toMatchObject({ code: 2 });
 });
 
-test('every preset still exists, and can be used', { tags: 'journey' }, async () => {
+test('every preset still exists, and can be used', async () => {
   const listed = await run(['presets', '-o', 'json']);
   const now: readonly { name: string }[] = JSON.parse(listed.stdout);
   expect(now.map(({ name }) => name)).toEqual(expect.arrayContaining([...names.presets]));

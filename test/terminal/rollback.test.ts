@@ -12,7 +12,7 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     openWorkplace(cluster, await makeNamespace(cluster), helm && { helm });
 
   test('restores the last revision that ran with the command that the failed upgrade printed', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await open();
     const { run, directory, namespace } = place;

@@ -32,7 +32,7 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
   }
 
   test('keeps XERV up after a typo, and the rollback of a script undoes nothing', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await install(['--persistence', '--set=commonLabels.team=orders']);
     const { run, namespace } = place;

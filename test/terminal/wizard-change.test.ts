@@ -8,7 +8,7 @@ import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('the wizard on an installed release', (cluster) => {
   it('changes a setting, stops at an image that cannot be pulled, and rolls back from one that crashes', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await newPlace(cluster);
     const raft = ['install', '--backend', 'raft', '--replicas', '3', '--yes'];

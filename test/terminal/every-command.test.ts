@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import type { CommandName } from '../../src/shell/typed-command.ts';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { applyAsArgoCd } from '../support/gitops.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
+
+type Step = readonly [args: string, says: RegExp, exitCode?: number];
+
+/**
+ * Each command once, in this order, on one release. A new command needs a row. The last step takes
+ * the release away from helm, so `lifecycle.test.ts` has the journey of a whole uninstall.
+ */
+const steps: Readonly<Record<CommandName, Step>> = {
+  presets: ['evaluation', /backend: memory/],
+  render: ['--preset=evaluation', /^kind: Deployment$/m],
+  dockerfile: ['', /^ENTRYPOINT/m],
+  completion: ['bash', /^complete /m],
+  explain: ['XV-101', /XV-101/],
+  check: ['--preset=evaluation', /passed/],
+  install: ['--preset=evaluation --require-api-key --yes', /1 of 1 ready/],
+  'api-key': ['', /^\S{48}\n$/],
+  plan: ['--preset=evaluation --require-api-key --log-level=warn', /1 pod restarts/],
+  upgrade: ['--log-level=warn --yes', /log level Info → log level Warnings/],
+  get: ['values', /level: warn/],
+  rollback: ['--yes', /log level Warnings → log level Info/],
+  history: ['', /back to revision 1/],
+  restart: ['--yes', /1 of 1 ready/],
+  status: ['-o json', /"health": ?"healthy"/],
+  list: ['', / xerv +memory +1\/1 +3 +running /],
+  logs: ['--tail=1', /^\[xerv-\S+] /],
+  // Simulated nodes forward no port. `test/nodes` has real ones.
+  'port-forward': ['70000', /The port cannot be "70000"/, 2],
+  uninstall: ['', /No terminal to ask on/, 2],
+  'hand-over': ['--yes', /Handed release xerv over to Argo CD/],
+};
+
+describeCluster('every command', (cluster) => {
+  test('works on one release', { tags: 'journey' }, async () => {
+    const namespace = await makeNamespace(cluster);
+    const { run } = await openWorkplace(cluster, namespace);
+    for (const [command, [args, says, exitCode = 0]] of Object.entries(steps)) {
+      if (command === 'hand-over') {
+        const values = JSON.parse((await run(['get', 'values', '-o=json'])).stdout);
+        await applyAsArgoCd(cluster, { namespace, values });
+      }
+      const { code, stdout, stderr } = await run([command, ...args.split(' ').filter(Boolean)]);
+      expect.soft(code, `${command}: ${stdout}${stderr}`).toBe(exitCode);
+      expect.soft(stdout + stderr, command).toMatch(says);
+    }
+  });
+});

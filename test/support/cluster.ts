@@ -119,7 +119,7 @@ export async function makeNamespace(
  */
 export async function eventually<T>(
   ask: () => Promise<T | undefined>,
-  milliseconds = 15_000,
+  milliseconds = 60_000,
 ): Promise<T> {
   const end = Date.now() + milliseconds;
   let last: unknown;

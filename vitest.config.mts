@@ -11,7 +11,7 @@ const failOnWarnings = 'test/support/fail-on-warnings.ts';
 const setupFiles = ['test/support/seed.ts', failOnWarnings];
 
 // The control plane, helm and kubectl spend a third of their time on garbage collection otherwise.
-Object.assign(process.env, { GOGC: '400', GOMEMLIMIT: '700MiB' });
+Object.assign(process.env, { GOGC: '400', GOMEMLIMIT: '1500MiB' });
 
 // As after a global install, so that printed commands begin with the program's name.
 process.env.PATH = [join(import.meta.dirname, 'test/support/bin'), process.env.PATH].join(

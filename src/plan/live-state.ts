@@ -2,6 +2,7 @@ import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { shareReads } from '../cluster/api/share-reads.ts';
 import { connectionError } from '../cluster/failures/connection-error.ts';
+import { anyImpersonation } from '../cluster/failures/failure-problem.ts';
 import { apiGroups, versionInfo } from '../cluster/objects/objects.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import { readTargetState, type TargetState } from '../release/record/target-state.ts';
@@ -29,7 +30,7 @@ export async function readLiveState(session: Session, signal: AbortSignal): Prom
   const { access, target } = session;
   const [state, served] = await Promise.all([
     readTargetState({ ...session, api }, target, signal),
-    readServedApis(api, signal),
+    readServedApis(api, session, signal),
   ]);
   signal.throwIfAborted();
   if (state.cut)
@@ -37,7 +38,11 @@ export async function readLiveState(session: Session, signal: AbortSignal): Prom
   return { api, state, served };
 }
 
-async function readServedApis(api: ReadApi, signal: AbortSignal): Promise<Capabilities> {
+async function readServedApis(
+  api: ReadApi,
+  { access, target }: Session,
+  signal: AbortSignal,
+): Promise<Capabilities> {
   const [version, groups] = await Promise.all([
     api.get('/version', versionInfo, signal),
     api.get('/apis', apiGroups, signal),
@@ -53,9 +58,12 @@ async function readServedApis(api: ReadApi, signal: AbortSignal): Promise<Capabi
       ],
     };
   const failed = [version, groups].find(({ ok }) => !ok);
+  const failure = failed?.ok === false ? failed.failure : undefined;
+  if (failure && anyImpersonation.test(failure.message))
+    throw await connectionError(failure, { doing: 'ask the cluster', access, target }, access);
   throw new DeployError(exitCodes.unfit, {
     message: 'The cluster does not report its Kubernetes version.',
-    ...(failed && !failed.ok && { why: failed.failure.message }),
+    ...(failure && { why: failure.message }),
     next: 'Ask a cluster admin to let you read /version and /apis: by default everyone who is logged in may (ClusterRole system:discovery).',
   });
 }

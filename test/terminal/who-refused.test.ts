@@ -166,14 +166,15 @@ describeCluster('an error names who refused, and what helps', (cluster) => {
     const place = await open();
     const env = { KUBECONFIG: cluster.kubeconfigs.viewer };
 
-    const flag = await place.run(['status', '--as', 'jane'], { env });
+    const flag = await place.run(['install', '--yes', '--as', 'jane'], { env });
     const variable = await place.run(['status'], { env: { ...env, XERV_DEPLOY_AS: 'jane' } });
 
-    for (const { code, stderr } of [flag, variable]) {
+    for (const { code, stdout, stderr } of [flag, variable]) {
       expect(code).toBe(3);
-      expect(stderr).toContain('You have no permission to act as jane');
+      expect(stdout + stderr).toContain('You have no permission to act as jane');
     }
     expect(flag.stderr).toContain('Remove --as,');
-    expect(variable.stderr).toContain('Remove XERV_DEPLOY_AS,');
+    // Kubernetes 1.37 refuses each request on its own, so there the error is a part of the report.
+    expect(variable.stdout + variable.stderr).toContain('Remove XERV_DEPLOY_AS,');
   });
 });

@@ -17,6 +17,12 @@ const isAnswered: ReadonlySet<ApiFailure['kind']> = new Set([
 /** The API server refuses `--as` itself, so it refuses every request. */
 export const cannotImpersonate = /cannot impersonate resource/;
 
+/**
+ * Newer API servers can allow `--as` for single actions, with verbs such as
+ * `impersonate-on:user-info:list`. Their refusal says nothing about other requests.
+ */
+export const anyImpersonation = /cannot impersonate\b/;
+
 function notImpersonated(why: string, about: FailureContext): Problem {
   const user = about.access?.impersonateUser ?? 'someone else';
   return {
@@ -73,7 +79,7 @@ export function describeApiFailure(failure: ApiFailure, about: FailureContext): 
         next: 'Try again, or allow more time with --request-timeout.',
       };
     case 'unauthorized':
-      if (cannotImpersonate.test(why)) return notImpersonated(why, about);
+      if (anyImpersonation.test(why)) return notImpersonated(why, about);
       if (/system:anonymous/.test(why))
         return {
           message: `The cluster${server} does not know who you are${context}.`,
@@ -86,7 +92,7 @@ export function describeApiFailure(failure: ApiFailure, about: FailureContext): 
         next: "They may have expired: log in again with your provider's CLI, or get a new kubeconfig from a cluster admin.",
       };
     case 'forbidden':
-      if (cannotImpersonate.test(why)) return notImpersonated(why, about);
+      if (anyImpersonation.test(why)) return notImpersonated(why, about);
       return {
         message: `You have no permission to ${doing}.`,
         why,

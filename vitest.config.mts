@@ -22,7 +22,7 @@ process.env.PATH = [join(import.meta.dirname, 'test/support/bin'), process.env.P
 const projects: Readonly<Record<string, Project>> = {
   unit: {
     setupFiles,
-    // Files share what they import, which halves the time.
+    // Files share what they import, which halves the time. So `vi.mock` can come too late: use `vi.spyOn`.
     isolate: false,
     // The slowest tests take 15 seconds alone, and five times as long beside a starting cluster.
     testTimeout: 180_000,

@@ -1,18 +1,11 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { awaitAddOns } from '../../../src/wizard/questions/add-ons.ts';
 import { askOption } from '../../../src/wizard/questions/ask-option.ts';
+import * as checks from '../../../src/wizard/questions/check-options.ts';
 import { decisionOn, findQuestion } from '../../../src/wizard/questions/path.ts';
 import { withAnswers } from '../../../src/wizard/state.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';
-
-// The real checks of an option need helm.
-vi.mock('../../../src/wizard/questions/check-options.ts', () => ({
-  checkOptions: () => async () => [
-    { check: 'XV-405', status: 'fail', message: 'KEDA is not installed.', addOn: 'KEDA' },
-    { check: 'XV-404', status: 'fail', message: 'Another failure.' },
-  ],
-}));
 
 test('the screen of a missing add-on says only once that it is missing', async () => {
   const { ui } = followScript([[/Not installed/, 'back']]);
@@ -39,6 +32,12 @@ test('after "Install it later", only the same question stops for that add-on aga
 });
 
 test('after "Install it later", the next questions do not repeat that the add-on is missing', async () => {
+  // The real checks of an option need helm.
+  const checkOptions = vi.spyOn(checks, 'checkOptions').mockReturnValue(async () => [
+    { check: 'XV-405', status: 'fail', message: 'KEDA is not installed.', addOn: 'KEDA' },
+    { check: 'XV-404', status: 'fail', message: 'Another failure.' },
+  ]);
+  onTestFinished(() => checkOptions.mockRestore());
   const { ui } = followScript([[/minimum/, 'back']]);
   const choose = vi.spyOn(ui, 'choose');
   const start = await stateWith(ui, { keda: { served: false, controllers: [] } } as object);

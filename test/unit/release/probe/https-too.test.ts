@@ -1,18 +1,19 @@
-import { expect, test, vi } from 'vitest';
-import { get } from '../../../../src/release/probe/get.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import * as http from '../../../../src/release/probe/get.ts';
 import { probeAddresses } from '../../../../src/release/probe/probe.ts';
-
-// A test cannot listen on the ports 80 and 443.
-vi.mock('../../../../src/release/probe/get.ts');
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
 
 function probe(url: string, isHttpsOpen: boolean) {
-  vi.mocked(get).mockImplementation(async ({ protocol }) =>
-    protocol === 'https:' && isHttpsOpen
-      ? { kind: 'answer', status: 200, body: '{"service":"xerv"}' }
-      : { kind: 'error', code: 'ECONNREFUSED', message: 'refused' },
-  );
+  // A test cannot listen on the ports 80 and 443.
+  const get = vi
+    .spyOn(http, 'get')
+    .mockImplementation(async ({ protocol }) =>
+      protocol === 'https:' && isHttpsOpen
+        ? { kind: 'answer', status: 200, body: '{"service":"xerv"}' }
+        : { kind: 'error', code: 'ECONNREFUSED', message: 'refused' },
+    );
+  onTestFinished(() => get.mockRestore());
   const outside = { urls: [url], withoutAddress: [], requiresApiKey: false, hasReadyPod: true };
   return probeAddresses(outside, target, new AbortController().signal);
 }

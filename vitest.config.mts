@@ -71,7 +71,7 @@ const projects: Readonly<Record<string, Project>> = {
 const coreProjects = ['unit', 'chart'];
 const journey = 'journey';
 
-/** These files try hundreds of cases each, so they run in the other half. */
+/** These files take ten seconds or more each, so they run in the other half. */
 const slowFiles = [
   'test/chart/advice.test.ts',
   'test/chart/alerts-promtool.test.ts',
@@ -129,7 +129,10 @@ export default defineConfig(({ mode }) => {
   const isWholeRun = ['core', 'full', 'newest'].includes(mode);
   return {
     test: {
-      reporters: [isWholeRun ? 'minimal' : 'default', summary((test) => belongs(test, mode))],
+      reporters: [
+        isWholeRun ? 'minimal' : 'default',
+        summary((test) => belongs(test, mode), mode === 'core' ? 45 : 300),
+      ],
       hideSkippedTests: isWholeRun,
       // Most tests wait for pods and processes; on two cores vitest would take one worker.
       maxWorkers: 4,

@@ -5,20 +5,23 @@ import { causeOf } from './retry.ts';
 const slowestShown = 10;
 
 /**
- * Reports each quarter of a long run. Ends a run with its slowest files, and the line that CI counts the tests by.
+ * Reports a run's progress. Ends it with its slowest files, and the line that CI counts the tests by.
  * @param belongs false for a test of the other half, which vitest reports as skipped
+ * @param pause the least time between two lines of progress, in seconds
  */
-export function summary(belongs: (test: TestCase) => boolean): Reporter {
+export function summary(belongs: (test: TestCase) => boolean, pause: number): Reporter {
   let files = 0;
   let done = 0;
+  let reported = Date.now();
   return {
     onTestRunStart(specifications) {
       files = specifications.length;
     },
     onTestModuleEnd() {
       done += 1;
-      if (files > slowestShown && done < files && done % Math.ceil(files / 4) === 0)
-        console.log(`${done} of ${files} files`);
+      if (Date.now() - reported < pause * 1000) return;
+      reported = Date.now();
+      console.log(`${done} of ${files} files`);
     },
     onTestRunEnd(modules, errors) {
       const count = { passed: 0, failed: 0, skipped: 0, pending: 0 };

@@ -32,10 +32,11 @@ test('after "Install it later", only the same question stops for that add-on aga
 });
 
 test('after "Install it later", the next questions do not repeat that the add-on is missing', async () => {
+  const failed = { status: 'fail', category: 'scaling', title: 'KEDA' } as const;
   // The real checks of an option need helm.
   const checkOptions = vi.spyOn(checks, 'checkOptions').mockReturnValue(async () => [
-    { check: 'XV-405', status: 'fail', message: 'KEDA is not installed.', addOn: 'KEDA' },
-    { check: 'XV-404', status: 'fail', message: 'Another failure.' },
+    { ...failed, check: 'XV-405', message: 'KEDA is not installed.', addOn: 'KEDA' },
+    { ...failed, check: 'XV-404', message: 'Another failure.' },
   ]);
   onTestFinished(() => checkOptions.mockRestore());
   const { ui } = followScript([[/minimum/, 'back']]);

@@ -166,15 +166,20 @@ describeCluster('an error names who refused, and what helps', (cluster) => {
     const place = await open();
     const env = { KUBECONFIG: cluster.kubeconfigs.viewer };
 
-    const flag = await place.run(['install', '--yes', '--as', 'jane'], { env });
+    const flag = await place.run(['status', '--as', 'jane'], { env });
     const variable = await place.run(['status'], { env: { ...env, XERV_DEPLOY_AS: 'jane' } });
+    const install = await place.run(['install', '--yes', '--as', 'jane'], { env });
 
-    for (const { code, stdout, stderr } of [flag, variable]) {
-      expect(code).toBe(3);
-      expect(stdout + stderr).toContain('You have no permission to act as jane');
+    // Kubernetes 1.37 refuses each request on its own, so there the error is a part of the status.
+    const statusStream = process.env.XERV_DEPLOY_TEST_NEWEST ? 'stdout' : 'stderr';
+    for (const [result, stream, setting] of [
+      [flag, statusStream, '--as'],
+      [variable, statusStream, 'XERV_DEPLOY_AS'],
+      [install, 'stderr', '--as'],
+    ] as const) {
+      expect(result.code).toBe(3);
+      expect(result[stream]).toContain('You have no permission to act as jane');
+      expect(result[stream]).toContain(`Remove ${setting},`);
     }
-    expect(flag.stderr).toContain('Remove --as,');
-    // Kubernetes 1.37 refuses each request on its own, so there the error is a part of the report.
-    expect(variable.stdout + variable.stderr).toContain('Remove XERV_DEPLOY_AS,');
   });
 });

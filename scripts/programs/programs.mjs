@@ -56,7 +56,6 @@ const SETS = {
     title: `Kubernetes ${KUBERNETES} and helm ${HELM_4}`,
     megabytes: 127,
     minutes: 12,
-    versions: versionsOf(KUBERNETES, HELM_4),
     packages: [
       { spec: `kubernetes-server=${KUBERNETES}`, module: 'kubernetes', programs: SERVERS },
       ETCD,
@@ -68,7 +67,6 @@ const SETS = {
     title: `helm ${HELM_3}`,
     megabytes: 15,
     minutes: 2,
-    versions: versionsOf(KUBERNETES, HELM_4),
     packages: [
       {
         spec: `kubernetes-helm=${HELM_3}`,
@@ -94,13 +92,14 @@ const SETS = {
  * @throws MissingGo where the user has to install something first
  */
 export function ensurePrograms(set, options) {
-  const { title, packages, versions } = SETS[set];
+  const { title, packages } = SETS[set];
   return ensureFolder(
     join(options.cacheDirectory, 'programs'),
     folderName(packages),
     async (folder) => {
       const missing = await download(SETS[set], folder, options);
-      if (missing.length > 0) await compileInto(folder, missing, versions, options);
+      if (missing.length > 0)
+        await compileInto(folder, missing, versionsOf(KUBERNETES, HELM_4), options);
     },
     () => options.log(`Waiting for another process that installs ${title}.`),
   );

@@ -112,11 +112,6 @@ export function toDiagnoses(possibleCauses: readonly PossibleCause[]): Diagnosis
   });
 }
 
-/** Explains what is wrong in a snapshot, most important first. */
-export function diagnose(snapshot: Snapshot, options: DiagnoseOptions): Diagnosis[] {
-  return toDiagnoses(findPossibleCauses(snapshot, options));
-}
-
 /** Masks known secrets, passwords in URLs, and settings such as `password=…`. */
 export function redactLine(line: string, secrets: readonly string[]): string {
   return redactSecrets(line, secrets).replace(

@@ -1,5 +1,6 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { diagnose } from '../rollout/diagnose.ts';
+import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
+import { toDiagnoses } from '../rollout/diagnose.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
@@ -20,13 +21,13 @@ interface Seen {
   readonly callers: Callers;
   /** If false, the first commands include the one that adds a pipeline. */
   readonly hasPipelines: boolean;
-  readonly now: number;
+  readonly possibleCauses: readonly PossibleCause[];
 }
 
 /** The part of a status that is the same with and without helm's record. */
 export function describeRunning(
   target: Target,
-  { objects, snapshot, rollout, addresses, callers, hasPipelines, now }: Seen,
+  { objects, snapshot, rollout, addresses, callers, hasPipelines, possibleCauses }: Seen,
 ) {
   return {
     callers: callers.protection,
@@ -36,7 +37,7 @@ export function describeRunning(
     images: imagesOf(snapshot),
     pods: rollout.pods,
     claims: rollout.claims,
-    diagnoses: diagnose(snapshot, { target, now }),
+    diagnoses: toDiagnoses(possibleCauses),
     notices: [...(callers.warning ? [callers.warning] : []), ...leftoverNotices(snapshot, target)],
     next: podsOf(snapshot).some(isPodReady)
       ? [

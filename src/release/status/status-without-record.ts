@@ -67,7 +67,7 @@ async function readWithoutRecord(
     addresses,
     callers,
     hasPipelines: true,
-    now,
+    possibleCauses,
   });
   return {
     ...known,

@@ -187,7 +187,7 @@ async function readRecordedRelease(
     addresses,
     callers,
     hasPipelines: hasPipelines(xerv),
-    now,
+    possibleCauses,
   });
   return {
     ...known,

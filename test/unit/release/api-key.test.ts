@@ -8,9 +8,9 @@ import { manualCommands } from '../../../src/release/pipelines/manual-commands.t
 import type { ReleasePods } from '../../../src/release/pods/find-pods.ts';
 import { forwardApi, type OpenPort } from '../../../src/release/pods/forward-api.ts';
 import { readFromXerv } from '../../../src/release/pods/request-xerv.ts';
-import { diagnose } from '../../../src/release/rollout/diagnose.ts';
 import { firstRequest } from '../../../src/release/status/next-steps.ts';
 import { printCommands } from '../../../src/shell/print.ts';
+import { diagnose } from '../../support/diagnose.ts';
 import { printed } from '../../support/printed.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 import { makePod, makeSet, makeSnapshot, protectedContainers } from '../../support/snapshots.ts';

@@ -5,7 +5,7 @@ import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.
 import { findReleased } from '../../../src/checks/storage/released-volumes.ts';
 import { type Pod, persistentVolume } from '../../../src/cluster/objects/objects.ts';
 import { describeLeftovers } from '../../../src/release/pods/leftovers.ts';
-import { diagnose } from '../../../src/release/rollout/diagnose.ts';
+import { diagnose } from '../../support/diagnose.ts';
 import { endings } from '../../support/pods.ts';
 import { printed } from '../../support/printed.ts';
 import { makeClaim, makePod, makeSet, makeSnapshot } from '../../support/snapshots.ts';

@@ -6,9 +6,10 @@ import {
   findImageCauses,
   lacksDefaultImage,
 } from '../../../../src/release/rollout/causes/image.ts';
-import { diagnose, findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
+import { findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
 import { looksWrong } from '../../../../src/release/rollout/read-snapshot.ts';
 import { logKey, type Snapshot } from '../../../../src/release/rollout/snapshot.ts';
+import { diagnose } from '../../../support/diagnose.ts';
 import { printed } from '../../../support/printed.ts';
 import {
   makeClaim,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
-import type { Diagnosis } from '../../src/release/events.ts';
+import type { Diagnosis, ReleaseEvent } from '../../src/release/events.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import {
@@ -13,6 +13,7 @@ import {
   shortGraces,
   targetOf,
 } from '../support/release.ts';
+import { refuseExec } from '../support/webhook.ts';
 
 const timeoutSeconds = 100;
 /** A permanent failure ends a rollout with these words. At the timeout, it "did not finish". */
@@ -101,6 +102,11 @@ describeCluster('rollout', (cluster) => {
     expect(outcome.diagnoses[0]).toMatchObject({ cause: 'not-ready' });
   });
 
+  const notChecked =
+    'Could not check whether XERV can write its data: you may not run commands in its pods';
+  const noticesOf = (events: readonly ReleaseEvent[]) =>
+    events.flatMap((event) => (event.type === 'notice' ? [event.message] : []));
+
   test('says so if the user may not test whether XERV can write its data', async () => {
     const deps = await openDependencies(cluster);
     const { runInPod } = await openDependencies(cluster, { user: 'viewer' });
@@ -108,9 +114,16 @@ describeCluster('rollout', (cluster) => {
 
     const events = await install({ ...deps, runInPod }, target, { values: raft() });
 
-    expect(events.flatMap((event) => (event.type === 'notice' ? [event.message] : []))).toEqual([
-      'Could not check whether XERV can write its data: you may not run commands in its pods',
-    ]);
+    expect(noticesOf(events)).toEqual([notChecked]);
+  });
+
+  test('says the same if a webhook refuses that test', async () => {
+    const target = targetOf(cluster, await makeNamespace(cluster));
+    await refuseExec(cluster, target.namespace);
+
+    const events = await install(await openDependencies(cluster), target, { values: raft() });
+
+    expect(noticesOf(events)).toEqual([notChecked]);
   });
 
   test('is done at once with 0 replicas', async () => {

@@ -33,12 +33,13 @@ export async function* watchPods(
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal, progress } = change;
   const { target } = plan;
+  const adviceContext = { target, isFirstInstall: !plan.live };
   const guard = guardRevision(change);
   let replacement: string | undefined;
   const watched = yield* watchRollout(
     deps,
     {
-      target,
+      ...adviceContext,
       shape: releaseShape(plan.manifest.objects),
       timeoutSeconds: plan.timeoutSeconds,
       secrets: plan.secrets.map(({ pending }) => pending.material.reveal()),
@@ -57,7 +58,7 @@ export async function* watchPods(
     if (watched.kind !== 'unwatchable') replacement ??= await findReplacement(change);
   };
   const [probe] = await Promise.all([
-    isComplete ? probeVolume(deps, target, watched.pods, signal) : undefined,
+    isComplete ? probeVolume(deps, adviceContext, watched.pods, signal) : undefined,
     checkRevision(),
   ]);
   // The probe may have failed because someone replaced the revision while it ran.

@@ -1,10 +1,10 @@
 import { compareNames } from '../base/text.ts';
-import { ownCommand } from '../cli/own-command.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import type { Diagnosis } from '../release/events.ts';
+import { adviseOwningVolume } from '../release/rollout/causes/container-values.ts';
+import type { AdviceContext } from '../release/rollout/causes/possible-cause.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import type { ReleaseWriter } from '../release/types.ts';
-import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** Whether XERV can write its data. The kind is `unknown` if the test could not run. */
 export type VolumeProbe =
@@ -18,7 +18,7 @@ export type VolumeProbe =
  */
 export async function probeVolume(
   { runInPod }: Pick<ReleaseWriter, 'runInPod'>,
-  target: CommandTarget,
+  context: AdviceContext,
   pods: readonly Pod[],
   signal?: AbortSignal,
 ): Promise<VolumeProbe> {
@@ -33,7 +33,7 @@ export async function probeVolume(
   const { pod, container, path, claim } = newest;
   const command = ['test', '-w', path];
   const result = await runInPod(
-    { namespace: target.namespace, pod, container, command, readOnly: true },
+    { namespace: context.target.namespace, pod, container, command, readOnly: true },
     signal,
   );
   if (!result.ran) return { kind: 'unknown', why: result.why };
@@ -50,7 +50,7 @@ export async function probeVolume(
       object: `Pod ${pod}`,
       message: `${pod} runs, but cannot write to its volume, so every new pipeline fails`,
       evidence: [`${command.join(' ')}: no permission, on the volume of PVC ${claim}`],
-      next: `Make XERV the owner of its volume: ${ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true')}`,
+      next: adviseOwningVolume(context),
     },
   };
 }

@@ -254,6 +254,18 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await statusOf(place)).toMatchObject({ release: { revision: 3 } });
   });
 
+  test('advises no upgrade after it has removed a first install', async () => {
+    const { run } = await open();
+    const env = { XERV_DEPLOY_IMAGE: 'ghcr.io/ml-rust/xerv:unpullable' };
+
+    const removed = await run(['install', ...inCi], { env });
+
+    expectFailure(removed, { result: 'removed' });
+    expect(outcomeOf(removed).diagnoses).toMatchObject([
+      { next: expect.stringMatching(/create-xerv-deploy install .*--image REPOSITORY:TAG/s) },
+    ]);
+  });
+
   test('removes a failed first install and keeps its volume, unless it took over objects', async () => {
     const place = await installed(['--persistence']);
     const { run, kubectl, directory } = place;

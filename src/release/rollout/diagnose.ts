@@ -1,4 +1,3 @@
-import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { redact as redactSecrets } from '../../values/mask.ts';
 import type { Diagnosis } from '../events.ts';
 import { hasEnded } from '../pods/leftovers.ts';
@@ -8,7 +7,7 @@ import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
 import { endedCause, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
-import type { CauseContext, PossibleCause } from './causes/possible-cause.ts';
+import type { AdviceContext, CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
 import { findBlockedUpdates, findStuckPods, findUnreadyCauses } from './causes/unready.ts';
@@ -20,8 +19,7 @@ import {
   type WorkloadSnapshot,
 } from './snapshot.ts';
 
-export interface DiagnoseOptions {
-  readonly target: CommandTarget;
+export interface DiagnoseOptions extends AdviceContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Secret texts to mask in quotes. */
@@ -32,12 +30,14 @@ export interface DiagnoseOptions {
  * Finds all suspected causes in a snapshot, most important first. During a rolling update, an old
  * pod only counts if it blocks the update.
  */
-export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions): PossibleCause[] {
+export function findPossibleCauses(
+  snapshot: Snapshot,
+  { secrets = [], ...options }: DiagnoseOptions,
+): PossibleCause[] {
   const context: CauseContext = {
-    target: options.target,
-    now: options.now,
+    ...options,
     snapshot,
-    redact: (line) => redactLine(line, options.secrets ?? []),
+    redact: (line) => redactLine(line, secrets),
   };
   const found = [
     ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),

@@ -1,10 +1,10 @@
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
-import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
 import type { ReleaseWriter } from '../types.ts';
 import {
+  type AdviceContext,
   defaultGracePeriods,
   type GracePeriods,
   type PossibleCause,
@@ -30,8 +30,7 @@ const outageGraceMilliseconds = 3000;
 /** Shortest interval between two reads of events and logs, in milliseconds. */
 const detailPause = 1000;
 
-export interface WatchOptions {
-  readonly target: CommandTarget;
+export interface WatchOptions extends AdviceContext {
   readonly shape: ReleaseShape;
   readonly timeoutSeconds: number;
   /** Secret texts to mask in quotes. */

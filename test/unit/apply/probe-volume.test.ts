@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { probeVolume } from '../../../src/apply/probe-volume.ts';
 import type { PodCommandResult } from '../../../src/cluster/process/run-in-pod.ts';
+import { printed } from '../../support/printed.ts';
 import { makePod } from '../../support/snapshots.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
@@ -39,7 +40,7 @@ test.each<[string, PodCommandResult, object]>([
     return answer;
   };
 
-  expect(await probeVolume({ runInPod }, target, members)).toMatchObject(expected);
+  expect(await probeVolume({ runInPod }, { target }, members)).toMatchObject(expected);
   expect(asked).toEqual([
     {
       namespace: 'xerv',
@@ -51,12 +52,27 @@ test.each<[string, PodCommandResult, object]>([
   ]);
 });
 
+test('advises the typed install again if its failure removes the release', async () => {
+  const runInPod = async () => ({ ran: true, exitCode: 1, stdout: '' }) as const;
+  const flags = new Map([['rollback-on-failure', [true]]]);
+  const typed = () => ({ command: 'install', operands: [], chart: undefined, flags }) as const;
+  const context = { target: { ...target, typed }, isFirstInstall: true };
+
+  expect(printed(await probeVolume({ runInPod }, context, members))).toMatchObject({
+    diagnosis: {
+      next: expect.stringContaining(
+        'install --rollback-on-failure --set volumePermissions.enabled=true',
+      ),
+    },
+  });
+});
+
 test('probes no pod if the data is not on a PVC', async () => {
   const runInPod = () => Promise.reject(new Error('asked'));
 
-  expect(await probeVolume({ runInPod }, target, [makeMember('xerv-0', { emptyDir: {} })])).toEqual(
-    {
-      kind: 'writable',
-    },
-  );
+  expect(
+    await probeVolume({ runInPod }, { target }, [makeMember('xerv-0', { emptyDir: {} })]),
+  ).toEqual({
+    kind: 'writable',
+  });
 });

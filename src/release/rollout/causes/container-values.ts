@@ -1,6 +1,6 @@
 // Advice for a failed container must change that container, and not XERV's.
 
-import { ownCommand, replacesValues, typedCommand } from '../../../cli/own-command.ts';
+import { advise, ownCommand, replacesValues, typedCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import {
   isAuthContainer,
@@ -15,7 +15,7 @@ import { type SetKind, setKinds } from '../../../values/set.ts';
 import type { Path } from '../../../values/tree.ts';
 import type { ContainerValues } from '../../events.ts';
 import { xervWorkloads } from '../snapshot.ts';
-import type { CauseContext } from './possible-cause.ts';
+import type { AdviceContext, CauseContext } from './possible-cause.ts';
 
 export const xervValues: ContainerValues = {
   image: { path: ['image'], hasParts: true },
@@ -88,24 +88,27 @@ export const memoryAssignment = ({ resources }: ContainerValues, size: string): 
 ];
 
 /** A failed rollout leaves its values in the release. After a trial or a rollback, only the typed command has them. */
-const losesValues = ({ target, isTrial }: CauseContext): boolean =>
+const losesValues = ({ target, isTrial }: AdviceContext): boolean =>
   isTrial === true || target.typed?.().flags.has('rollback-on-failure') === true;
 
-const repeatWith = ({ target }: CauseContext, changes: Parameters<typeof typedCommand>[1]) =>
-  typedCommand(target, changes, replacesValues(target) ? 'install' : 'upgrade');
+const repeatWith = (
+  { target, isFirstInstall }: AdviceContext,
+  changes: Parameters<typeof typedCommand>[1],
+) =>
+  typedCommand(target, changes, isFirstInstall || replacesValues(target) ? 'install' : 'upgrade');
 
-const typedFlag = ({ target }: CauseContext, flag: string) =>
+const typedFlag = ({ target }: AdviceContext, flag: string) =>
   target.typed?.().flags.get(flag) ?? [];
 
 /** The strongest of the typed `--set` flags that name a key. helm applies them by kind, not by position. */
-function typedSetKind(context: CauseContext, key: Path[number] | undefined): SetKind | undefined {
+function typedSetKind(context: AdviceContext, key: Path[number] | undefined): SetKind | undefined {
   const names = new RegExp(`(?:^|,|")${key}\\b`);
   return setKinds.findLast((kind) => typedFlag(context, kind).some((one) => names.test(`${one}`)));
 }
 
 /** The command that makes the failed change with these values. */
 export function upgradeWithValues(
-  context: CauseContext,
+  context: AdviceContext,
   assignments: readonly Assignment[],
 ): Command {
   const sets = assignments.map(([path, value]) => `${printPath(path)}=${value}`);
@@ -129,7 +132,7 @@ const overridingKinds: Readonly<Record<SetKind, SetKind>> = {
 
 /** The command that makes the failed change with another image for a container. */
 export function upgradeWithImage(
-  context: CauseContext,
+  context: AdviceContext,
   values: ContainerValues,
   image: string,
 ): Command {
@@ -142,8 +145,15 @@ export function upgradeWithImage(
 }
 
 /** The command that makes the failed change with another value of a flag. */
-export function upgradeWithFlag(context: CauseContext, flag: string, value: string): Command {
+export function upgradeWithFlag(context: AdviceContext, flag: string, value: string): Command {
   return losesValues(context)
     ? repeatWith(context, { [flag]: [value] })
     : ownCommand(context.target, 'upgrade', `--${flag}`, value);
 }
+
+/** The advice for a volume that XERV may not write to. */
+export const adviseOwningVolume = (context: AdviceContext): string =>
+  advise(
+    'Make XERV the owner of its volume',
+    upgradeWithValues(context, [[['volumePermissions', 'enabled'], 'true']]),
+  );

@@ -1,9 +1,9 @@
 import * as z from 'zod/mini';
-import { advise, ownCommand } from '../../../cli/own-command.ts';
+import { advise } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { rejectedPipeline } from '../../events.ts';
-import { upgradeWithFlag } from './container-values.ts';
+import { adviseOwningVolume, upgradeWithFlag } from './container-values.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */
@@ -43,10 +43,7 @@ export function pipelineCause(
         upgradeWithFlag(context, 'pipeline', typedFile(context) ?? 'FILE'),
       );
     return isUnwritable
-      ? advise(
-          'Make XERV the owner of its volume',
-          ownCommand(target, 'upgrade', '--set', 'volumePermissions.enabled=true'),
-        )
+      ? adviseOwningVolume(context)
       : `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
   };
   return {

@@ -54,16 +54,22 @@ export interface PossibleCause {
   readonly diagnosis: Diagnosis;
 }
 
-/** What all cause finders need besides the object. */
-export interface CauseContext {
+/** What decides which command repairs a failed change. */
+export interface AdviceContext {
   readonly target: CommandTarget;
+  /** Set for a trial pod. It is deleted at once, and the release does not have its values. */
+  readonly isTrial?: true;
+  /** `--rollback-on-failure` removes a first install, and leaves nothing to upgrade. */
+  readonly isFirstInstall?: boolean;
+}
+
+/** What all cause finders need besides the object. */
+export interface CauseContext extends AdviceContext {
   readonly snapshot: Snapshot;
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Masks secrets in quoted text. */
   readonly redact: (line: string) => string;
-  /** Set for a trial pod. It is deleted at once, and the release does not have its values. */
-  readonly isTrial?: true;
 }
 
 /** Events of an object, newest last. */

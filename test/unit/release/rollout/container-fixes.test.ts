@@ -22,14 +22,19 @@ const template = {
 const unpulled = { waiting: { reason: 'ErrImagePull', message: 'not found' } };
 const killed = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
 const rejected = { terminated: { exitCode: 1, message: 'Pipeline not loaded: "E801"' } };
+const unwritable = {
+  terminated: { exitCode: 1, message: 'Pipeline not loaded: E601: Permission denied' },
+};
 
 interface Situation {
+  readonly isFirstInstall?: boolean;
   readonly labels?: object;
   readonly flags?: Readonly<Record<string, readonly (string | boolean)[]>>;
 }
 
 /** Diagnoses a pod in which one container fails. A webhook has added `proxy` in front. */
-function failureOf(name: string, state: object, { labels, flags = {} }: Situation = {}) {
+function failureOf(name: string, state: object, situation: Situation = {}) {
+  const { labels, flags = {}, isFirstInstall = false } = situation;
   const { metadata } = makePod('xerv-0');
   const pod = z.parse(podSchema, {
     metadata: { ...metadata, labels: { ...metadata.labels, ...labels } },
@@ -37,10 +42,14 @@ function failureOf(name: string, state: object, { labels, flags = {} }: Situatio
     status: { phase: 'Pending', containerStatuses: [{ name, ready: false, state }] },
   });
   const live = makeSet({ spec: { template: { spec: template } } });
-  const typed = () =>
-    ({ command: 'upgrade', operands: [], flags: new Map(Object.entries(flags)) }) as never;
+  const command = isFirstInstall ? 'install' : 'upgrade';
+  const typed = () => ({ command, operands: [], flags: new Map(Object.entries(flags)) }) as never;
   const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined, typed };
-  const [diagnosis] = diagnose(makeSnapshot({ live, pods: [pod] }), { target, now: 0 });
+  const [diagnosis] = diagnose(makeSnapshot({ live, pods: [pod] }), {
+    target,
+    now: 0,
+    isFirstInstall,
+  });
   if (!diagnosis) throw new Error('nothing was found');
   return diagnosis;
 }
@@ -90,6 +99,23 @@ test('the fix repeats a change that is rolled back, and wins over its --set', ()
     /--set image\.tag=1 .*--set image\.tag=TAG .*--rollback-on-failure/,
   );
 });
+
+test('the fix for an unwritable volume repeats a change that is rolled back', () => {
+  const flags = { pipeline: ['orders.yaml'], 'rollback-on-failure': [true] };
+  expect(printed(failureOf('xerv', unwritable, { flags }).next)).toMatch(
+    / upgrade --pipeline orders\.yaml .*--set volumePermissions\.enabled=true/s,
+  );
+});
+
+test.each([unpulled, killed, unwritable])(
+  'the fix installs again if the first install is removed: %#',
+  (state) => {
+    const flags = { 'rollback-on-failure': [true] };
+    expect(printed(failureOf('xerv', state, { flags, isFirstInstall: true }).next)).toContain(
+      'create-xerv-deploy install --rollback-on-failure',
+    );
+  },
+);
 
 const withPipeline = { flags: { pipeline: ['orders.yaml'] } };
 

@@ -7,6 +7,7 @@ import {
   isCanary,
   xervContainerOf,
 } from '../../../cluster/objects/xerv-workloads.ts';
+import { flag, type RepeatedFlags } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import { bundledPath, bundledServerOf } from '../../../values/bundled-server.ts';
 import { splitImage } from '../../../values/image-name.ts';
@@ -91,19 +92,25 @@ export const memoryAssignment = ({ resources }: ContainerValues, size: string): 
 const losesValues = ({ target, isTrial }: AdviceContext): boolean =>
   isTrial === true || target.typed?.().flags.has('rollback-on-failure') === true;
 
-const repeatWith = (
-  { target, isFirstInstall }: AdviceContext,
-  changes: Parameters<typeof typedCommand>[1],
-) =>
-  typedCommand(target, changes, isFirstInstall || replacesValues(target) ? 'install' : 'upgrade');
+const typedFlag = ({ target }: AdviceContext, name: string): string[] =>
+  target.typed?.().flags.get(name)?.map(String) ?? [];
 
-const typedFlag = ({ target }: AdviceContext, flag: string) =>
-  target.typed?.().flags.get(flag) ?? [];
+function repeatWith(context: AdviceContext, changes: RepeatedFlags): Command {
+  const { target, isFirstInstall } = context;
+  const planFile = typedFlag(context, 'plan').at(-1);
+  if (planFile) {
+    // A saved plan takes no values, and does not know the flags that made it.
+    const args = Object.entries(changes).flatMap(([name, values]) => flag(name, values));
+    return ownCommand(target, 'plan', 'YOUR_FLAGS', ...args, '--out', planFile);
+  }
+  const command = isFirstInstall || replacesValues(target) ? 'install' : 'upgrade';
+  return typedCommand(target, changes, command);
+}
 
 /** The strongest of the typed `--set` flags that name a key. helm applies them by kind, not by position. */
 function typedSetKind(context: AdviceContext, key: Path[number] | undefined): SetKind | undefined {
   const names = new RegExp(`(?:^|,|")${key}\\b`);
-  return setKinds.findLast((kind) => typedFlag(context, kind).some((one) => names.test(`${one}`)));
+  return setKinds.findLast((kind) => typedFlag(context, kind).some((one) => names.test(one)));
 }
 
 /** The command that makes the failed change with these values. */
@@ -145,10 +152,10 @@ export function upgradeWithImage(
 }
 
 /** The command that makes the failed change with another value of a flag. */
-export function upgradeWithFlag(context: AdviceContext, flag: string, value: string): Command {
+export function upgradeWithFlag(context: AdviceContext, name: string, value: string): Command {
   return losesValues(context)
-    ? repeatWith(context, { [flag]: [value] })
-    : ownCommand(context.target, 'upgrade', `--${flag}`, value);
+    ? repeatWith(context, { [name]: [value] })
+    : ownCommand(context.target, 'upgrade', `--${name}`, value);
 }
 
 /** The advice for a volume that XERV may not write to. */

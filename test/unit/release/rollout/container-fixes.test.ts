@@ -117,6 +117,13 @@ test.each([unpulled, killed, unwritable])(
   },
 );
 
+test('the fix for a saved plan that is rolled back is a new plan', () => {
+  const flags = { plan: ['prod.json'], 'rollback-on-failure': [true] };
+  expect(printed(failureOf('xerv', unpulled, { flags }).next)).toContain(
+    ' plan YOUR_FLAGS --image REPOSITORY:TAG --out prod.json ',
+  );
+});
+
 const withPipeline = { flags: { pipeline: ['orders.yaml'] } };
 
 test('a rejected pipeline names its file', () => {

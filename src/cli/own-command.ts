@@ -126,14 +126,17 @@ export function typedCommand(
   return ownCommand(target, name, ...(isSame ? typed.operands : []), ...args);
 }
 
-/** Whether the typed command gives values of its own, instead of adding to those of the release. */
-export function replacesValues({ typed }: CommandTarget): boolean {
+/**
+ * The command that takes the typed flags and one more value: `install` if they give values of their own,
+ * and `upgrade` if they add to those of the release.
+ */
+export function commandForValues({ typed }: CommandTarget): 'install' | 'upgrade' {
   const { command, flags } = typed?.() ?? {};
-  return (
+  const replacesValues =
     command !== 'upgrade' &&
     !flags?.has('reuse-values') &&
-    flagsOf(['values', 'questions']).some(({ name }) => flags?.has(name) && !isTargetFlag(name))
-  );
+    flagsOf(['values', 'questions']).some(({ name }) => flags?.has(name) && !isTargetFlag(name));
+  return replacesValues ? 'install' : 'upgrade';
 }
 
 /** Whether `ownCommand` adds a flag by itself. */

@@ -1,6 +1,6 @@
 import type { PipelineInput } from '../apply/steps/keep-pipelines.ts';
 import type { Step } from '../apply/steps/step.ts';
-import { replacesValues, typedCommand } from '../cli/own-command.ts';
+import { commandForValues, typedCommand } from '../cli/own-command.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { findAtRisk, findNewPipeline, readPosted } from '../release/pipelines/forgotten.ts';
@@ -82,7 +82,7 @@ export async function planPipelines(
   const atRisk = findAtRisk(posted, input);
   const isLeft = (candidate: AtRiskPipelines['pipelines'][number]) =>
     leftOut.some(({ pod, pipeline }) => pod === candidate.pod && pipeline === candidate.pipeline);
-  const command = replacesValues(target) ? 'install' : 'upgrade';
+  const command = commandForValues(target);
   const keepCommand = typedCommand(target, { pipeline: ['FILE'], 'no-pipeline': [] }, command);
   const edited = plan.action === 'rollback' ? [] : await describeEditedFile(target, ownPipeline);
   return {

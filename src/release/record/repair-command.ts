@@ -1,4 +1,4 @@
-import { replacesValues, typedCommand } from '../../cli/own-command.ts';
+import { commandForValues, typedCommand } from '../../cli/own-command.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Command } from '../../shell/command.ts';
@@ -39,6 +39,6 @@ export function repairCommand(
   return typedCommand(
     target,
     { set: [...set, ...[...off].map((path) => `${path}=false`)], ...changes },
-    replacesValues(target) ? 'install' : 'upgrade',
+    commandForValues(target),
   );
 }

@@ -1,6 +1,6 @@
 // Advice for a failed container must change that container, and not XERV's.
 
-import { advise, ownCommand, replacesValues, typedCommand } from '../../../cli/own-command.ts';
+import { advise, commandForValues, ownCommand, typedCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import {
   isAuthContainer,
@@ -103,8 +103,7 @@ function repeatWith(context: AdviceContext, changes: RepeatedFlags): Command {
     const args = Object.entries(changes).flatMap(([name, values]) => flag(name, values));
     return ownCommand(target, 'plan', 'YOUR_FLAGS', ...args, '--out', planFile);
   }
-  const command = isFirstInstall || replacesValues(target) ? 'install' : 'upgrade';
-  return typedCommand(target, changes, command);
+  return typedCommand(target, changes, isFirstInstall ? 'install' : commandForValues(target));
 }
 
 /** The strongest of the typed `--set` flags that name a key. helm applies them by kind, not by position. */

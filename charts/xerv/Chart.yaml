@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.8.0
+version: 0.9.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -31,7 +31,3 @@ annotations:
     - name: Installer
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
-    - kind: changed
-      description: "The chart's PVC opts out of pruning by Flux and Argo CD, unless you set those annotations yourself."
-    - kind: changed
-      description: "The chart's objects with a ${…} of its own, and none of yours, opt out of Flux's variable substitution. Pods whose script Flux had altered restart once. If you patch a ${…} into them, see the chart's README."

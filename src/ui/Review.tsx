@@ -31,8 +31,6 @@ export function Review({ screen, onReply }: ReviewProps) {
   const isShown = useIsShown();
   const mayAgree = refusal === undefined && isRead && isShown;
   const [text, setText] = useState('');
-  // The field loses its text when it leaves the screen.
-  if (!mayAgree && text !== '') setText('');
   const longest = reasonRows * (useWindowSize().columns - 2);
   const act = (input: string, key: Key, text = '') => {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
@@ -64,15 +62,13 @@ export function Review({ screen, onReply }: ReviewProps) {
     <Box flexDirection="column" marginTop={isWrong ? 0 : 1}>
       <Text color="yellow">{endsWithRisks ? shorten(typed.why, longest) : typed.why}</Text>
       {mayAgree ? (
-        <>
-          <Text>
-            Type <Text bold>{typed.word}</Text> to {verb}:
-          </Text>
-          <TextInput onSubmit={submit} onChange={edit} onKey={act} />
-        </>
+        <Text>
+          Type <Text bold>{typed.word}</Text> to {verb}:
+        </Text>
       ) : (
         <Box height={2}>{readOn}</Box>
       )}
+      <TextInput isHidden={!mayAgree} onSubmit={submit} onChange={edit} onKey={act} />
       {isWrong && <Text color="red">That is not {typed.word}. Nothing has changed.</Text>}
     </Box>
   );
@@ -81,7 +77,7 @@ export function Review({ screen, onReply }: ReviewProps) {
       title={title}
       lines={lines}
       keys={mayAgree && !isTyping ? [`y ${verb}`] : []}
-      actions={actionsBeside(text, actions)}
+      actions={actionsBeside(mayAgree ? text : '', actions)}
       backLabel="back"
       isTyping={isTyping}
       onEndVisible={setIsAtEnd}

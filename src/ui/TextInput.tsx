@@ -11,6 +11,11 @@ interface TextInputProps {
   readonly value?: string | undefined;
   /** It may hold a password: what is typed appears as dots. */
   readonly isSecret?: boolean | undefined;
+  /**
+   * Shows nothing and ignores keys. Ink subscribes to keys only after it has drawn, so a field that
+   * joins an open screen would lose the first ones.
+   */
+  readonly isHidden?: boolean;
   /** Completes the text before the cursor. */
   readonly onTab?: ((text: string) => string) | undefined;
   /** Called when the user edits the text. A completion is no edit. */
@@ -22,7 +27,7 @@ interface TextInputProps {
 
 /** One line to type into; every printable key is text. */
 export function TextInput(props: TextInputProps) {
-  const { value = '', isSecret = false, onTab, onChange, onKey, onSubmit } = props;
+  const { value = '', isSecret = false, isHidden, onTab, onChange, onKey, onSubmit } = props;
   const [field, newest, setField] = useLiveState<Field>(fieldWith(value));
   const change = (next: Field) => {
     const isEdited = next.text !== newest().text;
@@ -30,13 +35,17 @@ export function TextInput(props: TextInputProps) {
     if (isEdited) onChange?.(next.text);
   };
   useKeys((input, key) => {
+    if (isHidden) return;
     const { text, cursor } = newest();
     onKey?.(input, key, text);
     if (key.return) onSubmit(text);
     else if (key.tab && onTab) setField(withStart(newest(), onTab(text.slice(0, cursor))));
     else if (!key.escape && !key.upArrow && !key.downArrow) change(typeInto(newest(), input, key));
   });
-  usePaste((text) => change(typeInto(newest(), text, {})));
+  usePaste((text) => {
+    if (!isHidden) change(typeInto(newest(), text, {}));
+  });
+  if (isHidden) return null;
   const isKnown = field.text === value && !hasPassword(value);
   const shown = isKnown ? value : showTyped(field.text, isSecret);
   return (

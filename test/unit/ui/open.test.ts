@@ -28,7 +28,7 @@ function openScreens(folders = noFolders) {
     interrupt: nothing,
   });
   onTestFinished(ui.close);
-  return { ui, stdin, untilDrawn };
+  return { ui, stdin, stdout, untilDrawn };
 }
 
 test('late output from a login program does not disturb the open question', async () => {
@@ -180,6 +180,34 @@ test('Ctrl+W saves only while the field of a review is empty', async () => {
   stdin.write('my');
   await untilDrawn('\n esc back');
   stdin.write(`${ctrlK}${ctrlW}${ctrlW}`);
+
+  expect(await reply).toMatchObject({ kind: 'action', id: 'save' });
+});
+
+test('a review takes the name from the moment that it asks for it, and no earlier key', async () => {
+  const { ui, stdin, stdout } = openScreens();
+  stdout.on('data', function type(chunk) {
+    const text = withoutColours(String(chunk));
+    // A slow machine: Ink then draws each frame at once, before React runs its effects.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    if (!text.includes('Type my-new-app')) return;
+    stdout.off('data', type);
+    stdin.write('my-new-app\r');
+  });
+  const replied = vi.fn();
+  void ui.review({ title: 'Go?', verb: 'go', typed: typedName }).then(replied);
+  stdin.write('early');
+
+  await vi.waitFor(() => expect(replied).toBeCalledWith({ kind: 'chosen', value: 'y' }), 20_000);
+});
+
+test('a name that is typed before the review is visible is no consent', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.review({ title: 'Go?', verb: 'go', typed: typedName, actions: [save] });
+  stdin.write('my-new-app\r');
+  await untilDrawn('Type my-new-app');
+
+  stdin.write(`\r${ctrlW}`);
 
   expect(await reply).toMatchObject({ kind: 'action', id: 'save' });
 });

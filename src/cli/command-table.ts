@@ -264,7 +264,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     operand: 'SHELL',
     groups: ['screen'],
     examples: [
-      'source <(create-xerv-deploy completion bash)',
+      'eval "$(create-xerv-deploy completion bash)"',
       'create-xerv-deploy completion zsh > ~/.zfunc/_create-xerv-deploy',
       'create-xerv-deploy completion fish > ~/.config/fish/completions/create-xerv-deploy.fish',
       'create-xerv-deploy completion powershell | Out-String | Invoke-Expression',

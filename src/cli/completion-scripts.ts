@@ -12,6 +12,8 @@ _create_xerv_deploy() {
   # No files; bash 3.2 offers them if nothing matches.
   compopt +o default 2>/dev/null
   COMPREPLY=($(compgen -W "$(cut -f1 <<<"$answer")" -- "${'$'}{line##* }"))
+  # With any other IFS, bash 3.2 joins the candidates below into one.
+  IFS=' '
   # Usually, bash replaces only what follows "=".
   [[ $COMP_WORDBREAKS != *=* ]] || COMPREPLY=("${'$'}{COMPREPLY[@]#--*=}")
 }

@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 const shells = [
-  ['bash', ['--norc', '--noprofile'], 'source <(create-xerv-deploy completion bash)'],
+  ['bash', ['--norc', '--noprofile'], 'eval "$(create-xerv-deploy completion bash)"'],
   ['zsh', ['-f'], 'autoload -U compinit; compinit -D; source <(create-xerv-deploy completion zsh)'],
   [
     'fish',

@@ -1,17 +1,27 @@
 #!/usr/bin/env node
-// Plain JavaScript: it must run on any Node to say that it is too old.
-import module from 'node:module';
-
+// Node.js 10 must be able to parse this file, to say that it is too old. That rules out static
+// imports, import.meta, optional chaining and a top-level await.
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(
-    `create-xerv-deploy needs Node.js 20.19 or newer; this is ${process.versions.node}. Get one from https://nodejs.org`,
+if (major < 20 || (major === 20 && minor < 19))
+  refuse(
+    `needs Node.js 20.19 or newer; this is ${process.versions.node}. Get one from https://nodejs.org`,
   );
-  process.exitCode = 3;
-} else {
+else start();
+
+async function start() {
   // From Node 22.1 on, later runs start faster.
-  /** @type {{enableCompileCache?: () => void}} */ (module).enableCompileCache?.();
+  const loader = /** @type {{enableCompileCache?: () => void}} */ (await import('node:module'));
+  if (loader.enableCompileCache) loader.enableCompileCache();
   // The build makes it: its path in a variable keeps the type checker from looking for it.
   const program = '../dist/main.js';
-  await import(program);
+  await import(program).catch((error) => {
+    if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    refuse('is not built yet. Run "npm ci" in its clone, then start it again.');
+  });
+}
+
+/** @param {string} reason */
+function refuse(reason) {
+  console.error(`create-xerv-deploy ${reason}`);
+  process.exitCode = 3;
 }

@@ -1,10 +1,15 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { engines } from '../../package.json';
-import { ensureNode, supportedNodeVersions } from '../../scripts/node-versions.mjs';
+import { engines, scripts } from '../../package.json';
+import {
+  ensureNode,
+  oldNodeVersions,
+  supportedNodeVersions,
+} from '../../scripts/node-versions.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { runProgram } from '../support/run.ts';
+import { runCommand } from '../support/run-command.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describe.each(supportedNodeVersions)('on Node %s', (version) => {
@@ -52,12 +57,16 @@ describeCluster('on each Node', (cluster) => {
   });
 });
 
-it('on Node 18, one line names the version that is needed', async () => {
-  const node = await ensureNode('18.20.8');
-  const { code, stdout, stderr } = await runProgram(['install'], { node });
-  expect(code).toBe(3);
-  expect(stdout).toBe('');
-  expect(stderr.trim().split('\n')).toEqual([
-    expect.stringContaining('needs Node.js 20.19 or newer; this is 18.20.8'),
-  ]);
+describe.each(oldNodeVersions)('on Node %s', (version) => {
+  it.each(['node bin/create-xerv-deploy.js install', scripts.start, scripts.test, scripts.prepare])(
+    '`%s` names the version that is needed, in one line',
+    async (line) => {
+      const node = await ensureNode(version);
+      const { code, stdout, stderr } = await runCommand(node, line.split(' ').slice(1));
+      expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
+      expect(stderr.trim().split('\n')).toEqual([
+        expect.stringContaining(`needs Node.js 20.19 or newer; this is ${version}`),
+      ]);
+    },
+  );
 });

@@ -1,6 +1,9 @@
-import { readFile } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
+import { foldersWith } from '../../support/folders.ts';
+import { runProgram } from '../../support/run.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const staticImport = /^(?:import|export)\b(?:[^'"();]*?\bfrom)?\s*['"]([^'"]+)['"]/gm;
@@ -27,5 +30,25 @@ test.each(['scripts/start.mjs', 'scripts/test.mjs'])(
     const loaded = await loadedAtOnce(script);
     expect(loaded.length).toBeGreaterThan(3);
     expect(loaded.filter((name) => !name.startsWith('node:'))).toEqual([]);
+  },
+);
+
+test('in a clone that is not built, the program says how to build it', async () => {
+  const { workingDirectory: clone } = await foldersWith();
+  for (const path of ['bin', 'package.json'])
+    await cp(join(root, path), join(clone, path), { recursive: true });
+  expect(await runProgram([], { program: join(clone, 'bin/create-xerv-deploy.js') })).toEqual({
+    code: 3,
+    stdout: '',
+    stderr: expect.stringMatching(/^.* not built yet.*npm ci.*\n$/),
+  });
+});
+
+test.each(['bin/create-xerv-deploy.js', 'scripts/check-node.cjs'])(
+  '%s has no syntax that an old Node lacks',
+  async (file) => {
+    const text = await readFile(join(root, file), 'utf8');
+    const old = await transform(text, { target: 'node10', supported: { 'dynamic-import': true } });
+    expect(old.code).toBe((await transform(text)).code);
   },
 );

@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 
 /**
  * Returns the user's cache folder for tools and builds. XERV_DEPLOY_CACHE names another one.
@@ -7,7 +7,7 @@ import { join } from 'node:path';
  * @returns {string} an absolute path; it need not exist yet
  */
 export function cacheDirectory(environment = process.env) {
-  if (environment.XERV_DEPLOY_CACHE) return environment.XERV_DEPLOY_CACHE;
+  if (environment.XERV_DEPLOY_CACHE) return resolve(environment.XERV_DEPLOY_CACHE);
   if (process.platform === 'win32' && environment.LOCALAPPDATA)
     return join(environment.LOCALAPPDATA, 'create-xerv-deploy', 'cache');
   if (process.platform === 'darwin')

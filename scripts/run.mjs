@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process';
  *   cannot start, 128 if a signal ended it
  */
 export function run(file, args, { cwd, env, capture = false } = {}) {
-  return new Promise((resolve) => {
+  const ended = new Promise((resolve, reject) => {
     const child = spawn(file, args, {
       cwd,
       env,
@@ -25,9 +25,11 @@ export function run(file, args, { cwd, env, capture = false } = {}) {
     child.stderr?.on('data', (chunk) => {
       stderr += chunk;
     });
-    child.on('error', (error) => resolve({ code: 127, stdout, stderr: String(error) }));
+    child.on('error', reject);
     child.on('close', (code) => resolve({ code: code ?? 128, stdout, stderr }));
   });
+  // spawn throws some errors instead of emitting them, such as that of macOS for another processor.
+  return ended.catch((error) => ({ code: 127, stdout: '', stderr: String(error) }));
 }
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheDirectory } from './cache.mjs';
 import { executable } from './programs/conda-forge.mjs';
-import { MissingGo } from './programs/go.mjs';
+import { ensureGo, MissingGo } from './programs/go.mjs';
 import { ensurePrograms } from './programs/programs.mjs';
 import { run, runOrThrow } from './run.mjs';
 
@@ -35,16 +35,25 @@ const options = {
 /**
  * Prepares a fresh clone: npm packages, the bundle, Kubernetes, helm and kubectl. Takes less than a
  * second if nothing is missing. Ends the process where the user has to install something first.
+ * @param {{forTests?: boolean}} [purpose] the tests also need Go and helm 3
  * @returns {Promise<{programs: string, helm4: string, kubectl: string}>} programs: the folder of
  *   the control plane's, for startControlPlane
  * @throws if a download or the build fails
  */
-export async function setUp() {
+export async function setUp({ forTests = false } = {}) {
   const bundle = ensurePackages().then(() =>
     runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]),
   );
+  const install = async () => {
+    const programs = await ensurePrograms('playground', options);
+    if (forTests) {
+      await ensureGo(options);
+      await ensurePrograms('helm3', options);
+    }
+    return programs;
+  };
   const [programs] = await Promise.all([
-    ensurePrograms('playground', options).catch(async (error) => {
+    install().catch(async (error) => {
       if (!(error instanceof MissingGo)) throw error;
       await bundle;
       say(error.message);

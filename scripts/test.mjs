@@ -13,7 +13,7 @@ import { root, say, setUp } from './setup.mjs';
 
 const args = process.argv.slice(2);
 
-await setUp();
+await setUp({ forTests: true });
 // Not a static import: it needs the npm packages.
 const { ensureTools } = await import('./tools.mjs');
 await ensureTools({ log: say });

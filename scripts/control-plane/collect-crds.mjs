@@ -34,7 +34,7 @@ export async function ensureCrds({ cacheDirectory, log }) {
 }
 
 /**
- * @param {string} go
+ * @param {import('../programs/go.mjs').Go} go
  * @param {Pin} pin
  * @param {string} to
  */

@@ -1,31 +1,26 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { goEnvironment, runGo } from './go.mjs';
+import { runGo } from './go.mjs';
 
 /** Milliseconds between two lines of progress, where no line can be redrawn. */
 const LOG_EVERY = 60_000;
 
 /**
- * @typedef {object} Progress
- * @property {(line: string) => void} log receives the start and the end
- * @property {(text: string) => void} [showProgress] draws the text in place of the last one; where
- *   it is missing, log gets a line each minute
- */
-
-/**
  * Compiles programs with a Go module, and reports progress.
- * @param {{go: string, module: string, packages?: readonly string[], output: string, name: string,
- *   variables?: readonly string[], env?: NodeJS.ProcessEnv} & Progress} options
- *   go: path of the go command; module: folder of the go.mod; packages: of the programs, where they
- *   are not the module's own; output: the program's file, or a folder that exists; name: shown to
- *   the user; variables: NAME=VALUE; env: for Go, such as GOOS
+ * @param {{go: import('./go.mjs').Go, module: string, packages?: readonly string[], output: string,
+ *   name: string, variables?: readonly string[], flags?: readonly string[], env?: NodeJS.ProcessEnv}
+ *   & import('./go-archive.mjs').Progress} options
+ *   module: folder of the go.mod; packages: of the programs, where they are not the module's own;
+ *   output: the program's file, or a folder that exists; name: shown to the user;
+ *   variables: NAME=VALUE; flags and env: for Go, such as GOOS
  * @throws with Go's error output
  */
 export async function compile(options) {
   const { go, module, packages = ['.'], output, name, variables = [], log, showProgress } = options;
-  const env = { ...goEnvironment(), ...options.env };
+  const env = { ...go.env, ...options.env };
   const flags = [
+    ...(options.flags ?? []),
     '-trimpath',
     '-buildvcs=false',
     '-mod=readonly',
@@ -33,7 +28,14 @@ export async function compile(options) {
   ];
   // A package is stale if Go's own cache lacks it.
   const format = '-f={{if .Stale}}{{.ImportPath}}{{end}}';
-  const list = await runGo(go, module, ['list', '-deps', format, ...flags, ...packages], env);
+  showProgress?.('Downloading Go modules');
+  const list = await runGo({ ...go, env }, module, [
+    'list',
+    '-deps',
+    format,
+    ...flags,
+    ...packages,
+  ]);
   const missing = new Set(list.trim().split('\n'));
 
   const began = Date.now();
@@ -52,7 +54,7 @@ export async function compile(options) {
     log(text);
   };
 
-  const child = spawn(go, ['build', '-v', ...flags, `-o=${output}`, ...packages], {
+  const child = spawn(go.path, ['build', '-v', ...flags, `-o=${output}`, ...packages], {
     cwd: module,
     env,
     stdio: ['ignore', 'ignore', 'pipe'],

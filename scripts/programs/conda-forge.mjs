@@ -8,16 +8,13 @@ export const MICROMAMBA =
   'https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html';
 
 /**
- * They take the same arguments. Where the shell has micromamba or conda as a function, a variable
- * names the program, which need not be on the PATH.
- */
-const clients = ['micromamba', 'mamba', 'conda', process.env.MAMBA_EXE, process.env.CONDA_EXE];
-
-/**
+ * The clients take the same arguments. Where the shell has micromamba or conda as a function, a
+ * variable names the program, which need not be on the PATH.
  * @returns {Promise<string | undefined>} the program that installs from conda-forge, if there is one
  */
 export async function findCondaClient() {
-  for (const client of clients)
+  const { MAMBA_EXE, CONDA_EXE } = process.env;
+  for (const client of ['micromamba', 'mamba', 'conda', MAMBA_EXE, CONDA_EXE])
     if (client && (await run(client, ['--version'], { capture: true })).code === 0) return client;
   return undefined;
 }

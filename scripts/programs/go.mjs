@@ -1,8 +1,11 @@
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../run.mjs';
 import { ensureFolder } from './cached-folder.mjs';
-import { findCondaClient, installFromCondaForge, MICROMAMBA } from './conda-forge.mjs';
+import { canStart } from './can-start.mjs';
+import { executable, findCondaClient, installFromCondaForge, MICROMAMBA } from './conda-forge.mjs';
+import { downloadGo } from './go-archive.mjs';
 
 /** What our modules need. */
 const NEEDED = [1, 26];
@@ -34,28 +37,77 @@ export async function findGo(candidates = CANDIDATES) {
 }
 
 /**
- * The go command. Where it is missing or too old, conda-forge's is installed into the cache folder.
- * @param {{cacheDirectory: string, log: (line: string) => void}} options
- * @returns {Promise<string>} its path
- * @throws MissingGo without a conda client
+ * @typedef {{path: string, env: NodeJS.ProcessEnv}} Go the go command, and the environment for it
+ * @typedef {{cacheDirectory: string, candidates?: readonly string[]} &
+ *   Parameters<typeof downloadGo>[1]} Options
  */
-export async function ensureGo({ cacheDirectory, log }) {
-  const found = await findGo();
-  if (found) return found;
-  const folder = await ensureFolder(join(cacheDirectory, 'go'), FROM_CONDA_FORGE, async (to) => {
-    const client = await findCondaClient();
-    const needed = NEEDED.join('.');
-    if (!client)
-      throw new MissingGo(
-        `Install micromamba, the quickest way (${MICROMAMBA}), or Go ${needed} (https://go.dev/dl).`,
-      );
-    log(`Downloading Go ${FROM_CONDA_FORGE} from conda-forge (54 MB, once)`);
-    const go = { spec: `go=${FROM_CONDA_FORGE}`, files: ['go'] };
-    const { missing, reason } = await installFromCondaForge(client, [go], to);
-    if (missing.length > 0)
-      throw new MissingGo(`Install Go ${needed} (https://go.dev/dl). conda-forge: ${reason}`);
-  });
-  return join(folder, 'go/bin/go');
+
+/**
+ * The installed Go. Where it is missing or too old, another one goes into the cache folder.
+ * @param {Options} options
+ * @returns {Promise<Go>}
+ * @throws MissingGo if that fails
+ */
+export async function ensureGo(options) {
+  // Without a C compiler the result is the same.
+  const env = { ...process.env, CGO_ENABLED: '0' };
+  const found = await findGo(options.candidates);
+  if (found) return { path: found, env };
+  const folder = await ensureFolder(
+    join(options.cacheDirectory, 'go'),
+    NEEDED.join('.'),
+    (to) => install(to, options),
+    { works, onWait: () => options.log('Waiting for another process that installs Go.') },
+  );
+  const cache = join(options.cacheDirectory, 'go-cache');
+  return {
+    path: commandIn(folder),
+    env: {
+      ...env,
+      GOROOT: join(folder, 'go'),
+      GOTOOLCHAIN: 'local',
+      GOPATH: cache,
+      GOMODCACHE: join(cache, 'modules'),
+      GOCACHE: join(cache, 'build'),
+      // Otherwise Go makes the modules' folders read-only, and `rm -r` fails.
+      GOFLAGS: `${process.env.GOFLAGS ?? ''} -modcacherw`,
+    },
+  };
+}
+
+/** @param {string} folder */
+const commandIn = (folder) => join(folder, 'go/bin', executable('go'));
+
+/** @param {string} folder */
+const works = (folder) => canStart(commandIn(folder));
+
+/**
+ * Installs conda-forge's Go where a conda client exists, and otherwise the official one.
+ * @param {string} folder
+ * @param {Options} options
+ */
+async function install(folder, options) {
+  const client = await findCondaClient();
+  if (client) {
+    options.log(`Downloading Go ${FROM_CONDA_FORGE} from conda-forge (54 MB, once)`);
+    await installFromCondaForge(
+      client,
+      [{ spec: `go=${FROM_CONDA_FORGE}`, files: ['go'] }],
+      folder,
+    );
+    if (await works(folder)) return;
+    await rm(join(folder, 'go'), { recursive: true, force: true });
+  }
+  try {
+    await downloadGo(folder, options);
+    if (!(await works(folder))) throw new Error('it does not start on this machine');
+  } catch (error) {
+    const instead = client ? '' : ` or micromamba (${MICROMAMBA})`;
+    throw new MissingGo(
+      `Cannot install Go, which builds the playground: ${/** @type {Error} */ (error).message}.\n` +
+        `Try again, or install Go ${NEEDED.join('.')} (https://go.dev/dl)${instead} first.`,
+    );
+  }
 }
 
 /**
@@ -71,20 +123,16 @@ function isAtLeast(version, min) {
   return true;
 }
 
-/** Without a C compiler the result is the same. */
-export const goEnvironment = () => ({ ...process.env, CGO_ENABLED: '0' });
-
 /**
  * Runs the go command in a module.
- * @param {string} go its path
+ * @param {Go} go
  * @param {string} directory of the module
  * @param {string[]} args
- * @param {NodeJS.ProcessEnv} [env]
  * @returns {Promise<string>} its output
  * @throws with the end of its output
  */
-export async function runGo(go, directory, args, env = goEnvironment()) {
-  const { code, stdout, stderr } = await run(go, args, { cwd: directory, env, capture: true });
+export async function runGo({ path, env }, directory, args) {
+  const { code, stdout, stderr } = await run(path, args, { cwd: directory, env, capture: true });
   if (code === 0) return stdout;
   const reason = `${stderr}${stdout}`.trim().split('\n').slice(-20).join('\n');
   throw new Error(`go ${args.slice(0, 2).join(' ')} failed (${code}):\n${reason}`);

@@ -1,6 +1,7 @@
-import { copyFile, rename } from 'node:fs/promises';
+import { copyFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from './cached-folder.mjs';
+import { canStart } from './can-start.mjs';
 import { compile } from './compile.mjs';
 import {
   executable,
@@ -79,12 +80,13 @@ const SETS = {
 
 /**
  * @typedef {{spec: string, module: string, programs: Readonly<Record<string, string>>}} Package
- * @typedef {{cacheDirectory: string} & import('./compile.mjs').Progress} Options
+ * @typedef {{cacheDirectory: string} & import('./go-archive.mjs').Progress} Options
  */
 
 /**
  * The programs of a set, in a folder of the cache. They come from conda-forge; Go compiles what it
- * lacks for this system, or all of them where there is no conda client.
+ * lacks for this system, or all of them where there is no conda client. A program that cannot start
+ * counts as missing.
  * @param {keyof typeof SETS} set playground: etcd, kube-apiserver, kube-controller-manager,
  *   kube-scheduler, kubectl and helm 4; helm3: helm
  * @param {Options} options
@@ -92,17 +94,39 @@ const SETS = {
  * @throws MissingGo where the user has to install something first
  */
 export function ensurePrograms(set, options) {
-  const { title, packages } = SETS[set];
-  return ensureFolder(
-    join(options.cacheDirectory, 'programs'),
-    folderName(packages),
-    async (folder) => {
-      const missing = await download(SETS[set], folder, options);
-      if (missing.length > 0)
-        await compileInto(folder, missing, versionsOf(KUBERNETES, HELM_4), options);
-    },
-    () => options.log(`Waiting for another process that installs ${title}.`),
-  );
+  const { title, minutes, packages } = SETS[set];
+  const { log } = options;
+  /** @param {string} folder */
+  const fill = async (folder) => {
+    const client = await findCondaClient();
+    const missing = client ? await download(client, SETS[set], folder, options) : packages;
+    if (missing.length === 0) return;
+    const go = await ensureGo(options);
+    if (!client) log(`Compiling ${title}, once: about ${minutes} minutes on two cores.`);
+    if (!client && set === 'playground') log(`With micromamba it takes seconds: ${MICROMAMBA}`);
+    await compileInto(folder, missing, versionsOf(KUBERNETES, HELM_4), { ...options, go });
+  };
+  return ensureFolder(join(options.cacheDirectory, 'programs'), folderName(packages), fill, {
+    works: (folder) => allStart(packages, folder),
+    onWait: () => log(`Waiting for another process that installs ${title}.`),
+  });
+}
+
+/**
+ * @param {readonly Package[]} packages
+ * @param {string} folder
+ */
+const pathsOf = (packages, folder) =>
+  packages
+    .flatMap((one) => Object.keys(one.programs))
+    .map((name) => join(folder, executable(name)));
+
+/**
+ * @param {readonly Package[]} packages
+ * @param {string} folder
+ */
+async function allStart(packages, folder) {
+  return (await Promise.all(pathsOf(packages, folder).map(canStart))).every(Boolean);
 }
 
 /**
@@ -120,7 +144,8 @@ export async function ensureTestedPrograms(options) {
   const parent = join(options.cacheDirectory, 'programs');
   return ensureFolder(parent, folderName([...packages, ETCD]), async (folder) => {
     await copyFile(join(playground, executable('etcd')), join(folder, executable('etcd')));
-    await compileInto(folder, packages, versionsOf(NEWEST_KUBERNETES, NEWEST_HELM), options);
+    const variables = versionsOf(NEWEST_KUBERNETES, NEWEST_HELM);
+    await compileInto(folder, packages, variables, { ...options, go: await ensureGo(options) });
   });
 }
 
@@ -134,14 +159,19 @@ export async function ensureOldestKubernetes(cacheDirectory) {
   if (!client || process.platform !== 'linux' || process.arch !== 'x64') return undefined;
   const packages = SETS.playground.packages
     .filter(({ module }) => module === 'kubernetes')
-    .map(({ spec, programs }) => ({
-      spec: spec.replace(KUBERNETES, OLDEST_KUBERNETES),
-      files: programFiles(Object.keys(programs)),
+    .map((one) => ({
+      ...one,
+      spec: one.spec.replace(KUBERNETES, OLDEST_KUBERNETES),
+      files: programFiles(Object.keys(one.programs)),
     }));
-  return ensureFolder(join(cacheDirectory, 'programs'), folderName(packages), async (folder) => {
+  /** @param {string} folder */
+  const fill = async (folder) => {
     const { missing, reason } = await installFromCondaForge(client, packages, folder);
     if (missing.length > 0)
       throw new Error(`Cannot install Kubernetes ${OLDEST_KUBERNETES}: ${reason}`);
+  };
+  return ensureFolder(join(cacheDirectory, 'programs'), folderName(packages), fill, {
+    works: (folder) => allStart(packages, folder),
   });
 }
 
@@ -152,24 +182,26 @@ function folderName(packages) {
 }
 
 /**
+ * @param {string} client
  * @param {typeof SETS[keyof typeof SETS]} set
  * @param {string} folder
  * @param {Options} options
- * @returns {Promise<readonly Package[]>} the programs that conda-forge lacks
+ * @returns {Promise<readonly Package[]>} the programs that conda-forge lacks for this machine
  */
-async function download({ title, megabytes, minutes, packages }, folder, { log }) {
-  const client = await findCondaClient();
-  if (!client) {
-    log(`Compiling ${title}, once: about ${minutes} minutes on two cores.`);
-    log(`It takes seconds with micromamba. Install it and start again: ${MICROMAMBA}`);
-    return packages;
-  }
+async function download(client, { title, megabytes, packages }, folder, { log }) {
   log(`Downloading ${title} from conda-forge (${megabytes} MB)`);
   const files = (/** @type {Package} */ one) => programFiles(Object.keys(one.programs));
   const wanted = packages.map((one) => ({ ...one, files: files(one) }));
   const { missing, reason } = await installFromCondaForge(client, wanted, folder);
   const names = missing.map(({ spec }) => spec).join(', ');
   if (names) log(`conda-forge did not give ${names}, so Go compiles it. ${client} said: ${reason}`);
+  for (const one of wanted) {
+    if (missing.includes(one) || (await allStart([one], folder))) continue;
+    log(`${one.spec} from conda-forge does not start on this machine, so Go compiles it.`);
+    // Go overwrites only files that it recognises as programs.
+    for (const path of pathsOf([one], folder)) await rm(path);
+    missing.push(one);
+  }
   return missing;
 }
 
@@ -177,10 +209,9 @@ async function download({ title, megabytes, minutes, packages }, folder, { log }
  * @param {string} folder
  * @param {readonly Package[]} packages
  * @param {readonly string[]} variables
- * @param {Options} options
+ * @param {Options & {go: import('./go.mjs').Go}} options
  */
-async function compileInto(folder, packages, variables, { cacheDirectory, ...progress }) {
-  const go = await ensureGo({ cacheDirectory, ...progress });
+async function compileInto(folder, packages, variables, { go, ...progress }) {
   for (const module of new Set(packages.map((one) => one.module))) {
     const own = packages.filter((one) => one.module === module);
     await compile({

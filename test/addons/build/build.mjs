@@ -43,13 +43,13 @@ export async function ensureProgram(name, { cacheDirectory, log }) {
       withLock(join(parent, 'build.lock'), async () =>
         build(await ensureGo({ cacheDirectory, log }), name, to, log),
       ),
-    () => log(`Waiting for another process that is building ${name}.`),
+    { onWait: () => log(`Waiting for another process that is building ${name}.`) },
   );
   return { binary: join(folder, name), files: join(folder, 'files') };
 }
 
 /**
- * @param {string} go
+ * @param {import('../../../scripts/programs/go.mjs').Go} go
  * @param {import('./programs.mjs').ProgramName} name
  * @param {string} folder
  * @param {(message: string) => void} log
@@ -64,7 +64,7 @@ async function build(go, name, folder, log) {
     output: join(folder, name),
     name,
     log,
-    env: isUnoptimized ? { GOFLAGS: "'-gcflags=all=-N -l'" } : {},
+    flags: isUnoptimized ? ['-gcflags=all=-N -l'] : [],
   });
   const directory = (await runGo(go, source, ['list', '-m', '-f={{.Dir}}', module])).trim();
   for (const path of files) await copy(join(directory, path), join(folder, 'files', path));

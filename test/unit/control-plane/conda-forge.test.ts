@@ -14,12 +14,18 @@ case "$*" in *${lacking}=*) echo '${lacking} does not exist' >&2; exit 1;; esac
 [ "$1" = --version ] && exit
 while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/bin"
-for package; do case "$package" in
-  kubernetes-server=*) (cd "$2/bin"; touch kube-apiserver kube-controller-manager kube-scheduler);;
-  kubernetes-client=*) touch "$2/bin/kubectl";;
-  kubernetes-helm=*) touch "$2/bin/helm";;
-esac; done
-for package; do case "$package" in *=*) echo "$CONDA_PKGS_DIRS" > "$2/bin/\${package%=*}";; esac; done
+for package; do
+  case "$package" in
+    kubernetes-server=*) names='kube-apiserver kube-controller-manager kube-scheduler';;
+    kubernetes-client=*) names=kubectl;;
+    kubernetes-helm=*) names=helm;;
+    *=*) names=\${package%=*};;
+    *) names=;;
+  esac
+  for name in $names; do
+    printf '#!/bin/sh\\necho "%s"\\n' "$CONDA_PKGS_DIRS" > "$2/bin/$name"; chmod +x "$2/bin/$name"
+  done
+done
 echo more > "$2/bin/more"
 `;
 
@@ -61,23 +67,44 @@ describe.skipIf(process.platform === 'win32')('installing from conda-forge', () 
 
   test("leaves the user's package cache alone", async () => {
     const { folder } = await install('nothing');
-    expect(await readFile(join(folder, 'etcd'), 'utf8')).toBe(`${join(folder, 'downloads')}\n`);
+    expect(await readFile(join(folder, 'etcd'), 'utf8')).toContain(
+      `"${join(folder, 'downloads')}"`,
+    );
   });
 
-  test('compiles only the program that conda-forge lacks', async () => {
+  const machineWith = async (micromamba: string) => {
     const directory = await mkdtemp(join(tmpdir(), 'xerv-conda-'));
     onTestFinished(async () => {
       vi.unstubAllEnvs();
       await rm(directory, { recursive: true });
     });
-    await writeFile(join(directory, 'micromamba'), client('etcd'), { mode: 0o755 });
+    await writeFile(join(directory, 'micromamba'), micromamba, { mode: 0o755 });
     await writeFile(join(directory, 'go'), go, { mode: 0o755 });
     vi.stubEnv('PATH', `${directory}:${process.env.PATH}`);
-    const log = vi.fn();
-    const folder = await ensurePrograms('playground', { cacheDirectory: directory, log });
+    return { cacheDirectory: directory, log: vi.fn() };
+  };
+
+  test.each([
+    { fault: 'is missing', micromamba: client('etcd') },
+    { fault: 'cannot start', micromamba: `${client('nothing')}printf '\\177ELF' > "$2/bin/etcd"` },
+  ])('compiles only the program that $fault', async ({ micromamba }) => {
+    const options = await machineWith(micromamba);
+    const folder = await ensurePrograms('playground', options);
     expect(await readFile(join(folder, 'etcd'), 'utf8')).toBe('go.etcd.io/etcd/server/v3\n');
     expect(await readdir(folder)).toHaveLength(6);
-    expect(log).toHaveBeenLastCalledWith(expect.stringContaining('Compiled etcd in'));
+    expect(options.log).toHaveBeenLastCalledWith(expect.stringContaining('Compiled etcd in'));
+  });
+
+  test.each(['\u007fELF', ''])('replaces a cached program that holds only %j', async (content) => {
+    const options = await machineWith(client('nothing'));
+    const server = join(await ensurePrograms('playground', options), 'kube-apiserver');
+    await ensurePrograms('playground', options);
+    expect(options.log).toHaveBeenCalledOnce();
+
+    await writeFile(server, content);
+    await ensurePrograms('playground', options);
+
+    expect(await readFile(server, 'utf8')).toContain('#!/bin/sh');
   });
 
   test('names what conda-forge lacks, and installs the rest', async () => {

@@ -48,7 +48,7 @@ export async function ensureKubectlAndHelm({ cacheDirectory, log }) {
         env: { GOOS: 'windows', GOARCH: 'amd64', GOFLAGS: "'-gcflags=all=-l -dwarf=false'" },
         log,
       }),
-    () => log(`Waiting for another process that is building ${name}.`),
+    { onWait: () => log(`Waiting for another process that is building ${name}.`) },
   );
 }
 

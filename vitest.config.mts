@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import type { TestCase } from 'vitest/node';
+import './test/support/home.ts';
 import { retryOn } from './test/support/retry.ts';
 import { summary } from './test/support/summary.ts';
 

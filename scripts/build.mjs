@@ -1,4 +1,5 @@
 // `npm run build`: bundles the program into dist/ and packs the chart. npm also runs it as `prepare`.
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,6 +12,10 @@ import { softwareBillOfMaterials } from './sbom.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
+
+// npm 10 runs `prepare` in spite of `pack --ignore-scripts`, while other tests may be using the build.
+const { npm_lifecycle_event: event, npm_config_ignore_scripts: ignoresScripts } = process.env;
+if (event === 'prepare' && ignoresScripts === 'true' && existsSync(dist)) process.exit();
 
 await rm(dist, { recursive: true, force: true });
 await mkdir(dist);

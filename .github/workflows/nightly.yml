@@ -47,3 +47,15 @@ jobs:
           HISTORIES_TEAMS: 10
           # Run 7 has the seeds 700 to 739, also when you run it again.
           HISTORIES_SEED: ${{ github.run_number }}00
+
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: npm ci
+      - run: node bin/create-xerv-deploy.js dockerfile | docker build -t xerv -
+      - run: docker run --rm xerv --help

@@ -18,7 +18,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [test, "test:full"]
+        include:
+          - { script: test, node: "20" }
+          - { script: test, node: latest }
+          - { script: "test:full", node: "20" }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests with real containers need root, Linux namespaces and the packages of Debian 12.
@@ -32,6 +35,10 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
+        with:
+          node: ${{ matrix.node }}
+      - if: matrix.node == 'latest'
+        run: npm install --global npm@latest
       - run: npm run setup:system
       - run: npm run ${{ matrix.script }}
 

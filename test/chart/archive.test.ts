@@ -7,11 +7,12 @@ import { runOrThrow } from '../../scripts/run.mjs';
 import { root } from '../../scripts/setup.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { bundledChart } from '../../src/base/bundled-chart.ts';
+import { testHome } from '../support/home.ts';
 import { chart, helms } from '../support/render.ts';
 import { runProgram } from '../support/run.ts';
 
 const tools = await ensureTools();
-const env = { ...process.env, HOME: tmpdir() };
+const env = { ...process.env, HOME: testHome };
 
 let directory: string;
 let installed: string;

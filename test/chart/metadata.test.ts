@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { chartChanges } from '../../scripts/chart/chart-metadata.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
+import { testHome } from '../support/home.ts';
 import { chart } from '../support/render.ts';
 
 const presets = fileURLToPath(new URL('../../presets', import.meta.url));
@@ -30,7 +30,7 @@ describe('helm lint --strict', () => {
     const tools = await ensureTools();
     const values = preset ? ['--values', join(presets, preset)] : [];
     const output = await new Promise<string>((resolve) => {
-      const env = { PATH: process.env.PATH ?? '', HOME: tmpdir() };
+      const env = { PATH: process.env.PATH ?? '', HOME: testHome };
       execFile(tools.helm4, ['lint', '--strict', chart, ...values], { env }, (_, stdout, stderr) =>
         resolve(stdout + stderr),
       );

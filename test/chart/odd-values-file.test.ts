@@ -1,10 +1,10 @@
-import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { unpack } from '../../src/shell/command.ts';
 import { recognizeOutput } from '../../src/values/other-file.ts';
+import { testHome } from '../support/home.ts';
 import { render } from '../support/render.ts';
 import { runProgram } from '../support/run.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -16,7 +16,7 @@ test.each([['render'], ['check', '--facts', facts]])(
   '%s explains what is unusual about a values file',
   async (...args) => {
     const { stderr } = await runProgram([...args, '-f', '-'], {
-      env: { HOME: tmpdir(), XERV_DEPLOY_HELM: tools.helm4 },
+      env: { HOME: testHome, XERV_DEPLOY_HELM: tools.helm4 },
       input: 'USER-SUPPLIED VALUES:\nreplicaCount: 1\n',
     });
     const [warnings] = stderr.split('The manifest uses');

@@ -7,6 +7,7 @@ import { resolveAccess } from '../../src/cluster/kubeconfig/kubeconfig.ts';
 import { createExec } from '../../src/cluster/process/exec.ts';
 import type { Api } from '../../src/cluster/types.ts';
 import type { ClusterUser, SharedCluster } from './cluster.ts';
+import { testHome } from './home.ts';
 
 interface Connection {
   readonly user?: ClusterUser;
@@ -25,12 +26,12 @@ export async function connect(cluster: SharedCluster, options: Connection = {}):
       impersonateGroups: options.groups ?? [],
       requestTimeoutMilliseconds: 10_000,
     },
-    { env: {}, homeDirectory: tmpdir() },
+    { env: {}, homeDirectory: testHome },
   );
   const api = openApi(access, {
     kubectl: cluster.tools.kubectl,
     exec: createExec(),
-    env: { PATH: process.env.PATH, HOME: tmpdir() },
+    env: { PATH: process.env.PATH, HOME: testHome },
     ...(options.temporaryDirectory && { temporaryDirectory: options.temporaryDirectory }),
     ...(options.onStderrLine && { onStderrLine: options.onStderrLine }),
   });

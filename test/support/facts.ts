@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { onTestFinished } from 'vitest';
 import { openApi } from '../../src/cluster/api/connection.ts';
 import { createExec } from '../../src/cluster/process/exec.ts';
@@ -7,6 +6,7 @@ import type { ReadScope } from '../../src/facts/read-scope.ts';
 import { openCluster } from '../../src/facts/reads.ts';
 import { scheduledWorkloads } from '../../src/facts/scheduling/workloads.ts';
 import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
+import { testHome } from './home.ts';
 import { type ClusterFacts, type FactName, readFacts, reads } from './reads.ts';
 import { makeWorkload, type WorkloadOptions } from './workloads.ts';
 
@@ -57,7 +57,7 @@ export async function connectAs(
     {
       kubectl: cluster.tools.kubectl,
       exec: createExec(),
-      env: { PATH: process.env.PATH, HOME: tmpdir() },
+      env: { PATH: process.env.PATH, HOME: testHome },
     },
   );
   onTestFinished(() => api.close());

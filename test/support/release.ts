@@ -43,6 +43,7 @@ import { claimsToProtect } from '../../src/release/volumes/claims.ts';
 import type { GivenSecret } from '../../src/values/secrets.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { type ClusterUser, kubectl, kubectlJson, type SharedCluster } from './cluster.ts';
+import { testHome } from './home.ts';
 import { printed } from './printed.ts';
 import { runCommand } from './run-command.ts';
 
@@ -60,7 +61,7 @@ export async function openDependencies(
   { user = 'admin', helm = 'helm4' }: DependencyOptions = {},
 ): Promise<ReleaseWriter> {
   // kubectl and helm keep caches at home, which without HOME is the working directory.
-  const env = { PATH: process.env.PATH, HOME: tmpdir() };
+  const env = { PATH: process.env.PATH, HOME: testHome };
   const exec = createExec();
   const access: ClusterAccess = {
     kubeconfig: cluster.kubeconfigs[user],

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { tmpdir } from 'node:os';
+import { testHome } from './home.ts';
 import { recordWarnings } from './node-warnings.ts';
 
 export interface CommandResult {
@@ -31,7 +31,7 @@ export function runCommand(
       file,
       args,
       {
-        env: { ...inherited(), HOME: tmpdir(), ...recordWarnings, ...env },
+        env: { ...inherited(), HOME: testHome, ...recordWarnings, ...env },
         cwd,
         maxBuffer: 64 * 1024 * 1024,
       },

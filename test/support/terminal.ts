@@ -1,7 +1,7 @@
-import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
+import { testHome } from './home.ts';
 import { recordWarnings } from './node-warnings.ts';
 
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
@@ -98,7 +98,7 @@ export function openTerminal(
     ...(cwd === undefined ? {} : { cwd }),
     env: {
       PATH: process.env.PATH ?? '',
-      HOME: tmpdir(),
+      HOME: testHome,
       TERM: 'xterm-256color',
       LANG: 'C.UTF-8',
       ...recordWarnings,

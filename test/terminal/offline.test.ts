@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
-import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { commandNames } from '../../src/shell/typed-command.ts';
+import { testHome } from '../support/home.ts';
 import { recordWarnings } from '../support/node-warnings.ts';
 import { runProgram } from '../support/run.ts';
 import { packageRoot } from '../support/terminal.ts';
@@ -50,7 +50,7 @@ async function runInShell(command: string) {
   const program = `${packageRoot}bin/create-xerv-deploy.js`;
   const env = {
     PATH: process.env.PATH ?? '',
-    HOME: tmpdir(),
+    HOME: testHome,
     NODE: node,
     PROGRAM: program,
     ...recordWarnings,

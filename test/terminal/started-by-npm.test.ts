@@ -21,7 +21,7 @@ describeCluster('installed by npm', (cluster) => {
         env: { ...env, ...offline, HOME: directory, XERV_DEPLOY_YES: '1' },
       });
     await writeFile(join(directory, 'package.json'), '{"name":"flows","version":"1.0.0"}');
-    const pack = `npm pack --ignore-scripts --silent ${packageRoot}`;
+    const pack = `npm pack --ignore-scripts --silent '${packageRoot}'`;
     expect(await shell(`npm install --no-audit --no-fund "$(${pack})"`)).toMatchObject({ code: 0 });
     const modules = join(directory, 'node_modules');
     // Nothing comes with it.
@@ -33,10 +33,14 @@ describeCluster('installed by npm', (cluster) => {
     const before = await revisions();
 
     const refused = await shell('npm create xerv-deploy upgrade --log-level=debug --dry-run');
-    expect(refused).toMatchObject({ code: 2 });
-    expect(refused.stderr).toContain('npm kept --dry-run, --log-level for itself.');
-    const works = /npm create xerv-deploy -- .*$/m.exec(refused.stderr)?.[0] ?? '';
-    expect(works).toBe('npm create xerv-deploy -- upgrade --dry-run --log-level=debug');
+    const works = 'npm create xerv-deploy -- upgrade --dry-run --log-level=debug';
+    // npm 12 refuses an unknown flag itself.
+    if (refused.stderr.includes('EUNKNOWNCONFIG')) expect(refused).toMatchObject({ code: 1 });
+    else {
+      expect(refused).toMatchObject({ code: 2 });
+      expect(refused.stderr).toContain('npm kept --dry-run, --log-level for itself.');
+      expect(refused.stderr).toContain(`${works}\n`);
+    }
 
     const tried = await shell(works);
     expect(tried.stdout).toMatch(/Changes +\S/);

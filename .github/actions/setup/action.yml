@@ -1,12 +1,15 @@
 name: Set up
 description: Installs Node.js and micromamba. The npm scripts install the rest.
+inputs:
+  node:
+    description: The version of Node.js. The default is the oldest that we support.
+    default: "20"
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@v7
       with:
-        # The oldest that we support. The tests run the program on later versions themselves.
-        node-version: 20
+        node-version: ${{ inputs.node }}
     - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       with:
         init-shell: none

@@ -12,9 +12,11 @@ const odd = fc.constantFrom(
   ' ',
 );
 const text = fc.array(odd, { maxLength: 4 }).map((parts) => parts.join(''));
+// Once JSON.parse of Node 26.10 has read a key with a backslash, it can return it for another key.
+const key = text.filter((name) => !name.includes('\\'));
 const number = fc.oneof(fc.integer(), fc.double({ noNaN: true, noDefaultInfinity: true }));
 const { tree } = fc.letrec<{ tree: Record<string, unknown>; node: unknown }>((tie) => ({
-  tree: fc.dictionary(text, tie('node'), { maxKeys: 4, noNullPrototype: true }),
+  tree: fc.dictionary(key, tie('node'), { maxKeys: 4, noNullPrototype: true }),
   node: fc.oneof(
     { maxDepth: 3 },
     text,
@@ -29,7 +31,7 @@ const { tree } = fc.letrec<{ tree: Record<string, unknown>; node: unknown }>((ti
 test('values reach helm 3 and helm 4 as they are', async () => {
   const { helms, stop } = await startHelms();
   try {
-    const values = fc.sample(tree, fuzzRuns(500));
+    const values = [...fc.sample(tree, fuzzRuns(500)), { 'back\\slash': 1 }];
     for (const helm of helms) {
       const read = await helm.readAll(values.map((one) => helmJson(one as never)));
       read.forEach((answer, index) => {

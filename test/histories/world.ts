@@ -92,6 +92,13 @@ export async function openNamespace(place: Omit<World, 'namespace' | 'apiKeys'>)
     type: 'kubernetes.io/dockerconfigjson',
     stringData: { '.dockerconfigjson': '{"auths":{}}' },
   });
+  // The neighbour has a Secret like those that the program makes, and deletes when they are unused.
+  const labels = {
+    'app.kubernetes.io/managed-by': 'create-xerv-deploy',
+    'app.kubernetes.io/instance': neighbour,
+  };
+  const key = `${neighbour}-api-key`;
+  await create('secrets', key, { metadata: { name: key, labels } });
   const installed = await runTool(world, 'helm', [
     'install',
     neighbour,

@@ -3,13 +3,11 @@ import type { CommandName } from '../../src/shell/typed-command.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyAsArgoCd } from '../support/gitops.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
+import { runInTerminal } from '../support/terminal.ts';
 
-type Step = readonly [args: string, says: RegExp, exitCode?: number];
+type Step = readonly [args: string, says: RegExp];
 
-/**
- * Each command once, in this order, on one release. A new command needs a row. The last step takes
- * the release away from helm, so `lifecycle.test.ts` has the journey of a whole uninstall.
- */
+/** Each command once, in this order, on one release. A new command needs a row. */
 const steps: Readonly<Record<CommandName, Step>> = {
   presets: ['evaluation', /backend: memory/],
   render: ['--preset=evaluation', /^kind: Deployment$/m],
@@ -28,23 +26,32 @@ const steps: Readonly<Record<CommandName, Step>> = {
   status: ['-o json', /"health": ?"healthy"/],
   list: ['', / xerv +memory +1\/1 +3 +running /],
   logs: ['--tail=1', /^\[xerv-\S+] /],
-  // Simulated nodes forward no port. `test/nodes` has real ones.
-  'port-forward': ['70000', /The port cannot be "70000"/, 2],
-  uninstall: ['', /No terminal to ask on/, 2],
+  'port-forward': ['0', /is at (http:\S+)/],
   'hand-over': ['--yes', /Handed release xerv over to Argo CD/],
+  uninstall: ['--yes', /removed Secret xerv-api-key/],
 };
 
 describeCluster('every command', (cluster) => {
   test('works on one release', { tags: 'journey' }, async () => {
     const namespace = await makeNamespace(cluster);
-    const { run } = await openWorkplace(cluster, namespace);
-    for (const [command, [args, says, exitCode = 0]] of Object.entries(steps)) {
+    const { run, env, kubectl } = await openWorkplace(cluster, namespace);
+    for (const [command, [args, says]] of Object.entries(steps)) {
+      if (command === 'port-forward') {
+        const terminal = runInTerminal([command, args], { env, columns: 200 });
+        const [, url] = says.exec(await terminal.until(says)) ?? [];
+        expect.soft((await fetch(`${url}/api/v1/pipelines`)).status).toBe(401);
+        terminal.write('\u0003');
+        await terminal.exit;
+        continue;
+      }
+      // Argo CD removes XERV, and the uninstall removes the rest.
+      if (command === 'uninstall') await kubectl('delete', 'deployment', 'xerv');
       if (command === 'hand-over') {
         const values = JSON.parse((await run(['get', 'values', '-o=json'])).stdout);
         await applyAsArgoCd(cluster, { namespace, values });
       }
       const { code, stdout, stderr } = await run([command, ...args.split(' ').filter(Boolean)]);
-      expect.soft(code, `${command}: ${stdout}${stderr}`).toBe(exitCode);
+      expect.soft(code, `${command}: ${stdout}${stderr}`).toBe(0);
       expect.soft(stdout + stderr, command).toMatch(says);
     }
   });

@@ -63,8 +63,13 @@ describeCluster('the guide', (cluster) => {
     });
     const left = await kubectl('get', 'statefulsets,pvc,secrets', '-o', 'name');
     const names = left.stdout.trim().split('\n');
-    expect(names.filter((name) => !name.includes('jobs'))).toEqual([
+    expect(names).toEqual([
+      // The second release keeps both of its passwords and revisions.
+      expect.stringMatching(/^secret\/jobs-.*redis/),
+      expect.stringMatching(/^secret\/jobs-.*redis/),
       'secret/registry',
+      'secret/sh.helm.release.v1.jobs.v1',
+      'secret/sh.helm.release.v1.jobs.v2',
       'secret/xerv-tls',
     ]);
   });

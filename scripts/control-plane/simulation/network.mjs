@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { LAYOUT } from '../roles.mjs';
 import { answerAt, keySourceOf } from './auth.mjs';
-import { succeed } from './exec.mjs';
+import { forward, succeed } from './streams.mjs';
 
 /**
  * @typedef {import('./pod.mjs').Pod} Pod
@@ -48,9 +48,10 @@ export async function serveKubelets(directory, port, pods) {
   server.on('upgrade', (request, socket) => {
     const { url, pod, container } = read(request);
     if (url.pathname.startsWith('/portForward/')) {
-      const message = 'Pods are simulated and open no port: use kubectl exec, or a real cluster.';
-      const body = JSON.stringify({ apiVersion: 'v1', kind: 'Status', status: 'Failure', message });
-      socket.end(`HTTP/1.1 501 Not Implemented\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+      // Whichever port kubectl asks for, it reaches the API.
+      const api = pod?.containers.find(({ spec }) => apiPortOf(spec) !== undefined);
+      if (pod && api) forward(socket, (connection) => serveApi(pod, api, connection));
+      else socket.end('HTTP/1.1 501 Not Implemented\r\nContent-Length: 0\r\n\r\n');
       return;
     }
     const [program, ...args] = url.searchParams.getAll('command');
@@ -148,7 +149,7 @@ function runCurl({ containers }, container, args, input) {
   const header = values.header === '@-' ? input : values.header;
   const [, name = '', value] = /^([^:]+): *(.*)/.exec(header ?? '') ?? [];
   const request = { method, url: pathname, headers: { [name.toLowerCase()]: value } };
-  const listener = containers.find(({ spec }) => servesApiAt(spec, Number(port))) ?? container;
+  const listener = containers.find(({ spec }) => apiPortOf(spec) === Number(port)) ?? container;
   const answer = answerAt(containers, listener, request, data ?? '');
   return print(answer) + (values['write-out'] ?? '').replace('%{http_code}', `${answer.status}`);
 }
@@ -166,22 +167,6 @@ function print({ body }) {
  * @returns {(request: {url?: string | undefined}, socket: import('node:stream').Duplex) => void} handles CONNECT
  */
 export function createGateway(pods, dial = connect) {
-  /** @type {WeakMap<import('node:stream').Duplex, {pod: Pod, container: Container}>} */
-  const clients = new WeakMap();
-  const xerv = createServer(async (request, response) => {
-    const { pod, container } = clients.get(request.socket) ?? {};
-    const answer =
-      pod &&
-      container?.isRunning &&
-      answerAt(pod.containers, container, request, await text(request));
-    if (!answer) {
-      request.socket.destroy();
-      return;
-    }
-    const type = typeof answer.body === 'string' ? 'application/yaml' : 'application/json';
-    response.writeHead(answer.status, { 'content-type': type });
-    response.end(print(answer));
-  });
   return ({ url = '' }, socket) => {
     const [host = '', port] = url.split(':');
     const accept = () => socket.write('HTTP/1.1 200 OK\r\n\r\n');
@@ -194,28 +179,43 @@ export function createGateway(pods, dial = connect) {
       return;
     }
     const pod = [...pods.values()].find(({ podIP }) => podIP === host);
-    const container = pod?.containers.find(({ spec }) => servesApiAt(spec, Number(port)));
+    const container = pod?.containers.find(({ spec }) => apiPortOf(spec) === Number(port));
     if (!pod || !container?.isRunning) {
       refuse();
       return;
     }
     accept();
-    clients.set(socket, { pod, container });
-    xerv.emit('connection', socket);
+    serveApi(pod, container, socket);
   };
 }
 
 /**
- * @param {any} container
- * @param {number} port
+ * @param {Pod} pod
+ * @param {Container} container
+ * @param {import('node:stream').Duplex} connection
  */
-function servesApiAt(container, port) {
+function serveApi(pod, container, connection) {
+  const server = createServer(async (request, response) => {
+    const answer =
+      container.isRunning && answerAt(pod.containers, container, request, await text(request));
+    if (!answer) {
+      connection.destroy();
+      return;
+    }
+    const type = typeof answer.body === 'string' ? 'application/yaml' : 'application/json';
+    response.writeHead(answer.status, { 'content-type': type });
+    response.end(print(answer));
+  });
+  server.emit('connection', connection);
+}
+
+/**
+ * @param {any} container
+ * @returns {number | undefined}
+ */
+function apiPortOf(container) {
   const { image, ports = [] } = container;
   const isXerv = /\/xerv(:[^/]*|@.*)?$/.test(image);
-  return (
-    (isXerv || keySourceOf(container) !== undefined) &&
-    ports.some(
-      (/** @type {any} */ { name, containerPort }) => name === 'http' && containerPort === port,
-    )
-  );
+  if (!isXerv && keySourceOf(container) === undefined) return undefined;
+  return ports.find((/** @type {any} */ { name }) => name === 'http')?.containerPort;
 }

@@ -1,3 +1,4 @@
+import { Duplex } from 'node:stream';
 import { constants, deflateRawSync, deflateSync } from 'node:zlib';
 
 /** SPDY's control frames begin with this bit and the version. */
@@ -21,30 +22,79 @@ export function succeed({ searchParams }, socket, run) {
   const wanted = 1 + ['input', 'output', 'error'].filter((name) => searchParams.has(name)).length;
   /** @type {number[]} */
   const streams = [];
+  accept(socket, 'v4.channel.k8s.io', {
+    onOpen(stream) {
+      streams.push(stream);
+      if (streams.length === wanted && !hasInput) finish(socket, streams, run(''));
+    },
+    onData(stream, data, isLast) {
+      if (!hasInput || stream !== streams[1]) return;
+      input = Buffer.concat([input, data]);
+      if (isLast) finish(socket, streams.toSpliced(1, 1), run(`${input}`));
+    },
+  });
+}
+
+/**
+ * Answers `kubectl port-forward`. Each connection has a stream for its data, and one for errors, on
+ * which kubectl sends nothing.
+ * @param {import('node:stream').Duplex} socket
+ * @param {(connection: import('node:stream').Duplex) => void} serve
+ */
+export function forward(socket, serve) {
+  /** @type {Map<number, Duplex>} */
+  const connections = new Map();
+  accept(socket, 'portforward.k8s.io', {
+    onData(stream, data, isLast) {
+      const end = () => socket.write(makeData(stream, ''));
+      let connection = connections.get(stream);
+      if (!connection && data.length === 0) return void end();
+      if (!connection) {
+        connection = new Duplex({
+          read() {},
+          write: (chunk, _, done) => socket.write(makeData(stream, chunk, 0), done),
+        });
+        connections.set(stream, connection.once('finish', end));
+        serve(connection);
+      }
+      connection.push(data);
+      if (isLast) connection.push(null);
+    },
+  });
+}
+
+/**
+ * Switches a connection to SPDY, and accepts each stream.
+ * @param {import('node:stream').Duplex} socket
+ * @param {string} protocol
+ * @param {{onOpen?: (stream: number) => void,
+ *   onData: (stream: number, data: Buffer, isLast: boolean) => void}} handlers
+ */
+function accept(socket, protocol, { onOpen, onData }) {
   let received = Buffer.alloc(0);
+  let isFirst = true;
   socket.on('error', () => {});
   socket.on('data', (chunk) => {
     received = Buffer.concat([received, chunk]);
     while (received.length >= 8 && received.length >= 8 + received.readUIntBE(5, 3)) {
       const length = 8 + received.readUIntBE(5, 3);
-      const isOpened =
-        received.readUInt16BE(0) === CONTROL && received.readUInt16BE(2) === SYN_STREAM;
-      if (isOpened) {
-        const stream = received.readUInt32BE(8);
-        socket.write(makeReply(stream, streams.length === 0));
-        streams.push(stream);
-        if (streams.length === wanted && !hasInput) finish(socket, streams, run(''));
-      } else if (hasInput && received.readUInt32BE(0) === streams[1]) {
-        input = Buffer.concat([input, received.subarray(8, length)]);
-        if (received.readUInt8(4) === LAST)
-          finish(socket, streams.toSpliced(1, 1), run(`${input}`));
+      if (received.readUInt16BE(0) !== CONTROL)
+        onData(
+          received.readUInt32BE(0),
+          received.subarray(8, length),
+          received.readUInt8(4) === LAST,
+        );
+      else if (received.readUInt16BE(2) === SYN_STREAM) {
+        socket.write(makeReply(received.readUInt32BE(8), isFirst));
+        isFirst = false;
+        onOpen?.(received.readUInt32BE(8));
       }
       received = received.subarray(length);
     }
   });
   socket.write(
     'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n' +
-      'X-Stream-Protocol-Version: v4.channel.k8s.io\r\n\r\n',
+      `X-Stream-Protocol-Version: ${protocol}\r\n\r\n`,
   );
 }
 
@@ -77,13 +127,13 @@ function makeReply(stream, isFirst) {
 
 /**
  * @param {number} stream
- * @param {string} text all of the stream
+ * @param {string | Buffer} text
  */
-function makeData(stream, text) {
+function makeData(stream, text, flags = LAST) {
   const data = Buffer.from(text);
   const frame = Buffer.alloc(8);
   frame.writeUInt32BE(stream, 0);
-  frame.writeUInt8(LAST, 4);
+  frame.writeUInt8(flags, 4);
   frame.writeUIntBE(data.length, 5, 3);
   return Buffer.concat([frame, data]);
 }

@@ -84,7 +84,6 @@ const slowFiles = [
   'test/chart/recorded-checks.test.ts',
   'test/chart/released-values.test.ts',
   'test/chart/secret-urls.test.ts',
-  'test/unit/checks/harmless-commands.test.ts',
   'test/unit/plan/values-file/edits.test.ts',
   'test/unit/plan/values-file/users-file.test.ts',
   'test/unit/values/helm-yaml.test.ts',

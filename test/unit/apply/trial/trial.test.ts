@@ -13,9 +13,11 @@ import { podTemplate } from '../../../../src/cluster/objects/pods.ts';
 import { createWrites, noteApiWrites } from '../../../../src/cluster/writes.ts';
 import { concludeDone } from '../../../../src/release/outcome.ts';
 import type { ReleaseWriter } from '../../../../src/release/types.ts';
+import { SecretMaterial } from '../../../../src/values/secret-material.ts';
 import { printed } from '../../../support/printed.ts';
 import { outcomeOf, run } from '../../../support/release.ts';
 import { runCommand } from '../../../support/run-command.ts';
+import { expectNoSecret } from '../../../support/secrets.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 
 const trial: Trial = {
@@ -90,7 +92,7 @@ async function upgrade(
     action: 'upgrade',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab' },
     live,
-    secrets: [],
+    secrets: [{ pending: { material: new SecretMaterial('open-sesame') } }],
     manifest: new Manifest(''),
     steps: [trialStep(trial), { step: 'next', run: concludeUpgrade }],
   } as unknown as SteppedPlan;
@@ -194,6 +196,17 @@ test('a revision that someone made during the trial stops the upgrade, and is pr
   expect(outcome.state).not.toContain('at revision 1');
   expect([code, marks]).toEqual([4, ['2 untouched']]);
 });
+
+test.each([1, 2])(
+  'a password stays masked if xerv validate prints it and exits with %i',
+  async (code) => {
+    const output = JSON.stringify(
+      await upgrade(statusOf('Failed', { validate: ended(code, '✗ no node open-sesame') })),
+    );
+    expect(output).toContain('no node');
+    expectNoSecret(output, 'open-sesame');
+  },
+);
 
 test('Ctrl+C deletes the pod', async () => {
   expect(await upgrade(statusOf('Pending'), 'Ctrl+C')).toMatchObject({

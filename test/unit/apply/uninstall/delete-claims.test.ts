@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { deleteClaims } from '../../../../src/apply/uninstall/delete-claims.ts';
+import { createApi } from '../../../../src/cluster/api/api.ts';
 import type { Api, ApiFailure } from '../../../../src/cluster/types.ts';
 import type { ReleaseClaim } from '../../../../src/release/volumes/claims.ts';
+import { MemoryApi } from '../../../support/memory/api.ts';
 
 test('a claim that can no longer be read is not reported as mounted', async () => {
   const unreachable = { kind: 'unreachable', message: 'connection refused' } as const;
@@ -39,7 +41,6 @@ test.each<[string, ApiFailure, string]>([
   ['no answer', { kind: 'unreachable', message: 'EOF' }, 'unknown'],
   ['an answer too late', { kind: 'timeout', message: 'no answer within 15 s' }, 'unknown'],
   ['not allowed', { kind: 'forbidden', message: 'may not delete' }, 'there'],
-  ['another one of that name', { kind: 'conflict', message: 'uid' }, 'gone'],
   ['gone already', { kind: 'not-found', message: 'not found' }, 'gone'],
 ])('after %s, only what is known about the claim is reported', async (_, failure, fate) => {
   const lost = { kind: 'unreachable', message: 'connection refused' } as const;
@@ -59,4 +60,18 @@ test.each<[string, ApiFailure, string]>([
   const entry = { name: 'data-xerv-0', uid: 'u' } as ReleaseClaim;
 
   expect(await deleteClaims(deps, target, [entry], 3)).toMatchObject([{ fate }]);
+});
+
+test.each([
+  { uid: 'reviewed', left: [] },
+  { uid: 'newer', left: ['data-xerv-0'] },
+])('deleting the reviewed PVC leaves $left if the uid is $uid', async ({ uid, left }) => {
+  const server = new MemoryApi();
+  server.put({ kind: 'PersistentVolumeClaim', metadata: { name: 'data-xerv-0', uid } });
+  const deps = { api: createApi(server, 1_000), now: () => 0, sleep: async () => {} };
+  const claim = { name: 'data-xerv-0', uid: 'reviewed' } as ReleaseClaim;
+  expect(await deleteClaims(deps, { namespace: 'xerv' } as never, [claim])).toMatchObject([
+    { fate: 'gone' },
+  ]);
+  expect(server.names('PersistentVolumeClaim')).toEqual(left);
 });

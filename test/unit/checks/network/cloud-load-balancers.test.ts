@@ -53,7 +53,10 @@ test('the fix for a load balancer adds a rule, and keeps the user’s own', asyn
 });
 
 test('an Ingress may work without the target type, which its class can set', async () => {
-  expect((await runCheck('XV-702', alb({})))[0]).not.toHaveProperty('closes');
+  const results = await runCheck('XV-702', alb({}));
+  expect(results).toMatchObject([{ status: 'warn' }]);
+  expect(JSON.stringify(results)).toContain('target-type');
+  expect(results[0]).not.toHaveProperty('closes');
 });
 
 const aws: CheckSituation = JSON.parse(

@@ -1,0 +1,167 @@
+import { randomUUID } from 'node:crypto';
+import type { ApiRequest, Transport } from '../../../src/cluster/api/transport.ts';
+
+/** A Kubernetes object. Tests reach into any of its fields. */
+// biome-ignore lint/suspicious/noExplicitAny: The API server has the schemas, and this store does not.
+export type Stored = Record<string, any>;
+
+type Answer = readonly [status: number, body: object];
+
+const failure = (code: number, message: string): Answer => [
+  code,
+  { kind: 'Status', code, message },
+];
+
+const forbidden = (plural: string) =>
+  `: ${plural} is forbidden: User "ana" cannot use resource "${plural}" in API group ""`;
+
+const pluralOf = (kind: string): string =>
+  `${kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie')}s`;
+
+const groups = [
+  'apps/v1',
+  'autoscaling/v2',
+  'networking.k8s.io/v1',
+  'policy/v1',
+  'storage.k8s.io/v1',
+];
+
+/** An API server that only stores objects. It has no defaults, validation or controllers. */
+export class MemoryApi implements Transport {
+  objects: Stored[] = [];
+  /** The accepted writes, such as `DELETE secrets/xerv-api-key`. */
+  readonly writes: string[] = [];
+  /** Sees each request in that form first, and can refuse it with an HTTP status. */
+  onRequest: (request: string) => unknown = () => {};
+  /** Completes an object that a request creates, as a controller would. */
+  onCreate: (object: Stored) => void = () => {};
+  #version = 0;
+
+  /** Refuses the requests that match, and denies the access reviews for them. */
+  refuse(pattern: RegExp, status = 403): void {
+    this.onRequest = (request) => pattern.test(request) && status;
+  }
+
+  /** Acts as someone else, just before the first request that matches. */
+  before(pattern: RegExp, act: () => unknown): void {
+    this.onRequest = (request) => {
+      if (!pattern.test(request)) return;
+      this.onRequest = () => {};
+      act();
+    };
+  }
+
+  all(kind: string): Stored[] {
+    return this.objects.filter((object) => object.kind === kind);
+  }
+
+  names(kind: string): string[] {
+    return this.all(kind)
+      .map(({ metadata }) => metadata.name)
+      .sort();
+  }
+
+  find(kind: string, name: string): Stored | undefined {
+    return this.all(kind).find(({ metadata }) => metadata.name === name);
+  }
+
+  /** Creates or replaces an object. */
+  put({ stringData, ...object }: Stored): Stored {
+    const { kind, metadata } = object;
+    const { uid = randomUUID(), creationTimestamp = new Date().toISOString() } =
+      this.find(kind, metadata.name)?.metadata ?? {};
+    const resourceVersion = String(++this.#version);
+    object.metadata = { namespace: 'xerv', uid, creationTimestamp, ...metadata, resourceVersion };
+    for (const [key, text] of Object.entries<string>(stringData ?? {}))
+      object.data = { ...object.data, [key]: Buffer.from(text).toString('base64') };
+    this.remove(kind, metadata.name);
+    this.objects.push(object);
+    return object;
+  }
+
+  patch(kind: string, name: string, change: Stored): Stored {
+    return this.put(merge(this.find(kind, name), change));
+  }
+
+  remove(kind: string, name: string): void {
+    const found = this.find(kind, name);
+    this.objects = this.objects.filter((object) => object !== found);
+  }
+
+  async send(request: ApiRequest) {
+    const [status, body] = this.#answer(request);
+    const answer = { status, contentType: 'application/json', body: JSON.stringify(body) };
+    return { answered: true as const, answer };
+  }
+
+  async close() {}
+
+  #answer({ method, path, body: text, contentType }: ApiRequest): Answer {
+    const { pathname, searchParams } = new URL(path, 'memory://api');
+    if (pathname === '/version') return [200, { major: '1', minor: '34', gitVersion: 'v1.34.3' }];
+    if (pathname === '/apis') return [200, { groups: groups.map(describeGroup) }];
+    if (pathname.includes('/proxy/')) return failure(403, 'XERV answers only through exec');
+    const body: Stored = JSON.parse(text ?? '{}');
+    const [, namespace, plural = '', name, rest] =
+      /^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/([^/]+)\/)?([^/]+)\/?([^/]+)?(.*)/.exec(
+        pathname,
+      ) ?? [];
+    if (plural === 'selfsubjectaccessreviews') {
+      const { verb, resource } = body.spec.resourceAttributes;
+      return [201, { status: { allowed: !this.onRequest(`${verb.toUpperCase()} ${resource}`) } }];
+    }
+    const request = `${method} ${[plural, name ?? body.metadata?.name].filter(Boolean).join('/')}`;
+    const refusal = this.onRequest(request);
+    if (typeof refusal === 'number')
+      return failure(refusal, `${request} is refused${refusal === 403 ? forbidden(plural) : ''}`);
+    if (rest || !plural || plural.endsWith('reviews')) return failure(404, 'not found');
+
+    const items = this.objects
+      .filter(({ kind }) => pluralOf(kind) === plural)
+      .filter(({ metadata }) => !namespace || metadata.namespace === namespace);
+    if (method === 'GET' && !name) {
+      const terms = searchParams.get('labelSelector')?.split(',') ?? [];
+      return [200, { items: items.filter((item) => terms.every((term) => selects(term, item))) }];
+    }
+    const found = items.find(({ metadata }) => metadata.name === (name ?? body.metadata.name));
+    const isApply = contentType !== undefined;
+    if (!found && method !== 'POST' && !isApply) return failure(404, 'not found');
+    if (found && method === 'GET') return [200, found];
+    const expected = Object.entries(body.preconditions ?? {});
+    if (
+      (found && method === 'POST') ||
+      expected.some(([key, value]) => found?.metadata[key] !== value)
+    )
+      return failure(409, 'conflict');
+    const changed = isApply
+      ? { ...found, ...body, metadata: merge(found?.metadata, body.metadata) }
+      : merge(found, body);
+    if (searchParams.has('dryRun') || body.dryRun) return [200, changed];
+    this.writes.push(request);
+    if (method === 'POST') this.onCreate(changed);
+    if (method !== 'DELETE') return [200, this.put(changed)];
+    if (!found?.metadata.finalizers) this.remove(found?.kind, name ?? '');
+    return [200, {}];
+  }
+}
+
+function describeGroup(groupVersion: string) {
+  const [name, version] = groupVersion.split('/');
+  return { name, versions: [{ groupVersion, version }] };
+}
+
+function selects(term: string, { metadata: { labels = {} } }: Stored): boolean {
+  const [key = '', value] = term.split(/!?=/);
+  if (value === undefined) return key.startsWith('!') ? !(key.slice(1) in labels) : key in labels;
+  return (labels[key] === value) !== term.includes('!=');
+}
+
+/** Applies a JSON merge patch. */
+function merge(object: Stored | undefined, change: Stored): Stored {
+  if (typeof change !== 'object' || Array.isArray(change)) return change;
+  const merged = { ...object };
+  for (const [key, value] of Object.entries(change))
+    if (value === null) delete merged[key];
+    else merged[key] = merge(merged[key], value);
+  return merged;
+}

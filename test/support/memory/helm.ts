@@ -1,0 +1,154 @@
+import { gunzipSync } from 'node:zlib';
+import { parse } from 'yaml';
+import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
+import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import type { Helm, TemplateOptions } from '../../../src/cluster/types.ts';
+import { chartDefaults } from '../../../src/values/chart-values.ts';
+import type { MemoryApi, Stored } from './api.ts';
+import { bindClaim, removePods, rollOut } from './workloads.ts';
+
+const renderings = new Map<string, ReturnType<Helm['template']>>();
+const done = { ok: true, value: '' } as const;
+
+const encode = (record: Stored) => Buffer.from(JSON.stringify(record)).toString('base64');
+
+function decode({ data }: Stored): Stored {
+  const packed = Buffer.from(atob(data.release), 'base64');
+  return JSON.parse(String(packed[0] === 0x1f ? gunzipSync(packed) : packed));
+}
+
+/** The Secrets that hold a release's revisions, the oldest first. */
+export function recordsOf(api: MemoryApi, release = 'xerv'): Stored[] {
+  return api
+    .all('Secret')
+    .filter(({ metadata: { labels } }) => labels?.owner === 'helm' && labels.name === release)
+    .sort((a, b) => a.metadata.labels.version - b.metadata.labels.version);
+}
+
+/** Changes helm's record of a revision. */
+export function editRecord(
+  api: MemoryApi,
+  revision: number,
+  edit: (record: Stored) => void,
+  release = 'xerv',
+): void {
+  const name = `sh.helm.release.v1.${release}.v${revision}`;
+  const record = decode(api.find('Secret', name) ?? {});
+  edit(record);
+  const metadata = { labels: { status: record.info.status } };
+  api.patch('Secret', name, { metadata, stringData: { release: encode(record) } });
+}
+
+export function loseRecord(api: MemoryApi, release = 'xerv'): void {
+  for (const { metadata } of recordsOf(api, release)) api.remove('Secret', metadata.name);
+}
+
+/** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
+export function memoryHelm(api: MemoryApi, real: Helm): Helm {
+  const template = (options: TemplateOptions) => {
+    const key = [options.release, options.namespace, options.values].join();
+    const rendering =
+      renderings.get(key) ?? real.template({ ...options, signal: new AbortController().signal });
+    renderings.set(key, rendering);
+    return rendering;
+  };
+  const change = (request: string, act: () => void) => {
+    if (api.onRequest(request))
+      return {
+        ok: false,
+        failure: { kind: 'other', message: 'helm failed.', detail: '', next: '' },
+      } as const;
+    api.writes.push(request);
+    act();
+    return done;
+  };
+  return {
+    ...real,
+    template,
+    version: async () => ({
+      ok: true,
+      value: { version: '4.2.0', major: 4, minor: 2, tooOld: false },
+    }),
+    upgradeInstall: async (options) => {
+      const { release: name, namespace, values, keptRevisions } = options;
+      const rendered = await template(options);
+      if (!rendered.ok) return rendered;
+      const record = {
+        name,
+        namespace,
+        config: parse(values),
+        manifest: rendered.value,
+        keptRevisions,
+      };
+      return change(`helm upgrade ${name}`, () => addRevision(api, record));
+    },
+    rollback: async ({ release, revision }) =>
+      change(`helm rollback ${release} ${revision}`, () =>
+        addRevision(api, decode(recordsOf(api, release)[revision - 1] ?? {})),
+      ),
+    uninstall: async ({ release }) =>
+      change(`helm uninstall ${release}`, () => {
+        removeObjects(api, release, []);
+        loseRecord(api, release);
+      }),
+  };
+}
+
+function removeObjects(api: MemoryApi, release: string, staying: readonly string[]): void {
+  const newest = recordsOf(api, release).at(-1);
+  for (const object of parseManifest(newest ? decode(newest).manifest : '')) {
+    if (staying.includes(keyOf(object)) || isKeptByHelm(object.metadata.annotations)) continue;
+    api.remove(object.kind, object.metadata.name);
+    removePods(api, object);
+  }
+}
+
+/** Also serves as the change of a colleague. */
+export function addRevision(
+  api: MemoryApi,
+  { name, namespace, config, manifest, keptRevisions }: Stored,
+): void {
+  const objects = parseManifest(manifest);
+  removeObjects(api, name, objects.map(keyOf));
+  for (const object of objects) {
+    const annotations = {
+      ...object.metadata.annotations,
+      'meta.helm.sh/release-name': name,
+      'meta.helm.sh/release-namespace': namespace,
+    };
+    const marked = { ...object, metadata: { ...object.metadata, annotations } };
+    if (object.kind === 'PersistentVolumeClaim') bindClaim(api, marked);
+    else if (object.apiVersion === 'apps/v1') rollOut(api, api.put(marked));
+    else api.put(marked);
+  }
+  const version = recordsOf(api, name).length + 1;
+  if (version > 1)
+    editRecord(api, version - 1, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
+  const info = { status: 'deployed', last_deployed: new Date().toISOString() };
+  const chart = {
+    metadata: { name: 'xerv', version: bundledChartVersion, appVersion: '0.1.0' },
+    values: chartDefaults,
+  };
+  api.put({
+    kind: 'Secret',
+    type: 'helm.sh/release.v1',
+    // This helm prunes nothing, and only notes what it was asked to keep.
+    keptRevisions,
+    metadata: {
+      name: `sh.helm.release.v1.${name}.v${version}`,
+      labels: { owner: 'helm', name, status: info.status, version: String(version) },
+    },
+    stringData: {
+      release: encode({
+        name,
+        namespace,
+        version,
+        config,
+        manifest,
+        info,
+        chart,
+        apply_method: 'ssa',
+      }),
+    },
+  });
+}

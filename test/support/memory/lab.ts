@@ -1,0 +1,245 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { isMainThread } from 'node:worker_threads';
+import { expect, onTestFinished, vi } from 'vitest';
+import { root } from '../../../scripts/setup.mjs';
+import { ensureTools } from '../../../scripts/tools.mjs';
+import { withWizard } from '../../../src/cli/opens-wizard.ts';
+import { parseInvocation } from '../../../src/cli/parse.ts';
+import { createApi } from '../../../src/cluster/api/api.ts';
+import * as connection from '../../../src/cluster/api/connection.ts';
+import * as helm from '../../../src/cluster/helm/helm.ts';
+import * as inPod from '../../../src/cluster/process/run-in-pod.ts';
+import { createWrites } from '../../../src/cluster/writes.ts';
+import type { CommandContext } from '../../../src/command-context.ts';
+import { commands } from '../../../src/commands/catalogue.ts';
+import { reportFailure } from '../../../src/commands/report-failure.ts';
+import { createCleanup } from '../../../src/files/cleanup.ts';
+import { createLineAsk } from '../../../src/plain/line-ask.ts';
+import { createPalette } from '../../../src/plain/palette.ts';
+import * as sessions from '../../../src/plan/session.ts';
+import { wizard } from '../../../src/wizard/wizard.ts';
+import { foldersWith } from '../folders.ts';
+import { printed } from '../printed.ts';
+import { MemoryApi, type Stored } from './api.ts';
+import { memoryHelm } from './helm.ts';
+import { actAs, type User } from './user.ts';
+import { statusOfPod, xervIn } from './workloads.ts';
+
+// Tables of our own decisions run whole commands in this process, on objects in memory. They prove
+// nothing about Kubernetes or helm: the journeys and the cluster tests do that.
+
+const tools = await ensureTools();
+const { createHelm } = helm;
+const { openSession } = sessions;
+
+export type Lab = Awaited<ReturnType<typeof openLab>>;
+
+export const raft = 'install --backend raft --replicas 3';
+export const unpullable = '--image registry.example/unpullable:1';
+
+/** The objects after each list of commands. Many tests begin with the same list. */
+const prepared = new Map<string, Stored[]>();
+
+/**
+ * Opens a cluster with five nodes, and an empty folder. The contexts `lab` and `prod` lead to it.
+ * @param history commands that someone has run from another folder
+ */
+export async function openLab(...history: readonly string[]) {
+  const folders = await foldersWith('home/config');
+  const KUBECONFIG = join(folders.homeDirectory, 'config');
+  await writeFile(KUBECONFIG, JSON.stringify(kubeconfig));
+  const api = openCluster();
+  const env: Record<string, string> = {
+    KUBECONFIG,
+    HOME: folders.homeDirectory,
+    XERV_DEPLOY_HELM: tools.helm4,
+    XERV_DEPLOY_KUBECTL: tools.kubectl,
+  };
+  let cancel = new AbortController();
+
+  async function start(line: string, answers?: readonly string[], user?: ReturnType<typeof actAs>) {
+    connectTo(api);
+    const { args, variables } = splitLine(line, folders.workingDirectory);
+    api.writes.length = 0;
+    cancel = new AbortController();
+    const { signal } = cancel;
+    const parsed = parseInvocation(args, { ...env, ...variables });
+    const invocation = user ? withWizard(parsed) : parsed;
+    const said = { stdout: '', stderr: '', asked: '' };
+    const sayOn = (stream: keyof typeof said) => (text: string) => {
+      said[stream] += printed(text);
+    };
+    const typed = [...(answers ?? [])];
+    const prompt = () => {
+      const stdin = Readable.from(typed.splice(0, 1).map((answer) => Buffer.from(`${answer}\n`)));
+      return createLineAsk({ stdin, write: sayOn('asked'), signal });
+    };
+    const draws = user !== undefined && !parsed.flags.isOn('plain');
+    const terminal = {
+      interactive: answers !== undefined,
+      draws,
+      colors: false,
+      unicode: true,
+      shell: 'posix',
+    } as const;
+    const context: CommandContext = {
+      ...folders,
+      invocation,
+      flags: invocation.flags,
+      terminal,
+      palette: createPalette(terminal),
+      env,
+      packageRoot: root,
+      stdin: Object.assign(Readable.from([]), { isTTY: draws }) as never,
+      stdout: { isTerminal: false, closed: signal, drained: () => undefined },
+      print: sayOn('stdout'),
+      printYaml: sayOn('stdout'),
+      show: sayOn('stdout'),
+      showOnStderr: sayOn('stderr'),
+      ask: {
+        confirm: (...question) => prompt().confirm(...question),
+        choose: (...question) => prompt().choose(...question),
+        typed: (...question) => prompt().typed(...question),
+      },
+      signal,
+      cleanup: createCleanup(),
+      writes: createWrites(),
+      concluded: () => {},
+    };
+    if (isMainThread) process.chdir(folders.workingDirectory);
+    const running = user
+      ? wizard(context, async () => user.ui)
+      : commands[invocation.command](context);
+    const code = await running.catch((error) =>
+      reportFailure(error, context, invocation, signal.aborted ? 130 : undefined),
+    );
+    if (isMainThread) process.chdir(root);
+    context.cleanup.run();
+    const text = said.stdout + said.stderr;
+    expect(code, text).not.toBe(70);
+    return { code, ...said, text, writes: [...api.writes] };
+  }
+
+  const known = prepared.get(history.join());
+  if (known) api.objects = structuredClone(known);
+  else {
+    env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
+    for (const line of history) {
+      const release = /--release (\S+)/.exec(line)?.[1] ?? 'xerv';
+      const { code, text } = await start(`${line} --confirm=${release}`);
+      expect(code, text).toBe(line.includes('unpullable') ? 4 : 0);
+    }
+    delete env.XERV_DEPLOY_VALUES_OUT;
+    prepared.set(history.join(), structuredClone(api.objects));
+  }
+  return {
+    api,
+    env,
+    directory: folders.workingDirectory,
+    pressCtrlC: () => cancel.abort(),
+    /** @param answers the lines that the user types; without them, there is no terminal */
+    run: (line: string, answers?: readonly string[]) => start(line, answers),
+    wizard: async (keys: User, line = '') => {
+      const user = actAs(keys, () => cancel);
+      return { ...(await start(line, [], user)), screens: user.screens, last: user.screens.at(-1) };
+    },
+  };
+}
+
+/** A word such as `XERV_DEPLOY_YES=true` sets a variable. */
+function splitLine(line: string, folder: string) {
+  const words = line.split(' ').filter(Boolean);
+  const assignments = words.filter((word) => word.startsWith('XERV_'));
+  const args = words
+    .filter((word) => !assignments.includes(word))
+    // Stryker runs the tests in threads, which cannot change their working directory.
+    .map((word) => (!isMainThread && /\.(?:yaml|json)$/.test(word) ? join(folder, word) : word));
+  return { args, variables: Object.fromEntries(assignments.map((word) => word.split('='))) };
+}
+
+const kubeconfig = {
+  'current-context': 'lab',
+  clusters: [{ name: 'memory', cluster: { server: 'https://cluster.invalid' } }],
+  users: [{ name: 'admin', user: {} }],
+  contexts: ['lab', 'prod'].map((name) => ({
+    name,
+    context: { cluster: 'memory', user: 'admin' },
+  })),
+};
+
+function openCluster(): MemoryApi {
+  const api = new MemoryApi();
+  api.onCreate = (object) => {
+    if (object.kind === 'Pod') object.status = statusOfPod(object.spec);
+  };
+  for (const name of ['xerv', 'kube-system'])
+    api.put({ kind: 'Namespace', metadata: { name }, status: { phase: 'Active' } });
+  for (const name of [0, 1, 2, 3, 4].map((number) => `node-${number}`))
+    api.put({
+      kind: 'Node',
+      metadata: {
+        name,
+        labels: {
+          'kubernetes.io/hostname': name,
+          'kubernetes.io/os': 'linux',
+          'topology.kubernetes.io/zone': name,
+        },
+      },
+      spec: {},
+      status: {
+        allocatable: { cpu: '16', memory: '64Gi', pods: '110' },
+        conditions: [{ type: 'Ready', status: 'True' }],
+      },
+    });
+  const asDefault = (kind: string, name: string) => ({
+    kind,
+    metadata: {
+      name,
+      annotations: { [`${kind.toLowerCase()}.kubernetes.io/is-default-class`]: 'true' },
+    },
+  });
+  api.put({
+    ...asDefault('StorageClass', 'standard'),
+    provisioner: 'memory',
+    allowVolumeExpansion: true,
+  });
+  api.put({
+    ...asDefault('IngressClass', 'traefik'),
+    spec: { controller: 'traefik.io/ingress-controller' },
+  });
+  return api;
+}
+
+/** Puts the store in the place of kubectl and of helm's writes, and lets no wait take time. */
+function connectTo(api: MemoryApi): void {
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(connection, 'openApi').mockReturnValue(createApi(api, 1_000));
+  vi.spyOn(helm, 'createHelm').mockImplementation((deps) => memoryHelm(api, createHelm(deps)));
+  vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {
+    if (command[0] !== 'curl') return { ran: true, exitCode: 0, stdout: '' };
+    const request = { method: input ? 'POST' : 'GET', url: command.at(-1)?.replace(/^.*:\d+/, '') };
+    const { status, body } = xervIn(api, pod).answer(request, input ?? '');
+    const stdout = `${typeof body === 'string' ? body : JSON.stringify(body)}${status}`;
+    return { ran: true, exitCode: 0, stdout };
+  });
+  let waited = 0;
+  const clock = {
+    now: () => Date.now() + waited,
+    sleep: (milliseconds: number) => {
+      waited += milliseconds;
+      return setImmediate();
+    },
+  };
+  vi.spyOn(sessions, 'openSession').mockImplementation(async (...input) => {
+    const session = await openSession(...input);
+    return {
+      ...session,
+      ...clock,
+      withoutConsent: { ...session.withoutConsent, ...clock },
+      withConsent: (consent) => ({ ...session.withConsent(consent), ...clock }),
+    };
+  });
+}

@@ -1,0 +1,43 @@
+import { pipeline } from '../pipeline.ts';
+import type { MemoryApi } from './api.ts';
+import { addRevision, editRecord, recordsOf } from './helm.ts';
+import { xervIn } from './workloads.ts';
+
+// What colleagues and tools do to the release `xerv`.
+
+export function postPipeline(api: MemoryApi, pod = 'xerv-0'): void {
+  xervIn(api, pod).answer({ method: 'POST', url: '/api/v1/pipelines' }, pipeline);
+}
+
+export function upgradeAsColleague(api: MemoryApi): void {
+  let newest = {};
+  editRecord(api, recordsOf(api).length, (record) => {
+    newest = record;
+  });
+  addRevision(api, newest);
+}
+
+/** Leaves the record as a killed helm does. */
+export function lockRecord(api: MemoryApi): void {
+  editRecord(api, recordsOf(api).length, ({ info }) => {
+    info.status = 'pending-upgrade';
+  });
+}
+
+export const fluxLabels = (controller: 'helm' | 'kustomize') => ({
+  [`${controller}.toolkit.fluxcd.io/name`]: 'xerv',
+  [`${controller}.toolkit.fluxcd.io/namespace`]: 'flux-system',
+});
+
+/** Marks helm's objects as a sync of a Kustomization or a HelmRelease does. */
+export function syncWithFlux(api: MemoryApi, controller: 'helm' | 'kustomize' = 'kustomize'): void {
+  const managedFields = ['helm', `${controller}-controller`].map((manager) => ({
+    manager,
+    operation: 'Apply',
+  }));
+  for (const { kind, metadata } of api.objects)
+    if (metadata.annotations?.['meta.helm.sh/release-name'] === 'xerv')
+      api.patch(kind, metadata.name, {
+        metadata: { labels: fluxLabels(controller), managedFields },
+      });
+}

@@ -1,0 +1,72 @@
+import { holdOutcome } from '../../../src/release/outcome.ts';
+import {
+  type ChoiceScreen,
+  indexOfValue,
+  type Reply,
+  type ReviewScreen,
+  type TextScreen,
+  type Ui,
+} from '../../../src/wizard/ui.ts';
+import { printed } from '../printed.ts';
+
+/** A screen of any kind, with its lines as one text and the label under the cursor. */
+export type Seen = Partial<ChoiceScreen & TextScreen & ReviewScreen> & {
+  readonly text: string;
+  readonly cursor: string | undefined;
+};
+
+/**
+ * One action for each screen: `enter`, `tab`, `esc`, the letter of a key, the label of an option, or a
+ * text. After the last one, the user presses Ctrl+C.
+ */
+export type User = readonly string[] | ((screen: Seen) => string | undefined);
+
+export function actAs(user: User, cancellation: () => AbortController) {
+  const screens: Seen[] = [];
+  const ask = async (screen: Partial<ChoiceScreen & TextScreen & ReviewScreen>): Promise<Reply> => {
+    const { title, lines = [], options = [], actions = [], selected, ticked, verb } = screen;
+    const cursor = options[indexOfValue(options, selected)];
+    const text = printed(
+      lines.map(({ label, text }) => (label ? `${label}  ${text}` : text)).join('\n'),
+    );
+    const seen = { ...screen, text, cursor: cursor?.label };
+    const key = typeof user === 'function' ? user(seen) : user[screens.length];
+    screens.push(seen);
+    if (key === undefined) {
+      cancellation().abort();
+      throw cancellation().signal.reason;
+    }
+    if (key === 'esc') return { kind: 'back' };
+    const action = actions.find((one) => one.key === key);
+    if (action) return { kind: 'action', id: action.id, value: cursor?.value ?? '' };
+    if (verb) {
+      const agrees = !screen.refusal && key === (screen.typed?.word ?? 'y');
+      return agrees ? { kind: 'chosen', value: 'y' } : ask(screen);
+    }
+    if (key === 'enter' || key === 'tab') {
+      const value = ticked?.join() ?? cursor?.value ?? screen.value ?? '';
+      return { kind: 'chosen', value, ...(key === 'tab' && { skipsToReview: true }) };
+    }
+    const value = cursor ? options.find(({ label }) => label === key)?.value : key;
+    if (value === undefined || screen.check?.(key))
+      throw new Error(`"${title}" takes no "${key}": ${options.map(({ label }) => label)}`);
+    return { kind: 'chosen', value };
+  };
+  const ui: Ui = {
+    setPlace: () => {},
+    busy: (_, work) => work(() => {}),
+    choose: ask,
+    type: ask,
+    review: ask,
+    follow: async (_, events) => {
+      const held = holdOutcome(events);
+      let next = await held.next();
+      while (!next.done) next = await held.next();
+      const { event, exitCode } = next.value;
+      return { event, outcome: { outcome: event.outcome, exitCode } };
+    },
+    read: async () => {},
+    close: async () => {},
+  };
+  return { ui, screens };
+}

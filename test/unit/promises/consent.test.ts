@@ -1,0 +1,194 @@
+import { readdir } from 'node:fs/promises';
+import { describe, expect, test } from 'vitest';
+import { editRecord } from '../../support/memory/helm.ts';
+import { openLab, raft } from '../../support/memory/lab.ts';
+import { lockRecord, syncWithFlux } from '../../support/memory/others.ts';
+
+const twoRevisions = [raft, 'upgrade --log-level warn'];
+const harmless = 'upgrade --log-level debug';
+const erasing = 'upgrade --replicas 3 --set storage.retentionPolicy.whenScaled=Delete';
+const fiveMembers = 'install --backend raft --replicas 5';
+
+describe.each([
+  { line: raft, before: [] },
+  { line: harmless },
+  { line: 'rollback' },
+  { line: 'restart' },
+  { line: 'uninstall --keep-data' },
+  { line: 'hand-over', prepare: syncWithFlux },
+])('$line', ({ line, before = twoRevisions, prepare }) => {
+  test.each([
+    { flags: '', types: undefined, code: 2 },
+    { flags: '', types: ['n'], code: 130 },
+    { flags: '--dry-run --yes', types: ['y'], code: 0 },
+    { flags: '--dry-run --confirm=xerv', types: undefined, code: 0 },
+    { flags: '--yes --confirm=other', types: ['y'], code: 2 },
+  ])('writes nothing with $flags and the answer $types', async ({ flags, types, code }) => {
+    const lab = await openLab(...before);
+    prepare?.(lab.api);
+    expect(await lab.run(`${line} ${flags}`, types)).toMatchObject({ code, writes: [] });
+    expect(await readdir(lab.directory)).toEqual(['home']);
+  });
+
+  test('shows the target, and runs after "y"', async () => {
+    const lab = await openLab(...before);
+    prepare?.(lab.api);
+    const { writes, asked, stdout } = await lab.run(line, ['y']);
+    for (const text of [stdout.split('\n')[0], asked])
+      expect(text).toContain('namespace xerv on lab');
+    expect(writes).not.toEqual([]);
+  });
+});
+
+test.each([
+  { line: harmless, types: [''], code: 130 },
+  { line: harmless, types: ['no, yes'], code: 130 },
+  { line: harmless, types: [], code: 130 },
+  { line: `${harmless} --yes`, code: 0 },
+  { line: `${harmless} --confirm=xerv`, code: 0 },
+  { line: `${harmless} --context prod`, code: 2, says: 'add --yes.' },
+  { line: `${harmless} --context prod`, types: ['y'], code: 130 },
+  { line: `${harmless} --context prod`, types: ['xerv'], code: 130 },
+  { line: `${harmless} --context prod`, types: ['prod'], code: 0 },
+  { line: `${harmless} --context prod --yes`, code: 0 },
+  { line: `${erasing} --yes`, code: 2, says: '--confirm=xerv' },
+  { line: `${erasing} --yes --context prod`, code: 2 },
+  { line: `${erasing} --yes`, types: ['y'], code: 130 },
+  { line: erasing, types: ['xer'], code: 130 },
+  { line: erasing, types: ['xerv'], code: 0 },
+  { line: `${erasing} --confirm=xerv`, code: 0 },
+  { line: 'upgrade --backend memory --replicas 1 --yes', code: 2 },
+  { line: 'upgrade --ingress-host xerv.example.com --yes', code: 2 },
+])('$line with the answer $types exits with $code', async ({ line, types, code, says }) => {
+  const result = await (await openLab(fiveMembers)).run(line, types);
+  expect(result.code, result.text).toBe(code);
+  expect(result.writes.length > 0).toBe(code === 0);
+  if (says) expect(result.stderr).toContain(says);
+});
+
+test.each([
+  { line: erasing, needsName: true, changes: true },
+  { line: harmless, needsName: false, changes: true },
+  { line: `${harmless} --context prod`, needsName: false, changes: true },
+  { line: 'upgrade', needsName: false, changes: false },
+])('the dry run of $line predicts the run', async ({ line, needsName, changes }) => {
+  const { text } = await (await openLab(fiveMembers)).run(`${line} --dry-run`);
+  expect(text.includes('--confirm=xerv')).toBe(needsName);
+  expect(text.includes('would be changed')).toBe(changes);
+  expect(text.includes('up to date')).toBe(!changes);
+});
+
+test.each(['check', 'plan --reuse-values --log-level debug', 'status', 'history', 'upgrade'])(
+  '%s needs no consent, and writes nothing',
+  async (line) => {
+    expect((await (await openLab(raft)).run(line, [])).writes).toEqual([]);
+  },
+);
+
+test('a saved plan needs the same consent', async () => {
+  const lab = await openLab(fiveMembers);
+  await lab.run(`${erasing.replace('upgrade', 'plan --reuse-values')} --out plan.json`);
+  const apply = 'install --plan plan.json';
+  expect(await lab.run(`${apply} --yes`)).toMatchObject({ code: 2, writes: [] });
+  expect(await lab.run(`${apply} --confirm=xerv --dry-run`)).toMatchObject({ code: 0, writes: [] });
+});
+
+test('a failed check stops a change in spite of consent', async () => {
+  const result = await (await openLab()).run(`${raft} --storage-class missing --confirm=xerv`);
+  expect(result).toMatchObject({ code: 3, writes: [] });
+});
+
+test('--values-out - prints the values only after consent, and writes no file', async () => {
+  const lab = await openLab();
+  expect((await lab.run(`${raft} --values-out -`)).stdout).toBe('');
+  const { code, stdout } = await lab.run(`${raft} --values-out - --yes`);
+  expect([code, stdout]).toEqual([0, expect.stringContaining('backend: raft')]);
+  expect(await readdir(lab.directory)).toEqual(['home']);
+});
+
+describe('the repair of helm’s record', () => {
+  test.each([
+    { flags: '', repairs: false },
+    { flags: '--yes', types: ['xerv'], repairs: false },
+    { flags: '', types: ['y'], repairs: false },
+    { flags: '--confirm=xerv --dry-run', repairs: false },
+    { flags: '--confirm=xerv --set nodeSelector.pool=none', repairs: false },
+    { flags: '', types: ['xerv', 'y'], repairs: true },
+    { flags: '--confirm=xerv', repairs: true },
+  ])('with $flags and the answer $types: $repairs', async ({ flags, types, repairs }) => {
+    const lab = await openLab(...twoRevisions);
+    lockRecord(lab.api);
+    const { code, writes, text } = await lab.run(`${harmless} ${flags}`, types);
+    expect([code, writes.length > 0], text).toEqual([repairs ? 0 : 3, repairs]);
+  });
+
+  test('spares a release of another chart', async () => {
+    const lab = await openLab(raft);
+    lockRecord(lab.api);
+    editRecord(lab.api, 1, ({ chart }) => Object.assign(chart.metadata, { name: 'shop' }));
+    for (const line of [harmless, 'uninstall', 'rollback'])
+      expect(await lab.run(`${line} --confirm=xerv`)).toMatchObject({ code: 3, writes: [] });
+  });
+
+  test('ends the command if it fails', async () => {
+    const lab = await openLab(...twoRevisions);
+    lockRecord(lab.api);
+    lab.api.refuse(/^POST secrets\/xerv-record/);
+    expect(await lab.run(`${harmless} --confirm=xerv`)).toMatchObject({
+      writes: [],
+      stderr: expect.stringContaining('is refused'),
+    });
+  });
+});
+
+describe('in the wizard', () => {
+  describe.each([
+    { change: 'an install', keys: ['Evaluation'], before: [] },
+    { change: 'an upgrade', keys: ['Review my changes'], flags: '--log-level debug' },
+    { change: 'a rollback', keys: ['Roll back', 'enter'] },
+    { change: 'a restart', keys: ['Restart'] },
+    { change: 'an uninstall', keys: ['Uninstall', 'enter'] },
+  ])('$change', ({ keys, before = twoRevisions, flags = '' }) => {
+    test.each([
+      { context: 'lab', answer: 'esc', runs: false },
+      { context: 'lab', answer: 'y', runs: true },
+      { context: 'prod', answer: 'y', runs: false },
+    ])('on $context after $answer runs: $runs', async ({ context, answer, runs }) => {
+      const lab = await openLab(...before);
+      const { writes, screens } = await lab.wizard(
+        [...keys, answer],
+        `${flags} --context ${context}`,
+      );
+      expect(screens[keys.length]).toHaveProperty('verb');
+      expect(writes.length > 0).toBe(runs);
+    });
+  });
+
+  test.each([
+    { line: erasing, answer: 'y', runs: false },
+    { line: erasing, answer: 'xerv', runs: true },
+    { line: 'upgrade --backend memory --replicas 1', answer: 'y', runs: false },
+    { line: 'upgrade --set nodeSelector.pool=none', answer: 'y', runs: false },
+    { line: harmless, answer: 'r', runs: false },
+    { line: harmless, answer: 'w', runs: false },
+  ])('$line after $answer runs: $runs', async ({ line, answer, runs }) => {
+    const lab = await openLab(fiveMembers);
+    const { writes, screens } = await lab.wizard(['enter', answer], `${line} --context lab`);
+    expect(screens[1]).toHaveProperty('verb');
+    expect(writes.length > 0).toBe(runs);
+  });
+
+  test.each([
+    { answers: ['y'], repairs: false },
+    { answers: ['esc', 'y'], repairs: false },
+    { answers: ['xerv'], repairs: true },
+  ])('an uninstall repairs the record after $answers: $repairs', async ({ answers, repairs }) => {
+    const lab = await openLab(raft);
+    editRecord(lab.api, 1, (record) => {
+      record.manifest += '---\n{apiVersion: gone.example/v1, kind: Gone, metadata: {name: a}}\n';
+    });
+    const { writes, last } = await lab.wizard(answers, 'uninstall --context lab');
+    expect(writes.length > 0).toBe(repairs);
+    expect(last?.cursor).toBe(repairs ? 'Keep 3 volumes' : undefined);
+  });
+});

@@ -1,0 +1,98 @@
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { afterWrites } from '../../../src/base/exit-codes.ts';
+import type { MemoryApi } from '../../support/memory/api.ts';
+import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
+
+const upgrade = 'upgrade --log-level warn';
+
+interface Meanwhile {
+  readonly what: string;
+  readonly act: (api: MemoryApi) => unknown;
+}
+const upgrades: Meanwhile = { what: 'upgrades', act: upgradeAsColleague };
+const deletesService: Meanwhile = {
+  what: 'deletes the Service',
+  act: (api) => api.remove('Service', 'xerv'),
+};
+
+test('the review names the objects that change and the pods that stop', async () => {
+  const { text } = await (await openLab(raft)).run(`${upgrade} --dry-run`);
+  expect(text).toMatch(
+    /Changes +StatefulSet\/xerv\n +Pods +3 pods restart.*\n +xerv-0, xerv-1, xerv-2/,
+  );
+});
+
+test.each<Meanwhile>([
+  upgrades,
+  deletesService,
+  { what: 'scales', act: (api) => api.patch('StatefulSet', 'xerv', { spec: { replicas: 5 } }) },
+  { what: 'posts a pipeline', act: postPipeline },
+])('nothing starts if someone $what during the review', async ({ act }) => {
+  const { api, wizard } = await openLab(raft);
+  const keys = ['enter', 'y', 'esc', 'esc'];
+  const result = await wizard(({ verb }) => {
+    if (verb) act(api);
+    return keys.shift();
+  }, `${upgrade} --context lab`);
+  expect(result).toMatchObject({ code: 3, writes: [] });
+});
+
+test.each([upgrades, deletesService])(
+  'it is no success if someone $what after helm',
+  async ({ act }) => {
+    const { api, run } = await openLab(raft);
+    api.before(/^helm/, () => api.before(/^GET pods/, () => act(api)));
+    expect(await run(`${upgrade} --yes`)).toMatchObject({ code: 4 });
+  },
+);
+
+test.each([
+  { line: 'install', code: 0, status: 0 },
+  { line: `install ${unpullable}`, code: 4, status: 1 },
+])('status agrees with $line, and so does a second run', async ({ line, code, status }) => {
+  const { run } = await openLab();
+  expect(await run(`${line} --yes`)).toMatchObject({ code });
+  expect(await run('status')).toMatchObject({ code: status });
+  const again = await run(`${line} --yes`);
+  expect(again.code === 0).toBe(code === 0);
+  expect(again.writes).not.toContain('helm upgrade xerv');
+});
+
+test.each([
+  { flags: '', code: 3 },
+  { flags: '--require-api-key', code: 4 },
+])('if helm refuses an install with $flags, the exit code is $code', async ({ flags, code }) => {
+  const { api, run } = await openLab();
+  api.refuse(/^helm/);
+  const result = await run(`install ${flags} --yes`);
+  expect([result.code, result.writes.length > 0]).toEqual([code, code === 4]);
+});
+
+test('after a write, no exit code says that nothing changed', () => {
+  expect(([0, 1, 2, 3, 130] as const).map(afterWrites)).toEqual([0, 4, 4, 4, 130]);
+});
+
+test('an edit of the values file stays, or the review names its copy', async () => {
+  const { run, directory } = await openLab();
+  const file = join(directory, 'xerv-values.yaml');
+  await writeFile(file, 'replicaCount: 7\n');
+  expect((await run(`${raft} --yes`)).text).toContain('xerv-values.yaml.1');
+  expect(await readFile(`${file}.1`, 'utf8')).toContain('replicaCount: 7');
+
+  const edit = '# Ask Ana first.\npodAnnotations: {team: a}\n';
+  await appendFile(file, edit);
+  for (const line of [upgrade, 'rollback']) {
+    expect(await run(`${line} --yes`)).toMatchObject({ code: 0 });
+    expect(await readFile(file, 'utf8')).toContain(edit);
+  }
+});
+
+test.each([upgrade, 'restart'])('%s warns if Raft would lose its majority', async (line) => {
+  const { api, run } = await openLab(raft);
+  expect((await run(`${line} --dry-run`)).text).not.toContain('majority');
+  api.patch('Pod', 'xerv-0', { status: { conditions: [] } });
+  expect((await run(`${line} --dry-run`)).text).toContain('majority');
+});

@@ -1,0 +1,222 @@
+import { describe, expect, test } from 'vitest';
+import type { MemoryApi } from '../../support/memory/api.ts';
+import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
+import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { upgradeAsColleague } from '../../support/memory/others.ts';
+
+const good = 'upgrade --log-level warn';
+const better = 'upgrade --log-level debug';
+const bad = `upgrade ${unpullable}`;
+const helmRuns = (writes: readonly string[]) => writes.filter((write) => write.startsWith('helm'));
+
+/** Leaves the records as plain helm does. */
+function removeMarks(api: MemoryApi) {
+  for (const { metadata } of recordsOf(api))
+    for (const key of Object.keys(metadata.labels))
+      if (key.includes('/')) delete metadata.labels[key];
+}
+
+const breakPod = (api: MemoryApi) =>
+  api.patch('Pod', 'xerv-0', {
+    status: {
+      conditions: [],
+      containerStatuses: [{ name: 'xerv', state: { waiting: { reason: 'InvalidImageName' } } }],
+    },
+  });
+
+test.each<{ after: string[]; line?: string; arrange?: (api: MemoryApi) => unknown; to: number }>([
+  { after: ['install', good, better], to: 2 },
+  { after: ['install', good, better], line: 'rollback 1', to: 1 },
+  { after: ['install', good, bad], to: 2 },
+  { after: ['install', good, bad, `${bad}.1`], to: 2 },
+  { after: ['install', good, bad, `${bad}.1`], arrange: removeMarks, to: 2 },
+  { after: [raft, good, bad], line: 'rollback 1', to: 1 },
+  { after: [raft, good, bad, better], to: 2 },
+])(
+  'after $after, $line returns to revision $to',
+  async ({ after, line = 'rollback', arrange, to }) => {
+    const { api, run } = await openLab(...after);
+    arrange?.(api);
+    const { code, writes } = await run(`${line} --yes`);
+    expect([code, helmRuns(writes)]).toEqual([0, [`helm rollback xerv ${to}`]]);
+  },
+);
+
+test.each<{
+  says: string;
+  after?: string[];
+  line?: string;
+  arrange?: (api: MemoryApi) => unknown;
+  code?: number;
+}>([
+  { says: 'keeps no earlier revision', after: ['install'] },
+  { says: 'rollback 1', arrange: removeMarks },
+  { says: 'already', line: 'rollback 2' },
+  { says: 'revisions: 1 (ran).', line: 'rollback 7' },
+  { says: 'is refused', arrange: (api) => api.refuse(/v1$/) },
+  {
+    says: 'another chart',
+    arrange: (api) =>
+      editRecord(api, 1, ({ chart }) => Object.assign(chart.metadata, { name: 'shop' })),
+  },
+  {
+    says: 'namespace team',
+    arrange: (api) => editRecord(api, 1, (record) => Object.assign(record, { namespace: 'team' })),
+  },
+  { says: 'revision 2 still runs', after: [raft, good, bad], code: 0 },
+  { says: 'is failing', after: [raft, good, bad], arrange: breakPod },
+])(
+  'rollback changes nothing, and says $says',
+  async ({ says, after = ['install', good], line = 'rollback', arrange, code = 3 }) => {
+    const { api, run } = await openLab(...after);
+    arrange?.(api);
+    expect(await run(`${line} --yes`)).toMatchObject({
+      code,
+      writes: [],
+      text: expect.stringContaining(says),
+    });
+  },
+);
+
+test('helm is told to keep the last revision that ran', async () => {
+  const { api, run } = await openLab('install', bad, `${bad}.1`);
+  await run(`${bad}.2 --history-max 1 --yes`);
+  expect(recordsOf(api).at(-1)?.keptRevisions).toBeGreaterThanOrEqual(3);
+});
+
+describe('--rollback-on-failure', () => {
+  const failure = /^PATCH secrets\/sh.helm/;
+  const install = `install ${unpullable}`;
+
+  test.each<{
+    when: string;
+    after?: string[];
+    line?: string;
+    arrange?: (lab: Lab) => unknown;
+    undo?: string;
+    result?: string;
+    code?: number;
+  }>([
+    { when: 'the change works', line: better, code: 0 },
+    { when: 'the rollout fails', undo: 'rollback xerv 2', result: 'restored' },
+    {
+      when: 'it fails on production',
+      line: `${bad} --context prod`,
+      undo: 'rollback xerv 2',
+      result: 'restored',
+    },
+    {
+      when: 'the last change failed, too',
+      after: ['install', `${bad}.1`],
+      undo: 'rollback xerv 1',
+      result: 'restored',
+    },
+    {
+      when: 'a first install fails',
+      after: [],
+      line: install,
+      undo: 'uninstall xerv',
+      result: 'removed',
+    },
+    { when: 'no revision ran', after: [`${install}.1`], result: 'skipped' },
+    {
+      when: 'a take-over fails',
+      line: install,
+      arrange: ({ api }) => loseRecord(api),
+      result: 'skipped',
+    },
+    { when: 'the trial fails', after: [raft, good], result: 'restored' },
+    {
+      when: 'the trial fails on a failing release',
+      after: [raft, good],
+      arrange: ({ api }) => breakPod(api),
+      result: 'skipped',
+    },
+    {
+      when: 'the trial fails on a failing first revision',
+      after: [raft],
+      arrange: ({ api }) => breakPod(api),
+      result: 'skipped',
+    },
+    {
+      when: 'helm changes nothing',
+      after: ['install', `${bad}.1`],
+      line: `${bad} --require-api-key`,
+      arrange: ({ api }) => api.refuse(/^helm upgrade/),
+      result: 'skipped',
+    },
+    {
+      when: 'a colleague upgrades',
+      arrange: ({ api }) => api.before(failure, () => upgradeAsColleague(api)),
+      result: 'skipped',
+    },
+    {
+      when: 'a colleague upgrades while the rollback is planned',
+      arrange: ({ api }) =>
+        api.before(failure, () => api.before(/^PATCH deployments/, () => upgradeAsColleague(api))),
+      result: 'skipped',
+    },
+    {
+      when: 'the user presses Ctrl+C',
+      arrange: (lab) => lab.api.before(failure, lab.pressCtrlC),
+      result: 'skipped',
+    },
+    {
+      when: 'the user presses Ctrl+C while the rollback is planned',
+      arrange: ({ api, pressCtrlC }) =>
+        api.before(failure, () => api.before(/^PATCH deployments/, pressCtrlC)),
+      result: 'skipped',
+      code: 130,
+    },
+    {
+      when: 'a check of the rollback fails',
+      arrange: ({ api }) => api.before(failure, () => api.refuse(/^PATCH deployments/)),
+      result: 'skipped',
+    },
+    {
+      when: 'the rollback would open the API',
+      after: ['install --ingress-host xerv.example.com'],
+      line: `${bad} --require-api-key`,
+      result: 'skipped',
+    },
+    {
+      when: 'the uninstall cannot read the PVCs',
+      after: [],
+      line: install,
+      arrange: ({ api }) => api.before(failure, () => api.refuse(/^GET persistent/)),
+      result: 'skipped',
+    },
+  ])(
+    'ends with $result if $when',
+    async ({ after = ['install', good], line = bad, arrange, undo, result, code = 4 }) => {
+      const lab = await openLab(...after);
+      arrange?.(lab);
+      const ran = await lab.run(`${line} --confirm=xerv --rollback-on-failure -o json`);
+      const outcome = JSON.parse(ran.stdout.trim().split('\n').at(-1) ?? '');
+      expect([ran.code, outcome.rollback?.result], JSON.stringify(outcome)).toEqual([code, result]);
+      expect(helmRuns(ran.writes).filter((run) => !run.includes('upgrade'))).toEqual(
+        undo ? [`helm ${undo}`] : [],
+      );
+    },
+  );
+
+  test('removes only what the failed install has made, and its advice works', async () => {
+    const { api, run } = await openLab('install --persistence', 'uninstall');
+    const labels = {
+      'app.kubernetes.io/managed-by': 'create-xerv-deploy',
+      'app.kubernetes.io/instance': 'xerv',
+    };
+    api.put({ kind: 'Secret', metadata: { name: 'earlier', labels } });
+    const { text } = await run(
+      `${install} --persistence --require-api-key --rollback-on-failure --yes`,
+    );
+    expect([...api.names('Secret'), ...api.names('PersistentVolumeClaim')]).toEqual([
+      'earlier',
+      'xerv-data',
+    ]);
+
+    const [, advice = ''] = /exists: create-xerv-deploy (.*)/.exec(text) ?? [];
+    expect(advice).toContain('--require-api-key');
+    expect(await run(advice.replace('REPOSITORY:TAG', 'xerv:1'))).toMatchObject({ code: 0 });
+  });
+});

@@ -1,4 +1,5 @@
 import { findExposures } from '../checks/network/exposures.ts';
+import { withLeftRoutes } from '../checks/network/left-routes.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
@@ -56,7 +57,7 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   );
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
-    objects,
+    withLeftRoutes(plan, objects),
     running.map(({ spec }) => spec),
   );
   const shortfall = await awaitAutoscaler(change);

@@ -55,8 +55,8 @@ function describeUpgrade(plan: InstallPlan): readonly string[] {
   return changes.length > 0 ? changes : ['Applied the current settings again.'];
 }
 
-const versionsOf = ({ live, manifest }: ChangePlan) =>
-  [live?.manifest.objects ?? [], manifest.objects].map(versionIn);
+const versionsOf = ({ running, manifest }: ChangePlan) =>
+  [running, manifest.objects].map(versionIn);
 
 function describeVersion(plan: InstallPlan): string | undefined {
   const { live, ranBefore } = plan;
@@ -79,8 +79,8 @@ function describeRow({ id, before, after }: ChangedRow): string | undefined {
   return undefined;
 }
 
-function describePipeline({ live, manifest, secrets }: InstallPlan): string | undefined {
-  const before = pipelineSourceOf(live?.manifest.objects ?? []);
+function describePipeline({ running, manifest, secrets }: InstallPlan): string | undefined {
+  const before = pipelineSourceOf(running);
   const after = pipelineSourceOf(manifest.objects);
   if (before?.secret === after?.secret) return undefined;
   if (!after) return 'Removed the pipeline.';

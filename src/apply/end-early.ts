@@ -85,7 +85,9 @@ async function* failInTrial(change: StepContext, diagnoses: readonly Diagnosis[]
   const { deps, plan, progress } = change;
   progress.failedTrial = true;
   const { secrets } = await undoSteps(change);
-  const untouched = `XERV was not touched: release ${plan.target.release} is still at revision ${plan.live?.revision}.`;
+  const untouched = plan.live
+    ? `XERV was not touched: release ${plan.target.release} is still at revision ${plan.live.revision}.`
+    : 'XERV was not touched.';
   return yield* concludeFailed(deps.writes.any(), {
     message: `The trial failed: ${diagnoses[0]?.message}`,
     state: [untouched, ...describeSecrets(secrets)].join(' '),
@@ -96,7 +98,7 @@ async function* failInTrial(change: StepContext, diagnoses: readonly Diagnosis[]
 async function* failAfterTrial(change: StepContext, conflict: Conflict): Ending {
   const { secrets } = await undoSteps(change);
   return yield* concludeFailed(change.deps.writes.any(), {
-    message: `The upgrade stopped after its trial: ${conflict.why}.`,
+    message: `The ${change.plan.action} stopped after its trial: ${conflict.why}.`,
     state: ['This command has not touched XERV.', ...describeSecrets(secrets)].join(' '),
     problems: [conflict.problem],
   });

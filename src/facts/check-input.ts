@@ -1,3 +1,4 @@
+import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
@@ -53,6 +54,8 @@ export interface CheckInput {
   readonly contextNamespace?: ContextNamespace | undefined;
   /** helm's newest record, also of a release that was uninstalled with --keep-history. */
   readonly record?: Release | undefined;
+  /** The release's objects before the change; undefined without a cluster. */
+  readonly current?: CurrentObjects;
   /** The Secrets that we create before helm runs. */
   readonly plannedSecrets?: readonly PlannedSecret[];
 }

@@ -43,6 +43,7 @@ export function formatPreview(
       ...(because ? [faint(`      ${because}`)] : []),
       ...changes.map((change) => `      ${describeChange(change)}`),
     ]),
+    ...section('Stays behind', preview.staysBehind ?? [], (object) => `  ${object}`),
     ...section('Data', data, ({ claim, size, fate, message }) => {
       const line = `  ${claim}  ${size}  ${message}`;
       return fate === 'deleted' ? bad(line) : line;

@@ -155,18 +155,18 @@ export function releaseReaders(
 
 export function dryRunInputOf(
   { namespace, release }: ReleaseName,
-  draft: Pick<Draft, 'state' | 'live' | 'skips'>,
+  draft: Pick<Draft, 'state' | 'recorded' | 'skips'>,
   objects: readonly ManifestObject[],
   serverSide: boolean,
 ): DryRunInput {
-  const { state, live } = draft;
+  const { state, recorded } = draft;
   return {
     namespace,
     release,
     objects,
     state: state.namespace,
     serverSide,
-    former: live?.manifest.objects ?? [],
+    former: recorded,
     isUnrecorded: state.unrecorded !== undefined,
     isOwnerPaused: isOwnerPaused(draft),
   };
@@ -201,9 +201,8 @@ function dryRunReaders(
   draft: Draft,
   { objects, getDryRuns, serverSide, signal }: DryRunOptions,
 ): FactReaders {
-  const { session, api, live } = draft;
+  const { session, api, live, recorded: former } = draft;
   const { namespace } = session.target;
-  const former = live?.manifest.objects ?? [];
   return {
     dryRun: async () => (await getDryRuns()).map(({ entry }) => entry),
     rollouts: async () => {
@@ -243,7 +242,18 @@ export function checksFor({ bundled }: Chart): readonly Check[] {
 }
 
 function toCheckInput(
-  { session, state, secrets, effective, values, live, chart, manualChanges, skips }: Draft,
+  {
+    session,
+    state,
+    secrets,
+    effective,
+    values,
+    live,
+    chart,
+    manualChanges,
+    skips,
+    ...draft
+  }: Draft,
   objects: readonly ManifestObject[],
   action: ChangePlan['action'],
 ): CheckInput {
@@ -262,6 +272,7 @@ function toCheckInput(
     namespaceState: state.namespace,
     contextNamespace: session.contextNamespace,
     record: state.history?.newest,
+    current: { running: draft.running, recorded: draft.recorded, unlisted: draft.unlisted },
     plannedSecrets: secrets,
   };
 }

@@ -7,6 +7,7 @@ import { isNewer } from '../base/versions.ts';
 import { notXervChart } from '../cli/helm/operands.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
 import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
+import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import { usedSecrets } from '../cluster/objects/secret-references.ts';
 import type {
   ChartMetadata,
@@ -33,13 +34,14 @@ import { readSets } from './input/sets.ts';
 import type { Skips } from './input/skips.ts';
 import type { ValuesInput } from './input/values-input.ts';
 import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
+import { readCurrentObjects } from './read-current.ts';
 import type { Session } from './session.ts';
 import { planGeneratedSecrets } from './values/generated-secrets.ts';
 import { giveKedaAccess } from './values/keda-access.ts';
 import { type LiveValueOverrides, readLiveValueOverrides } from './values/live-values.ts';
 
 /** The values for this cluster before rendering, and the release that they would change. */
-export interface Draft {
+export interface Draft extends CurrentObjects {
   readonly session: Session;
   /** Reads the cluster as it was when the draft was made. */
   readonly api: ReadApi;
@@ -103,10 +105,11 @@ export async function makeDraft(
 ): Promise<Draft> {
   const { chart, input, kept, above = [], secrets: pending = [], startsFromLive } = given;
   const { signal } = context;
-  const [{ state: read, served, api: liveApi }, described] = await Promise.all([
+  const [liveState, described] = await Promise.all([
     given.liveState ?? readLiveState(session, signal),
     describeChart(session.helm, chart, signal),
   ]);
+  const { state: read, served, api: liveApi } = liveState;
   const { chart: operand } = context.invocation;
   if (operand && operand.source !== 'bundled' && described.name !== 'xerv')
     refuseProblems(exitCodes.usage, [notXervChart(operand)]);
@@ -115,6 +118,7 @@ export async function makeDraft(
   const state = copy ? { ...read, problems: [] } : read;
   if (!given.withoutRecord) refuseProblems(exitCodes.unfit, state.problems);
   const live = liveRelease(state.history?.newest);
+  const current = await readCurrentObjects(session, liveState, signal);
   const base = live ?? copy;
   const api =
     state.namespace === 'absent' ? withoutNamespace(liveApi, session.target.namespace) : liveApi;
@@ -165,6 +169,7 @@ export async function makeDraft(
     served,
     live,
     copy,
+    ...current,
     layers: complete,
     values,
     chartDefaults,

@@ -5,6 +5,7 @@ import { connectionError } from '../cluster/failures/connection-error.ts';
 import { anyImpersonation } from '../cluster/failures/failure-problem.ts';
 import { apiGroups, versionInfo } from '../cluster/objects/objects.ts';
 import type { ReadApi } from '../cluster/types.ts';
+import { type Listed, listNamespace } from '../release/record/read-running.ts';
 import { readTargetState, type TargetState } from '../release/record/target-state.ts';
 import type { Session } from './session.ts';
 
@@ -22,20 +23,22 @@ export interface LiveState {
   readonly api: ReadApi;
   readonly state: TargetState;
   readonly served: Capabilities;
+  readonly listed: Listed;
 }
 
 /** @throws DeployError (3) if the cluster does not answer */
 export async function readLiveState(session: Session, signal: AbortSignal): Promise<LiveState> {
   const api = shareReads(session.api);
   const { access, target } = session;
-  const [state, served] = await Promise.all([
+  const [state, served, listed] = await Promise.all([
     readTargetState({ ...session, api }, target, signal),
     readServedApis(api, session, signal),
+    listNamespace(api, target.namespace, signal),
   ]);
   signal.throwIfAborted();
   if (state.cut)
     throw await connectionError(state.cut, { doing: 'ask the cluster', access, target }, access);
-  return { api, state, served };
+  return { api, state, served, listed };
 }
 
 async function readServedApis(

@@ -27,7 +27,7 @@ export function ownedProblems(
   if (!owner || !draft.live || isOwnerPaused(draft)) return [];
   if (!steps.some(isGuided)) return [];
   const { message, next } = describeOwner(owner, draft.session.target);
-  const overrule = `This program cannot see whether it is paused. If it is, add --skip-check ${ownerCheck.id}=paused`;
+  const overrule = `This program cannot see whether it is paused${owner.mayHaveGone ? ' or gone' : ''}. If it is, add --skip-check ${ownerCheck.id}=paused`;
   return [
     {
       message,

@@ -38,17 +38,16 @@ interface Pods {
 /** Finds out what a change does to every pipeline: the release's own, posted ones, and saved ones. */
 export async function planPipelines(
   access: XervAccess,
-  plan: Pick<ChangePlan, 'action' | 'target' | 'manifest' | 'live' | 'unrecorded' | 'secrets'>,
+  plan: Pick<ChangePlan, 'action' | 'target' | 'manifest' | 'running' | 'secrets'>,
   { stopping, running }: Pods,
   signal?: AbortSignal,
 ): Promise<PipelinePlan> {
   const { api } = access;
-  const { target, live, secrets: planned } = plan;
+  const { target, secrets: planned } = plan;
   const wanted = plan.manifest.objects;
-  const current = live?.manifest.objects ?? plan.unrecorded?.workloads;
   const readingStash = readStash(api, target, signal);
   const [before, ownPipeline] = await Promise.all([
-    readOwnPipeline(api, target.namespace, pipelineSourceOf(current ?? []), signal),
+    readOwnPipeline(api, target.namespace, pipelineSourceOf(plan.running), signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(wanted), signal, planned),
   ]);
   const input = { target, wanted, pods: stopping, own: ownPipeline };
@@ -97,7 +96,7 @@ export async function planPipelines(
     leftOut,
     hasStash: stash.exists,
     answered,
-    change: describePipelineChange(before, ownPipeline, current !== undefined),
+    change: describePipelineChange(before, ownPipeline, workloadsOf(plan.running).length > 0),
     edited,
     notices: [...edited, ...describeUnreadable(target, stash)],
     precondition: (deps) => findNewPipeline(deps, input, atRisk),

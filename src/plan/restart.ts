@@ -65,7 +65,7 @@ export async function makeRestartPlan(
   const action = 'restart';
   const pipelines = await planPipelines(
     session,
-    { action, target, manifest, live, secrets },
+    { action, target, manifest, running: manifest.objects, secrets },
     {
       stopping: pods,
       running: restarting.flatMap((workload) => (workload.server ? [] : workload.pods)),
@@ -103,6 +103,9 @@ export async function makeRestartPlan(
     session,
     target,
     live,
+    // A restart changes no object, and finds its pods by the record.
+    running: manifest.objects,
+    recorded: manifest.objects,
     manifest,
     steps,
     atRisk,

@@ -7,6 +7,7 @@ import {
   autoscalersForKeda,
   findHandOvers,
   handOverReplicas,
+  replicasBefore,
   startFirstPods,
 } from '../apply/steps/hand-over-replicas.ts';
 import { applyTakenObjects, removeCopiedRecord } from '../apply/steps/prepare.ts';
@@ -103,7 +104,7 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
       writes: true,
       stops: podNames(input.stops.surplus),
       members: { kind: 'scale', replicas: members.after },
-      run: scaleMembers,
+      run: (change) => scaleMembers(change, input.raft),
     },
   ];
 }
@@ -111,7 +112,7 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
 /** Yields the changes that helm cannot make itself, and that must precede its first run. */
 function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
   const { plan, handOvers } = input;
-  const forKeda = autoscalersForKeda(plan.live?.manifest.objects ?? [], plan.manifest.objects);
+  const forKeda = autoscalersForKeda(plan.recorded, plan.manifest.objects);
   if (forKeda.length > 0)
     yield {
       kind: 'guided',
@@ -259,7 +260,7 @@ const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect
 
 /** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
 function neededHandOvers({ plan, live }: StepsInput) {
-  const handOvers = findHandOvers(plan.live?.manifest.objects ?? [], plan.manifest.objects);
+  const handOvers = findHandOvers(replicasBefore(plan), plan.manifest.objects);
   return handOvers.filter(({ kind, name, to }) => {
     const replicas = live(`${kind}/${name}`)?.spec.replicas;
     // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
@@ -282,7 +283,7 @@ function startsFromZero({ plan, live }: StepsInput): boolean {
   const has = (objects: readonly ManifestObject[], kind: string) =>
     objects.some((object) => object.kind === kind);
   return (
-    has(plan.live?.manifest.objects ?? [], 'ScaledObject') &&
+    has(plan.recorded, 'ScaledObject') &&
     has(wanted, 'HorizontalPodAutoscaler') &&
     workloadsOf(wanted).some(({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0)
   );

@@ -2,8 +2,11 @@ import type { ReleaseObject } from '../apply/hand-over.ts';
 import { retainPatch } from '../apply/keep-claims.ts';
 import type { Problem } from '../base/errors.ts';
 import { typedCommand } from '../cli/own-command.ts';
-import { allWorkloadsOf, type ManifestObject } from '../cluster/objects/manifest.ts';
+import { allWorkloadsOf, isKeptByHelm, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { whereToEdit } from '../cluster/objects/object-owner.ts';
+import { describeDoubt } from '../cluster/objects/owner.ts';
+import { describeAtRisk } from '../release/pipelines/forgotten.ts';
+import type { AtRiskPipelines } from '../release/preview.ts';
 import type { TargetState } from '../release/record/target-state.ts';
 import { describeUnrecorded } from '../release/record/unrecorded.ts';
 import { kubectlCommand } from '../shell/cluster-commands.ts';
@@ -17,22 +20,33 @@ type Reader = Pick<Session, 'api' | 'access' | 'target'>;
 export async function stillRunsProblem(
   reader: Reader,
   state: TargetState,
+  atRisk: AtRiskPipelines | undefined,
   signal: AbortSignal,
 ): Promise<Problem> {
   const { target } = reader;
   const { owner, unrecorded } = state;
-  const removal = owner
-    ? [`Remove XERV ${whereToEdit(owner)}.`]
-    : [
-        'Remove XERV where you apply it from, or delete its objects. The volumes stay:',
-        ...(await removalCommands(reader, unrecorded?.workloads ?? [], signal)),
-      ];
+  const pipelines = atRisk
+    ? [
+        describeAtRisk(atRisk, 'all', 'Save them first:'),
+        ...atRisk.pipelines.map(({ save }) => save),
+      ]
+    : [];
+  const removal =
+    owner && !owner.mayHaveGone
+      ? [`Remove XERV ${whereToEdit(owner)}.`]
+      : [
+          ...(owner ? [describeDoubt(owner)] : []),
+          'Remove XERV where you apply it from, or delete its objects. The volumes stay:',
+          ...(await removalCommands(reader, unrecorded?.workloads ?? [], signal)),
+        ];
   return {
     message: describeUnrecorded(state, target),
     why: 'Without that record, uninstall cannot stop XERV. It would only delete what the pods still need.',
-    next: [...removal, `Then remove what is left: ${typedCommand(target, {}, 'uninstall')}`].join(
-      '\n',
-    ),
+    next: [
+      ...pipelines,
+      ...removal,
+      `Then remove what is left: ${typedCommand(target, {}, 'uninstall')}`,
+    ].join('\n'),
   };
 }
 
@@ -43,7 +57,9 @@ async function removalCommands(
 ): Promise<Command[]> {
   const { target } = reader;
   const { objects } = await findObjects(reader, workloads, false, signal);
-  const removed = objects.filter(({ kind }) => kind !== 'PersistentVolumeClaim');
+  const removed = objects.filter(
+    ({ kind, metadata }) => kind !== 'PersistentVolumeClaim' && !isKeptByHelm(metadata.annotations),
+  );
   const namespaces = new Set(removed.map(({ metadata }) => metadata.namespace));
   const retain = JSON.stringify(retainPatch);
   return [

@@ -24,6 +24,8 @@ export interface PlannedEffects {
   readonly objects: Preview['objects'];
   readonly forgotten?: Preview['forgotten'] | undefined;
   readonly opensApi?: Preview['opensApi'] | undefined;
+  readonly action?: Preview['action'];
+  readonly staysBehind?: Preview['staysBehind'];
 }
 
 /** Returns the effects of an uninstall that decide how the user confirms it. */
@@ -50,8 +52,14 @@ export function uninstallEffects(
 export function typedNameFor(
   findings: readonly Finding[],
   { context, server, namespace, release }: Target,
-  { data, objects, forgotten, opensApi }: PlannedEffects = { data: [], objects: [] },
+  effects: PlannedEffects = { data: [], objects: [] },
 ): TypedName | undefined {
+  const { data, forgotten, opensApi, action, staysBehind = [] } = effects;
+  // With a record, helm would remove what a take-over leaves behind. So that needs the same consent.
+  const dropped = staysBehind.map(
+    (object): PlannedObject => ({ object, action: 'removed', changes: [] }),
+  );
+  const objects = action === 'install' ? [...effects.objects, ...dropped] : effects.objects;
   const isProduction = looksLikeProduction([context, server, namespace]);
   const dangers = [
     ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),

@@ -4,9 +4,11 @@ import { listOurSecrets } from '../apply/secrets.ts';
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { uninstallPermissionProblems } from '../checks/cluster/permissions.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import { stayingBehind } from '../cluster/objects/current-objects.ts';
 import {
   allWorkloadsOf,
   isKeptOnUninstall,
+  keyOf,
   type ManifestObject,
 } from '../cluster/objects/manifest.ts';
 import type { Owner } from '../cluster/objects/object-owner.ts';
@@ -25,6 +27,7 @@ import { readRunningPods } from '../release/pods/running-pods.ts';
 import { listTrialPods } from '../release/pods/trial-pods.ts';
 import { fallbackNamespace } from '../release/record/context-namespace.ts';
 import { findOtherReleases } from '../release/record/find-other-releases.ts';
+import { readRunning } from '../release/record/read-running.ts';
 import {
   isInstalled,
   isPending,
@@ -68,11 +71,16 @@ export async function planUninstall(
     problems: state.problems,
   };
   if (state.problems.length > 0) return emptyPlan;
-  if (state.unrecorded)
-    return {
-      ...emptyPlan,
-      problems: [await stillRunsProblem({ api, access, target }, state, signal)],
-    };
+  if (state.unrecorded) {
+    const pods = await readPods(api, target, state.unrecorded.workloads, signal);
+    const atRisk = findAtRisk(await readPosted(deps, { target, pods }, signal), {
+      target,
+      wanted: [],
+      pods,
+    });
+    const problem = await stillRunsProblem({ api, access, target }, state, atRisk, signal);
+    return { ...emptyPlan, problems: [problem] };
+  }
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
   const problems = releaseStateProblems({
@@ -86,14 +94,16 @@ export async function planUninstall(
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
   if (problems.length > 0) return { ...emptyPlan, problems };
   const pods = await readPods(api, target, manifest, signal);
-  const [claims, secrets, stash, posted, forbidden, trialPods] = await Promise.all([
+  const [claims, secrets, stash, posted, forbidden, trialPods, current] = await Promise.all([
     state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
     readStash(api, target, signal),
     readPosted(deps, { target, pods }, signal),
     release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
     listTrialPods(api, target, signal),
+    readRunning(api, target, state, signal),
   ]);
+  const staying = stayingBehind(current, manifest).map(keyOf).join(', ');
   const atRisk = findAtRisk(posted, { target, wanted: [], pods });
   const stashed = stash.pipelines;
   const knownClaims = claims.ok ? claims.value : [];
@@ -120,6 +130,7 @@ export async function planUninstall(
       ...(state.owner ? describeReturn(state.owner, target) : []),
       ...(release ? warningsOf(release) : []),
       ...(release || state.workloads.ok ? [] : [mayStillRun]),
+      ...(staying ? [`These objects stay, because helm’s record lacks them: ${staying}.`] : []),
       ...pipelineWarnings({ atRisk, stashed }),
       ...describeUnreadable(target, stash),
       ...(emptyPlan.namespaceEnds ? [namespaceEnding(target, knownClaims)] : []),

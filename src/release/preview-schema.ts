@@ -26,6 +26,8 @@ export const planOutput = z.strictObject({
   forgottenFiles: z.optional(forgottenFiles),
   /** The paths of the values that stay although the last deploy's files, merged again, lack them. */
   onlyInRelease: z.optional(z.array(text)),
+  /** The release's objects that the manifest lacks and helm does not remove, as `Kind/name`. */
+  staysBehind: z.optional(z.array(text)),
   objects: z.array(
     z.strictObject({
       /** `Kind/name`. */

@@ -143,6 +143,8 @@ export interface Preview {
   readonly forgottenFiles?: ForgottenFiles;
   /** The paths of the values that stay although the last deploy's files, merged again, lack them. */
   readonly onlyInRelease?: readonly string[];
+  /** The release's objects that the manifest lacks and helm does not remove, as `Kind/name`. */
+  readonly staysBehind?: readonly string[];
   readonly objects: readonly PlannedObject[];
   readonly data: readonly PlannedData[];
   readonly disruption: readonly Disruption[];

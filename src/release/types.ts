@@ -1,4 +1,5 @@
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
+import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { Manifest } from '../cluster/objects/manifest.ts';
 import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { RunInPod } from '../cluster/process/run-in-pod.ts';
@@ -65,7 +66,7 @@ export interface ReleaseWriter extends ReleaseReader {
 }
 
 /** What a change will do. The user confirms exactly this. */
-export interface ChangePlan {
+export interface ChangePlan extends CurrentObjects {
   readonly action: Exclude<Action, 'uninstall' | 'hand-over'>;
   readonly target: Target;
   readonly secrets: readonly PlannedSecret[];

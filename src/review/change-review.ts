@@ -91,8 +91,8 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
 }
 
 /** Lists the volumes that come into use, go out of use, or stay larger than the values say. */
-function dataLines({ preview: { data }, live, manifest }: Plan): readonly Line[] {
-  const currentSizes = wantedSizes(live?.manifest.objects ?? []);
+function dataLines({ preview: { data }, running, manifest }: Plan): readonly Line[] {
+  const currentSizes = wantedSizes(running);
   const newSizes = wantedSizes(manifest.objects);
   const addedOrDropped = data.filter(
     ({ claim, fate }) =>

@@ -81,6 +81,7 @@ function effectLines(plan: Plan): readonly Line[] {
   const { preview } = plan;
   return [
     ...labelled('Take-over', describeTakenSettings(plan.takenSettings)),
+    ...labelled('Stays behind', preview.staysBehind ? [preview.staysBehind.join(', ')] : []),
     ...volumeLines(
       'Data loss',
       preview.data.filter(({ fate }) => fate === 'deleted'),

@@ -183,10 +183,7 @@ async function prepareRollback(
   const { session, live } = plan;
   const valuesFile = change.progress.failedTrial ? undefined : plan.valuesFile;
   // A short --timeout may be why the change failed. It must not fail the rollback, too.
-  const timeoutSeconds = Math.max(
-    plan.timeoutSeconds,
-    expectedSeconds(live?.manifest.objects ?? [], true),
-  );
+  const timeoutSeconds = Math.max(plan.timeoutSeconds, expectedSeconds(plan.running, true));
   const rollback = await makeRollbackPlan(
     context,
     { ...session, timeoutSeconds },

@@ -57,11 +57,8 @@ export function volumeLines(label: string, data: readonly PlannedData[]): readon
   return labelled(label, texts);
 }
 
-export function keepsPipeline({ live, manifest }: Plan): boolean {
-  return isDeepStrictEqual(
-    pipelineSourceOf(live?.manifest.objects ?? []),
-    pipelineSourceOf(manifest.objects),
-  );
+export function keepsPipeline({ running, manifest }: Plan): boolean {
+  return isDeepStrictEqual(pipelineSourceOf(running), pipelineSourceOf(manifest.objects));
 }
 
 export function onFailureLines({ onFailure }: Plan): readonly Line[] {

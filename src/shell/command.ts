@@ -16,6 +16,8 @@ export interface Call {
   readonly header?: string;
   /** Set by `advise`: the wizard leaves it out, because its keys do the same. */
   readonly hasKey?: true;
+  /** Set by `beyondSync`: what to run instead if a tool such as Flux manages the release. */
+  readonly underTool?: readonly Call[];
 }
 
 /**
@@ -110,4 +112,12 @@ export function withVariables(
   command: Command,
 ): Command {
   return mapCalls(command, (call) => ({ ...call, variables }));
+}
+
+/**
+ * Marks a command of ours whose work no sync of a tool does.
+ * @param instead does that work without helm
+ */
+export function beyondSync(command: Command, instead = command): Command {
+  return mapCalls(command, (call) => ({ ...call, underTool: unpack(instead).calls }));
 }

@@ -1,6 +1,6 @@
 import { findKeptValues } from '../plan/values-file/kept-values.ts';
 import { describeFileOwner } from '../plan/values-file/values-owner.ts';
-import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
+import { answersToMount, describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 import type { WizardState } from './state.ts';
 
 /** The data that an uninstall of this release has left, and how to install on it. */
@@ -8,7 +8,7 @@ export interface OwnData {
   readonly text: string;
   /** The values file that fits the data, if this folder has one. */
   readonly path: string | undefined;
-  /** The answers that lead to these volumes, if their names are the usual ones. */
+  /** The answers that lead to these volumes, on top of that file. Undefined if none do. */
   readonly answers: Readonly<Record<string, string>> | undefined;
 }
 
@@ -19,9 +19,9 @@ export async function findOwnData(state: WizardState): Promise<OwnData | undefin
   const { cluster, context } = state;
   const kept = cluster?.keptData.find((data) => isOwn(state, data));
   if (!cluster || !kept) return undefined;
-  const path = await findKeptValues(context, cluster.session.target);
-  const answers = answersFor(kept);
-  const advice = path || answers ? '' : ' To use the data, start from its values file.';
+  const { valuesFile: path, values } = await findKeptValues(context, cluster.session.target);
+  const answers = answersToMount(kept, values);
+  const advice = answers ? '' : ' To use the data, start from its values file.';
   return { path, answers, text: `An earlier install left ${describeVolumes(kept)}.${advice}` };
 }
 
@@ -37,23 +37,4 @@ export function describeOtherData(
   const release = describeFileOwner({ namespace: first.namespace, release: first.name });
   const suffix = more.length > 0 ? `, and ${more.length} more` : '';
   return `Kept data: ${describeVolumes(first)} from ${release}${suffix}.`;
-}
-
-function answersFor({ name: release, volumes }: KeptData): OwnData['answers'] {
-  // The chart builds the names of its objects in the same way.
-  const fullName = release.includes('xerv') ? release : `${release}-xerv`;
-  const members = volumes.filter(({ name }) => name.replace(/\d+$/, '') === `data-${fullName}-`);
-  const [first] = members.length > 0 ? members : volumes;
-  if (!first) return undefined;
-  const { name, size, storageClass } = first;
-  if (members.length > 0)
-    return {
-      backend: 'raft',
-      replicas: String(members.length),
-      'storage-class': storageClass,
-      'storage-size': size,
-    };
-  return name === `${fullName}-data`
-    ? { persistence: 'true', 'persistence-class': storageClass, 'persistence-size': size }
-    : undefined;
 }

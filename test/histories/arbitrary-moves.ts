@@ -58,6 +58,8 @@ const crateImage = image('0.1.0-crate');
 export const goodImage = weighted([3, image('0.1.1', '0.1.2', '0.1.3')], [1, crateImage]);
 export const failingImage = image('0.1.4-unpullable', '0.1.4-never-ready', '0.1.4-crash-loop');
 const size = flag('storage-size', '20Gi', '40Gi', '60Gi');
+export const erasing = '--set=storage.retentionPolicy.whenScaled=Delete';
+const retention = oneOf(erasing, '--set=storage.retentionPolicy.whenDeleted=Delete');
 const split = '--set=serviceMesh.linkerd.trafficSplit';
 export const canary = `--mesh=linkerd ${split}.enabled=true`;
 /** Raft gets no canary. Without a tag of its own, the canary runs the release's image. */
@@ -93,6 +95,7 @@ const answer = weighted(
   [6, fc.oneof(...questions.map((question) => oneOf(...flagsFor(question))))],
   // These lead to steps of their own, or restart pods.
   [3, size],
+  [2, line(retention, oneOf('', '--replicas=1', '--replicas=3'))],
   [2, flag('replicas', 1, 3, 5)],
   [2, goodImage],
   [2, otherImage('0.1.7')],
@@ -111,6 +114,7 @@ export const install = line(
   weighted(
     [3, constant('--backend=raft --replicas=3')],
     [1, constant('--backend=raft')],
+    [2, line('--backend=raft --replicas=3', retention)],
     [3, oneOf('', '--persistence', ...urls('redis', 6379))],
     [2, withCanary],
     [1, constant('--backend=redis --redis-bundled')],
@@ -276,6 +280,13 @@ export const anyMove = weighted<Move>(
   ],
   [4, savedPlan],
   [3, handOver],
+  [
+    4,
+    tuple(
+      constant('loseRecord'),
+      line(fc.oneof(answer, failingImage, flag('replicas', 1, 3)), consent),
+    ),
+  ],
   [1, constant(['recover'])],
 );
 

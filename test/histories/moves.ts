@@ -1,4 +1,5 @@
-import { relative } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
 import { prune, sync, type Tool } from './git-ops.ts';
 import { advance, type Model, onlyReads, runningRevision } from './model.ts';
 import {
@@ -82,6 +83,24 @@ const moves = {
     await prune(scene.world);
     await judge(scene, []);
     await run(scene, 'uninstall --delete-data --ignore-not-found --confirm=xerv');
+  },
+
+  /**
+   * Deletes helm's record, and tries a take-over with these flags. Then the old values take everything
+   * back, because an uninstall would leave what stays behind.
+   */
+  async loseRecord(scene: Scene, flags: string) {
+    const { world } = scene;
+    await recover(scene);
+    const { stdout } = await runTool(world, 'helm', ['get', 'values', 'xerv', '--output=json']);
+    await writeFile(
+      join(world.directory, 'running.json'),
+      JSON.stringify(JSON.parse(stdout) ?? {}),
+    );
+    await byHand(scene, 'kubectl', ['delete', 'secret', '-l', 'owner=helm,name=xerv']);
+    const { review } = await run(scene, `install -f running.json ${flags}`);
+    if (scene.model.state.revisions.length === 0 || review?.staysBehind)
+      await run(scene, 'install -f running.json --confirm=xerv');
   },
 
   async overlap(scene: Scene, line: string, at: Moment, otherLine: string) {

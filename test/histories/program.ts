@@ -14,6 +14,7 @@ import { readValuesFile, type World } from './world.ts';
 /** The review in the JSON output. Older releases lack `stops`. */
 export interface Review {
   readonly objects: readonly { object: string; action: string }[];
+  readonly staysBehind?: readonly string[];
   readonly data: readonly { claim: string; fate: string }[];
   readonly disruption: readonly { restarts: number; message: string }[];
   readonly steps: readonly { step: string; writes?: boolean; stops?: readonly string[] }[];

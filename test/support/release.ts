@@ -32,6 +32,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { makeRollbackPlan } from '../../src/plan/rollback/rollback.ts';
 import { readLiveValueOverrides } from '../../src/plan/values/live-values.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
+import { readRunning } from '../../src/release/record/read-running.ts';
 import { isInstalled } from '../../src/release/record/release-state.ts';
 import { readTargetState } from '../../src/release/record/target-state.ts';
 import { lastWorkingRevision } from '../../src/release/record/working-revisions.ts';
@@ -162,6 +163,7 @@ export async function makePlan(
     createNamespace: options.createNamespace ?? state.namespace === 'absent',
     secrets,
     live,
+    ...(await readRunning(deps.api, target, state)),
     manifest: new Manifest(rendered.value),
     claimsToKeep: claimsToProtect(live?.manifest.objects ?? [], objects),
     timeoutSeconds: options.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
@@ -170,7 +172,7 @@ export async function makePlan(
   };
   if (!version.ok) throw new Error(version.failure.detail);
   const serverSide = usesServerSideApply(version.value, live);
-  const input = dryRunInputOf(target, { state, live }, objects, serverSide);
+  const input = dryRunInputOf(target, { state, recorded: plan.recorded }, objects, serverSide);
   const dryRuns = await dryRunObjects(deps.api, input);
   const { steps, preview } = await compareWithLive(deps, {
     plan,

@@ -31,7 +31,7 @@ export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number 
   if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
   // Pods that were scaled down by hand need no extra step: a revision without them would change
   // more than the review says.
-  const [recorded] = workloadsOf(plan.live?.manifest.objects ?? []);
+  const [recorded] = workloadsOf(plan.recorded);
   if (before < (recorded?.object.spec.replicas ?? 0)) return undefined;
   return backendOf(plannedObjects) === 'raft' || hasRequiredAntiAffinity(running)
     ? before

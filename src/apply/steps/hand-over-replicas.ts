@@ -1,4 +1,5 @@
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import {
   Manifest,
   type ManifestObject,
@@ -13,6 +14,10 @@ import type { StepContext, StepEnd } from './step.ts';
 
 /** A workload whose number of replicas gets a new owner: helm or an autoscaler. */
 export type HandOver = ManifestWorkload & { readonly to: 'autoscaler' | 'helm' };
+
+/** The objects that say whether helm sets the number of replicas. A take-over gives helm the live number. */
+export const replicasBefore = ({ recorded, running }: CurrentObjects): readonly ManifestObject[] =>
+  recorded.length > 0 ? recorded : running;
 
 /** A manifest without `replicas` leaves the number to an autoscaler. */
 export function findHandOvers(
@@ -42,16 +47,15 @@ export function findHandOvers(
 export async function handOverReplicas(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
   const { live, target } = plan;
-  if (!live) return undefined;
   const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
   if (!read.ok) return stepFailure(change, read.failure, 'read helm’s record');
-  const handOvers = findHandOvers(live.manifest.objects, plan.manifest.objects);
+  const handOvers = findHandOvers(replicasBefore(plan), plan.manifest.objects);
   for (const { kind, name, to } of handOvers) {
     const path = `${collectionOf(kind, target.namespace)}/${name}`;
     const freed = await freeReplicas(deps.api, path);
     if (!freed.ok && freed.failure.kind !== 'not-found')
       return stepFailure(change, freed.failure, `hand over the number of pods of ${name}`);
-    if (to === 'helm') continue;
+    if (to === 'helm' || !live) continue;
     const removeReplicas = editObjects({
       kind,
       names: [name],
@@ -118,8 +122,7 @@ export function autoscalersForKeda(
  */
 export async function allowKeda(change: StepContext): Promise<StepEnd | undefined> {
   const { deps, plan } = change;
-  const former = plan.live?.manifest.objects ?? [];
-  for (const name of autoscalersForKeda(former, plan.manifest.objects)) {
+  for (const name of autoscalersForKeda(plan.recorded, plan.manifest.objects)) {
     const path = `${paths.autoscalers(plan.target.namespace)}/${name}`;
     const body = { metadata: { annotations: allowKedaAnnotation } };
     const patched = await deps.api.patch(ownFields(path), body, anyObject);

@@ -48,8 +48,14 @@ export function findMemberChange(
   return memberCounts(before, after).length > 1 ? { name: set.name, before, after } : undefined;
 }
 
-/** Adds or removes raft members one at a time, and waits each time until all are ready. */
-export async function* scaleMembers(change: StepContext): AsyncGenerator<ReleaseEvent, StepResult> {
+/**
+ * Adds or removes raft members one at a time, and waits each time until all are ready.
+ * @param reviewed the StatefulSet after the change, by which the review has judged the data
+ */
+export async function* scaleMembers(
+  change: StepContext,
+  reviewed?: Workload,
+): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, plan, signal, progress } = change;
   const { target, live } = plan;
   const planned = plan.manifest.objects;
@@ -61,10 +67,9 @@ export async function* scaleMembers(change: StepContext): AsyncGenerator<Release
   const after = set.object.spec.replicas ?? 1;
   const note = changeNote({ replicas: after }, progress.halfwayRevision ?? live?.revision);
   const before = read.value?.spec.replicas ?? after;
-  const policy = set.object.spec.persistentVolumeClaimRetentionPolicy;
-  if (policy && after < before) {
-    // The policy decides what happens to the PVCs of the removed members.
-    const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
+  const whenScaled = scalingPolicyOf(reviewed ?? set.object);
+  if (after < before && whenScaled !== scalingPolicyOf(read.value)) {
+    const body = { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled } } };
     const changed = await deps.api.patch(ownFields(path), body, anyObject);
     if (!changed.ok) return stepFailure(change, changed.failure, `change StatefulSet ${set.name}`);
     await disownFields(deps.api, path);
@@ -78,6 +83,10 @@ export async function* scaleMembers(change: StepContext): AsyncGenerator<Release
   }
   return undefined;
 }
+
+/** The policy decides what happens to the PVCs of removed members. */
+const scalingPolicyOf = (set: Workload | undefined): string =>
+  set?.spec.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain';
 
 /** One of the sizes that the raft cluster passes through. */
 interface Scaling {
@@ -123,7 +132,7 @@ async function* awaitMembers(
     deps,
     {
       target,
-      shape: releaseShape(plan.live?.manifest.objects ?? []),
+      shape: releaseShape(plan.running.filter(({ kind }) => kind === 'StatefulSet')),
       timeoutSeconds,
       ...(staying.length > 0 && { isEnough }),
     },

@@ -59,7 +59,10 @@ async function* runTrial(
   if (result.kind === 'passed') return undefined;
   if (result.kind === 'failed') return { kind: 'trial-failed', diagnoses: result.diagnoses };
   if (result.kind === 'unknown')
-    yield notice(`The upgrade continues without the trial's answer: ${result.why}`, 'warning');
+    yield notice(
+      `The ${plan.action} continues without the trial's answer: ${result.why}`,
+      'warning',
+    );
   return unfinished;
 }
 

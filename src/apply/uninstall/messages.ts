@@ -6,6 +6,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { namespaceEnding } from '../../release/volumes/claims.ts';
+import { answersToMount } from '../../release/volumes/kept-data.ts';
 import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
@@ -19,6 +20,8 @@ export interface KeptValues {
   readonly valuesFile?: string | undefined;
   /** The user's own files, if they take the place of the values file. */
   readonly userFiles?: readonly string[];
+  /** What those files hold, if it differs from the release's values. */
+  readonly values?: unknown;
   /** The file to write, unless the values file has these values already. */
   readonly toWrite?: PlannedFile;
   /** The user's file with the release's pipeline. If it is unchanged, no copy is written. */
@@ -124,14 +127,11 @@ export function finalState(
 /** Suggests what to do with the PVCs that were kept, and with the file of a saved pipeline. */
 export function nextSteps(
   plan: UninstallPlan,
-  { deleteData, valuesFile, userFiles }: UninstallChoices,
+  choices: UninstallChoices,
   pipelineFile?: string,
 ): string[] {
-  if (deleteData) return retainedSteps(plan);
+  if (choices.deleteData) return retainedSteps(plan);
   const { withData, empty } = keptClaims(plan.namespaceEnds ? { claims: [] } : plan);
-  const pipeline = pipelineFile ?? (removesPipeline(plan) ? 'FILE' : undefined);
-  const files = valuesFile ? [valuesFile] : userFiles;
-  const fileFlags = (files ?? ['FILE']).flatMap((file) => ['-f', file]);
   return [
     ...(empty.length > 0
       ? [
@@ -140,14 +140,37 @@ export function nextSteps(
       : []),
     ...(withData.length > 0
       ? [
-          `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(plan.target, 'install', ...fileFlags, ...(pipeline ? ['--pipeline', pipeline] : []))}`,
-          ...describeRemovedUrls(plan),
+          ...reinstallSteps(plan, choices, pipelineFile),
           `Delete the data: ${ownCommand(plan.target, 'uninstall', '--delete-data')}`,
         ]
       : []),
     ...(withData.length === 0 && pipelineFile
       ? [`To install it with the saved pipeline, add --pipeline ${pipelineFile}`]
       : []),
+  ];
+}
+
+/** After a change of the backend, the values no longer mount the data. The command then adds the flags that do. */
+function reinstallSteps(
+  plan: UninstallPlan,
+  { valuesFile, userFiles, values = plan.release?.values }: UninstallChoices,
+  pipeline = removesPipeline(plan) ? 'FILE' : undefined,
+): string[] {
+  const { target } = plan;
+  const volumes = ownClaims(plan).filter(({ volume }) => volume.kind !== 'none');
+  const answers = answersToMount({ name: target.release, volumes }, values);
+  if (!answers) return ['To use the kept data, install with the values that made these volumes.'];
+  const files = valuesFile ? [valuesFile] : userFiles;
+  const flags = [
+    ...(files ?? ['FILE']).flatMap((file) => ['-f', file]),
+    ...Object.entries(answers).flatMap(([flag, answer]) =>
+      answer === 'true' ? `--${flag}` : [`--${flag}`, answer],
+    ),
+    ...(pipeline ? ['--pipeline', pipeline] : []),
+  ];
+  return [
+    `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(target, 'install', ...flags)}`,
+    ...(answers.backend ? [] : describeRemovedUrls(plan)),
   ];
 }
 

@@ -8,7 +8,9 @@ import {
   readConflicts,
   readRefusal,
 } from '../../cluster/failures/refusal.ts';
-import { toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { ownerOf, toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
+import { describeDoubt } from '../../cluster/objects/owner.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
 import type { currentWorkload } from '../../facts/reads/workload.ts';
@@ -77,11 +79,18 @@ export function describeRefusal(
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));
   const [tool] = readConflicts(message).flatMap(({ manager }) => toolOfManager(manager) ?? []);
+  const owner = ownerOf(
+    ...workloadsOf(input.current?.running ?? []).map(({ object }) => object.metadata),
+  );
+  const ifGone = owner?.mayHaveGone && {
+    text: `${describeDoubt(owner)} If it has, skip XV-905, and helm takes the fields back.`,
+    flags: '--skip-check XV-905=gone',
+  };
   // The tool would set the fields again, so no change of them here helps.
   if (reason === 'conflict' && tool)
     return fail(`${object}: ${tool.name} manages fields that this change would set.`, {
       evidence: [message],
-      remedies: [{ text: `Make the change ${whereToEdit(tool)}.` }],
+      remedies: [{ text: `Make the change ${whereToEdit(tool)}.` }, ...(ifGone ? [ifGone] : [])],
     });
   return fail(`${object}: ${asClause(why)}.`, {
     evidence: [message],

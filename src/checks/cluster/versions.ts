@@ -1,11 +1,21 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer, oldestKubernetes } from '../../base/versions.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { chartLabel } from '../../cluster/objects/xerv-workloads.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { release } from '../../facts/reads/release.ts';
 import { server } from '../../facts/reads/server.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import type { Check } from '../types.ts';
 
 const oldestMinor = Number(oldestKubernetes.split('.')[1]);
+
+/** Without a record, the workload's label names its chart. A label has `_` for the `+` of a version. */
+const labelledVersion = ({ current }: CheckInput): string | undefined =>
+  workloadsOf(current?.running ?? [])[0]?.object.metadata.labels[chartLabel]?.replace(
+    /^xerv-|_.*/g,
+    '',
+  );
 
 /** An old copy of this program must not downgrade a release without asking. A rollback uses this id, too. */
 export const chartVersionCheck: Check = {
@@ -17,10 +27,11 @@ export const chartVersionCheck: Check = {
   reads:
     "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",
   needsTypedName: 'always',
-  applies: ({ action }) => action !== 'install',
-  run: async (_, cluster) => {
-    const { installed, chartVersion } = await cluster.read(release, "helm's release record");
-    if (!installed) return pass('Nothing is installed.');
+  applies: (input) => input.action !== 'install' || labelledVersion(input) !== undefined,
+  run: async (input, cluster) => {
+    const record = await cluster.read(release, "helm's release record");
+    const chartVersion = record.installed ? record.chartVersion : labelledVersion(input);
+    if (chartVersion === undefined) return pass('Nothing is installed.');
     if (chartVersion === '') return unknown("helm's release record names no chart version.");
     if (!isNewer(chartVersion, bundledChartVersion))
       return pass(`The release has chart ${chartVersion}.`);

@@ -1,14 +1,16 @@
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { pod } from '../../cluster/objects/objects.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
-import { pass, warn } from '../results.ts';
+import { pass, unknown, warn } from '../results.ts';
 import { listAt } from '../shared/rendered.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { type Exposure, findExposures } from './exposures.ts';
+import { describeUnlisted, withLeftRoutes } from './left-routes.ts';
 import { hasApiKey, knownAddresses, loginOf, runsXerv } from './protection.ts';
 
 /** Checks of API access from outside the cluster. */
@@ -54,16 +56,21 @@ export const callerChecks: readonly Check[] = [
 ];
 
 /** The exposures that this change adds to a running release, protected only by the API key. */
-function newExposures({ action, values, live, objects, record }: CheckInput): readonly string[] {
-  if (action !== 'upgrade' || !record) return [];
+function newExposures({ values, live, objects, current }: CheckInput): readonly string[] {
+  if (!current || workloadsOf(current.running).length === 0) return [];
   const openIn = (side: CheckInput['objects'], sideValues: CheckInput['values']) =>
     findExposures(side).flatMap((one) => (otherProtection(sideValues, one) ? [] : one.text));
-  const before = openIn(record.manifest.objects, typedValues(coalesce(chartDefaults, live ?? {})));
+  const before = openIn(current.running, typedValues(coalesce(chartDefaults, live ?? {})));
   return openIn(objects, values).filter((text) => !before.includes(text));
 }
 
-function judgeAccess({ values, objects }: CheckInput): CheckResult {
-  const exposures = findExposures(objects);
+function judgeAccess({ values, objects, current }: CheckInput): CheckResult {
+  const exposures = findExposures(withLeftRoutes(current, objects));
+  const { running = [], unlisted = [] } = current ?? {};
+  if (exposures.length === 0 && unlisted.length > 0 && running.length > 0)
+    return hasApiKey(objects)
+      ? pass('Callers need the API key.')
+      : unknown(describeUnlisted(unlisted));
   if (exposures.length === 0) return pass('The API cannot be reached from outside the cluster.');
   if (hasApiKey(objects))
     return pass('Callers need the API key.', { evidence: exposures.map(({ text }) => text) });

@@ -148,14 +148,10 @@ function announce(
   const losses = settings.flatMap(({ loss }) => loss ?? []);
   if (taken.length === 0 || (unrecorded?.hasLostRecord && losses.length === 0)) return [];
   const names = taken.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
-  const staying = (unrecorded ? findLeftOut(unrecorded, objects) : [])
-    .filter((workload) => !servesRequests(workload))
-    .map(({ kind, name }) => `${kind} ${name}`);
   const message = [
     `XERV runs in namespace ${target.namespace} without a helm release.`,
     `This install takes over its objects: ${names.join(', ')}.`,
     ...(losses.length > 0 ? [`It ${joinWithAnd(losses)}.`] : []),
-    ...(staying.length > 0 ? [`It leaves ${joinWithAnd(staying)} outside the release.`] : []),
   ].join(' ');
   const advice = [
     ...(losses.length > 0

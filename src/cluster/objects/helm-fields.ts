@@ -17,9 +17,10 @@ export const helmAnnotations = {
 /**
  * Whether an entry holds what helm has set: by Update with helm 3, by Apply with helm 4. If an object has
  * no field manager left, its next server-side apply gives the old fields to `before-first-apply`.
+ * Terraform's provider runs helm under its own name.
  */
-export const isHelmEntry = ({ manager }: ManagedField): boolean =>
-  manager === 'helm' || manager === 'before-first-apply';
+export const isHelmEntry = ({ manager = '' }: ManagedField): boolean =>
+  /^(?:helm$|before-first-apply$|terraform-provider-helm)/.test(manager);
 
 /** The tools that `hand-over` knows, and the field managers with which they apply objects. */
 const appliers = {

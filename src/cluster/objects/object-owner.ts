@@ -9,6 +9,8 @@ export interface Owner {
   readonly gitTool?: string;
   /** The kind of the tool's own object, if the labels or annotations name it. */
   readonly kind?: 'HelmRelease' | 'Kustomization' | 'Application';
+  /** Set if only a field manager names the tool. That stays when the tool lets go of an object. */
+  readonly mayHaveGone?: true;
   /** Where Flux's own object is. */
   readonly fluxObject?: { readonly namespace: string; readonly path: string };
   /** Whether that object is suspended; undefined if that is unknown. */
@@ -99,16 +101,12 @@ export function markedOwnerOf(marks: Marks): Owner | undefined {
 export const toolOfManager = (manager: string): Owner | undefined =>
   byManager.find(([pattern]) => pattern.test(manager))?.[1];
 
-/**
- * The tool that manages these objects; undefined for helm and people. A field manager is the weakest
- * sign, because it stays when the tool lets go of an object.
- */
+/** The tool that manages these objects; undefined for helm and people. */
 export function ownerOf(...objects: readonly Marks[]): Owner | undefined {
   const managers = objects.flatMap(({ managedFields = [] }) => managedFields);
-  return [
-    ...objects.map(markedOwnerOf),
-    ...managers.map(({ manager = '' }) => toolOfManager(manager)),
-  ].find((owner) => owner !== undefined);
+  const [, writer] =
+    byManager.find(([name]) => managers.some(({ manager = '' }) => name.test(manager))) ?? [];
+  return objects.map(markedOwnerOf).find(Boolean) ?? (writer && { ...writer, mayHaveGone: true });
 }
 
 /** Where people change what a tool manages. */

@@ -17,6 +17,10 @@ export interface Unrecorded {
   readonly hasLostRecord: boolean;
 }
 
+/** For an owner that `mayHaveGone`. */
+export const describeDoubt = ({ name }: Owner): string =>
+  `${name} has written to XERV, but may have gone: only its field manager is left.`;
+
 /** Explains how the owner affects a change made here. */
 export function describeOwner(
   owner: Owner,
@@ -25,6 +29,11 @@ export function describeOwner(
   const { name, pause, isSuspended } = owner;
   const manages = `${name} manages release ${target.release}`;
   const change = `Make the change ${whereToEdit(owner)}`;
+  if (owner.mayHaveGone)
+    return {
+      message: describeDoubt(owner),
+      next: `If it still manages release ${target.release}, it may revert changes made here. ${change} then.`,
+    };
   if (isSuspended)
     return {
       message: `${manages}. It is suspended, and may revert changes made here when it resumes.`,
@@ -79,5 +88,28 @@ export function mayTakeOver(
     manager === release &&
     metadata.namespace === namespace &&
     (isUnrecorded || origin !== namespace)
+  );
+}
+
+/**
+ * Whether a live object is of this release, whatever helm's record says.
+ * @param label the value of the release's label, if a tool has replaced it
+ */
+export function belongsTo(
+  { namespace, release }: Taker,
+  metadata: Metadata,
+  label = release,
+): boolean {
+  const { labels, annotations, ownerReferences } = metadata;
+  // A controller may copy labels and annotations to what it makes, as KEDA does to its autoscaler.
+  if (ownerReferences.some(({ controller }) => controller)) return false;
+  if (helmAnnotations.release in annotations)
+    return (
+      annotations[helmAnnotations.release] === release &&
+      annotations[helmAnnotations.namespace] === namespace
+    );
+  // Labels do not tell this release from one of the same name in another namespace.
+  return (
+    metadata.namespace === namespace && isOfXervChart(metadata) && labels[releaseLabel] === label
   );
 }

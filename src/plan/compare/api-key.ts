@@ -1,5 +1,12 @@
 import { findExposures } from '../../checks/network/exposures.ts';
+import {
+  describeLeftRoute,
+  describeUnlisted,
+  findForeignRoutes,
+  findLeftRoutes,
+} from '../../checks/network/left-routes.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ChangePlan } from '../../release/types.ts';
@@ -15,26 +22,29 @@ export interface ApiKeyChange {
   readonly notices: readonly string[];
 }
 
-type Change = Pick<ChangePlan, 'target' | 'manifest' | 'live' | 'unrecorded' | 'secrets'>;
+type Change = Pick<ChangePlan, 'target' | 'manifest' | 'secrets'> & CurrentObjects;
 
 /** Compares the key that the live workloads and pods ask for with the key of the new manifest. */
 export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]): ApiKeyChange {
-  const { manifest, live, unrecorded, target } = plan;
+  const { manifest, target, recorded, unlisted = [] } = plan;
   const wanted = apiKeySourceOf(workloadsOf(manifest.objects)[0]?.object.spec.template?.spec);
-  const recorded = workloadsOf(live?.manifest.objects ?? []);
-  const current = workloads
-    .flatMap(({ object, before, pods = [] }) => {
-      // The record stands in for a workload that is deleted or unreadable.
-      const workload =
-        asWorkload(before) ??
-        recorded.find(({ kind, name }) => object === `${kind}/${name}`)?.object;
-      return [workload?.spec.template?.spec, ...pods.map(({ spec }) => spec)];
-    })
-    .flatMap((spec) => apiKeySourceOf(spec) ?? []);
+  const running = workloadsOf(plan.running);
+  const current = [
+    ...running.map(({ object }) => object.spec.template),
+    ...workloads.flatMap(({ pods = [] }) => pods),
+  ].flatMap((pod) => apiKeySourceOf(pod?.spec) ?? []);
+  const losesKey = !wanted && current.length > 0;
+  const isTakeOver = running.length > 0 && recorded.length === 0;
+  const leftRoutes = findLeftRoutes(plan, manifest.objects);
+  const routeNotices = [
+    ...leftRoutes.map(describeLeftRoute),
+    // Without a key, XV-701 says this.
+    ...(unlisted.length > 0 && wanted && isTakeOver ? [describeUnlisted(unlisted)] : []),
+  ];
   if (!wanted)
     return {
-      opensApi: current.length > 0 && findExposures(manifest.objects).length > 0,
-      notices: current.length > 0 ? [turnsOff] : [],
+      opensApi: losesKey && findExposures(manifest.objects).length + leftRoutes.length > 0,
+      notices: [...(losesKey ? [describeTurnOff(plan)] : []), ...routeNotices],
     };
   const generated = plan.secrets.find(({ pending }) => pending.backend === 'api-key');
   const isInUse = current.some(({ name, key }) => name === wanted.name && key === wanted.key);
@@ -43,7 +53,7 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
     generated?.isReplaced &&
       'This replaces the API key. Callers need the new one, and no rollback brings the old one back.',
     generated && !generated.isReplaced && isInUse && describeRegenerated(generated),
-    !former && (live || unrecorded) && 'This turns the API key on: callers without it are refused.',
+    !former && running.length > 0 && 'This turns the API key on: callers without it are refused.',
     former &&
       !isInUse &&
       `Callers need the API key in ${describeSource(wanted)}, instead of the one in ${describeSource(former)}.`,
@@ -56,11 +66,18 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
         'The update strategy leaves pods running that ask for no API key. Restart them',
         ownCommand(target, 'restart'),
       ),
+    ...routeNotices,
   ];
   return { opensApi: false, notices: notices.filter((text) => typeof text === 'string') };
 }
 
-const turnsOff = 'This turns the API key off: XERV no longer asks callers for it.';
+const describeTurnOff = (plan: Change): string =>
+  [
+    'This turns the API key off: XERV no longer asks callers for it.',
+    ...findForeignRoutes(plan, plan.manifest.objects).map(
+      ({ text }) => `${text} leads to the API from outside.`,
+    ),
+  ].join(' ');
 
 const describeSource = ({ name, key }: { readonly name: string; readonly key: string }) =>
   `Secret ${name}/${key}`;

@@ -1,9 +1,16 @@
 import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
 import { listOurSecrets } from '../../apply/secrets.ts';
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
+import { replicasBefore } from '../../apply/steps/hand-over-replicas.ts';
 import type { Step } from '../../apply/steps/step.ts';
 import { shownSteps } from '../../apply/steps/step.ts';
-import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { stayingBehind } from '../../cluster/objects/current-objects.ts';
+import {
+  backendOf,
+  keyOf,
+  type ManifestObject,
+  workloadsOf,
+} from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { XervAccess } from '../../release/pods/request-xerv.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
@@ -36,8 +43,6 @@ export interface CompareInput {
   readonly serverSide: boolean;
   /** Whether the release's values change. */
   readonly changesValues: boolean;
-  /** The release's objects, if they are more than those of its newest revision. */
-  readonly former?: readonly ManifestObject[];
 }
 
 /**
@@ -58,16 +63,20 @@ export async function compareWithLive(
   readonly notices: readonly string[];
 }> {
   const { api } = access;
-  const { action, target, claimsToKeep } = plan;
+  const { action, target, claimsToKeep, running, recorded } = plan;
   const wanted = plan.manifest.objects;
-  const former = input.former ?? plan.live?.manifest.objects ?? [];
+  const runs = workloadsOf(running).length > 0;
+  const staysBehind = stayingBehind(plan, wanted).map(keyOf);
   const reading = Promise.all([
-    readReleaseClaims(api, target, plan.live ? former : wanted, signal),
+    readReleaseClaims(api, target, runs ? running : wanted, signal),
     listOurSecrets(api, target, signal),
-    plan.live ? listEndedTrialPods(api, target, signal) : [],
+    runs ? listEndedTrialPods(api, target, signal) : [],
   ]);
-  const live = await readLiveObjects(api, target.namespace, [...former, ...wanted], signal);
-  const withReplicas = keepReplicas({ wanted, dryRuns: input.dryRuns, former, live });
+  const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
+  const withReplicas = keepReplicas(
+    { wanted, dryRuns: input.dryRuns, former: recorded, live },
+    replicasBefore(plan),
+  );
   const { dryRuns } = withReplicas;
   const compared = { ...withReplicas, claimsToKeep, serverSide };
   const objects = planObjects(compared);
@@ -95,11 +104,11 @@ export async function compareWithLive(
   const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
   const stopping = [...Object.values(stops), ...restarts.map(({ pods }) => pods)].flat();
   const pods = hasUnknownPods ? undefined : [...new Set(stopping)];
-  const running = workloads
+  const xervPods = workloads
     .flatMap((workload) => workload.pods ?? [])
     .filter((pod) => !bundledServerOf(pod));
   const [pipelines, { trials, untried }] = await Promise.all([
-    planPipelines(access, plan, { stopping: pods, running }, signal),
+    planPipelines(access, plan, { stopping: pods, running: xervPods }, signal),
     planTrials(api, target, isChange ? findTrials(plan, workloads, objects) : [], signal),
   ]);
   const { atRisk, change } = pipelines;
@@ -127,7 +136,7 @@ export async function compareWithLive(
     restarts,
     precondition: async (deps) => {
       const problems = await Promise.all([
-        findChangeSinceReview(deps.api, target.namespace, [...former, ...wanted], live),
+        findChangeSinceReview(deps.api, target.namespace, [...recorded, ...wanted], live),
         pipelines.precondition(deps),
       ]);
       return problems.find(Boolean);
@@ -146,10 +155,12 @@ export async function compareWithLive(
       ...(lostMajority && { lostMajority }),
       ...(apiKey.opensApi && { opensApi: true }),
       ...(untried.length > 0 && { untried }),
+      ...(staysBehind.length > 0 && { staysBehind }),
       objects,
       data: planData({
         wanted,
-        former,
+        running,
+        workloads,
         claims: claims.ok ? claims.value : undefined,
         claimsToKeep,
         addsMembersFirst: addsMembersFirst(steps),

@@ -8,12 +8,16 @@ import {
 } from '../../release/volumes/claim-sizes.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { isSmaller } from '../../values/quantity.ts';
+import { asWorkload } from './disruption.ts';
+import type { WorkloadChange } from './stopping-pods.ts';
 
 type KnownClaim = Pick<ReleaseClaim, 'name' | 'size' | 'owner' | 'volume'>;
 
 export interface DataInput {
   readonly wanted: readonly ManifestObject[];
-  readonly former: readonly ManifestObject[];
+  readonly running: readonly ManifestObject[];
+  /** The workloads that the change writes or removes. */
+  readonly workloads: readonly Pick<WorkloadChange, 'object' | 'after'>[];
   /** Existing PVCs of the release; undefined if they cannot be read. */
   readonly claims: readonly KnownClaim[] | undefined;
   readonly claimsToKeep: readonly string[];
@@ -26,18 +30,10 @@ export interface DataInput {
  * delete PVCs together with the StatefulSet or with a removed replica.
  */
 export function planData(input: DataInput): PlannedData[] {
-  const { wanted, former, claims, claimsToKeep, addsMembersFirst } = input;
+  const { wanted, running, claims, claimsToKeep, addsMembersFirst } = input;
   const used = wantedSizes(wanted);
-  const usedBefore = wantedSizes(former);
-  const [formerSet, wantedSet] = [former, wanted].map((objects) =>
-    workloadsOf(objects).find(({ kind }) => kind === 'StatefulSet'),
-  );
-  // If the StatefulSet stays, its new policy applies before its replicas are removed.
-  const policy =
-    formerSet?.name === wantedSet?.name
-      ? wantedSet?.object.spec.persistentVolumeClaimRetentionPolicy?.whenScaled
-      : formerSet?.object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted;
-  const known = claims ?? claimsOfRelease(former);
+  const usedBefore = wantedSizes(running);
+  const known = claims ?? claimsOfRelease(running);
   const existing = known.map((entry): PlannedData => {
     const { name: claim, size, owner } = entry;
     const planned = (fate: PlannedData['fate'], message: string) => ({
@@ -51,7 +47,7 @@ export function planData(input: DataInput): PlannedData[] {
       return planned('used', describeUse(entry, wantedSize, usedBefore.has(claim)));
     if (owner === 'user') return planned('untouched', 'not part of the release');
     if (claimsToKeep.includes(claim)) return planned('kept', 'no longer used; kept with its data');
-    if (owner === 'stateful-set' && policy === 'Delete')
+    if (owner === 'stateful-set' && policyFor(claim, input) === 'Delete')
       return planned(
         'deleted',
         `deleted by the StatefulSet's retention policy; its volume: ${volumeOf(entry)}`,
@@ -59,7 +55,7 @@ export function planData(input: DataInput): PlannedData[] {
     return planned('kept', 'no longer used; stays with its data');
   });
   const existingNames = new Set(known.map(({ name }) => name));
-  const [, formerSize] = (addsMembersFirst && templateClaims(former)[0]) || [];
+  const [, formerSize] = (addsMembersFirst && templateClaims(running)[0]) || [];
   const created = [...used].flatMap(([claim, wantedSize]): PlannedData[] => {
     // A volume that starts too small grows later, but one that starts too large cannot shrink.
     const size = formerSize && isSmaller(wantedSize, formerSize) ? formerSize : wantedSize;
@@ -69,6 +65,20 @@ export function planData(input: DataInput): PlannedData[] {
   });
   const order: readonly PlannedData['fate'][] = ['deleted', 'kept', 'used', 'untouched', 'created'];
   return [...existing, ...created].sort((a, b) => order.indexOf(a.fate) - order.indexOf(b.fate));
+}
+
+/** Returns the retention policy that decides on a PVC which the change no longer uses. */
+function policyFor(claim: string, { running, workloads }: DataInput) {
+  const owner = claim.replace(/-\d+$/, '');
+  const set = workloadsOf(running).find(({ name, object }) =>
+    object.spec.volumeClaimTemplates?.some(({ metadata }) => `${metadata.name}-${name}` === owner),
+  );
+  const change = workloads.find(({ object }) => object === `StatefulSet/${set?.name}`);
+  if (!change) return undefined;
+  // If the StatefulSet stays, its new policy applies before its replicas are removed.
+  return change.after
+    ? asWorkload(change.after)?.spec.persistentVolumeClaimRetentionPolicy?.whenScaled
+    : set?.object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted;
 }
 
 /** A PVC from an earlier install still has its data: a raft member continues from there. */

@@ -15,12 +15,15 @@ import { findSelectedLabels } from './selected-labels.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
 type PodSpec = Pod['spec'];
+type Container = PodSpec['containers'][number];
 
 /** A ready pod that stops before its successor is ready. */
 interface ExposedPod {
   readonly pod: Pod;
   /** The spec of the template that the pod was made from. */
   readonly spec: PodSpec;
+  /** Set if this pod waits for its successor, and another pod of the release does not. */
+  readonly stopsInstead?: Pod;
 }
 
 /** A trial that would protect a ready pod. */
@@ -43,7 +46,8 @@ export function findTrials(
   return allWorkloadsOf(wanted).flatMap(({ kind, name, object }): DueTrial[] => {
     const change = workloads.find((one) => one.object === `${kind}/${name}`);
     const template = asWorkload(change?.after)?.spec.template;
-    const exposed = change ? findExposedPods(change, workloads) : [];
+    const own = change ? findExposedPods(change, workloads) : [];
+    const exposed = change && own.length === 0 ? exposedByOthers(change, workloads) : own;
     const [first] = exposed;
     if (!template || !first) return [];
     const { spec } = template;
@@ -57,26 +61,26 @@ export function findTrials(
     if (newImages.length === 0 && !hasNewPipeline) return [];
     const trial = {
       template,
-      selectedLabels: findSelectedLabels(object, [
-        ...wanted,
-        ...(plan.live?.manifest.objects ?? []),
-      ]),
+      selectedLabels: findSelectedLabels(object, [...wanted, ...plan.running]),
       newImages,
       hasNewPipeline,
-      exposedPod: first.pod.metadata.name,
+      exposedPod: (first.stopsInstead ?? first.pod).metadata.name,
       nodeName: isNew(placementOf) ? undefined : (first.pod.spec.nodeName ?? undefined),
     };
     return [{ trial, exception: findException(plan, trial, written) }];
   });
 }
 
-/** Names one container for each image that an exposed pod does not have. */
+/** Names one container for each image that an exposed pod does not have, or pulls by another policy. */
 function findNewImages(spec: PodSpec, exposed: readonly ExposedPod[]): string[] {
-  const has = (podSpec: PodSpec, image: string) =>
-    allContainersOf(podSpec).some((container) => container.image === image);
+  const pullsLike = (wanted: Container) => (other: Container) =>
+    other.image === wanted.image &&
+    other.imagePullPolicy === (wanted.imagePullPolicy ?? other.imagePullPolicy);
   return allContainersOf(spec)
-    .filter(({ image }, index, all) => all.findIndex((one) => one.image === image) === index)
-    .filter(({ image }) => exposed.some((pod) => !has(pod.spec, image)))
+    .filter((container, index, all) => all.findIndex(pullsLike(container)) === index)
+    .filter((container) =>
+      exposed.some((pod) => !allContainersOf(pod.spec).some(pullsLike(container))),
+    )
     .map(({ name }) => name);
 }
 
@@ -85,12 +89,11 @@ function findException(
   { template }: Trial,
   written: readonly ManifestObject[],
 ): string | undefined {
-  if (action !== 'upgrade') return 'only an upgrade gets a trial';
   if (isList(command) && command.length > 0 && !bundledServerOf(template))
     return 'with your own command, a trial cannot know how the image starts XERV';
   const login = written.find((object) => affectsPull(object, template.spec));
   return (
-    login && `the pull may need ${login.kind} ${login.metadata.name}, which this upgrade writes`
+    login && `the pull may need ${login.kind} ${login.metadata.name}, which this ${action} writes`
   );
 }
 
@@ -107,6 +110,24 @@ function findExposedPods(
     ({ before, after }) => !after && !bundledServerOf(asWorkload(before)),
   );
   return [...removed.flatMap(stopsFirst), ...stopsFirst(change)];
+}
+
+/**
+ * Finds the pods to compare a workload's images with, if any ready pod of the release stops at once: a
+ * bundled server that goes or restarts, a canary that goes, or a surplus replica.
+ */
+function exposedByOthers(
+  change: WorkloadChange,
+  workloads: readonly WorkloadChange[],
+): ExposedPod[] {
+  const stopsInstead = workloads
+    .flatMap((workload) => [...stopsFirst(workload).map(({ pod }) => pod), ...workload.surplus])
+    .find(isPodReady);
+  if (!stopsInstead) return [];
+  const xerv = workloads.filter(({ before }) => before && !bundledServerOf(asWorkload(before)));
+  return (change.before ? [change] : xerv).flatMap(({ pods = [], templateOf }) =>
+    pods.filter(isPodReady).map((pod) => ({ pod, spec: templateOf(pod), stopsInstead })),
+  );
 }
 
 /** Finds the ready pods of a workload that stop without waiting for a new one. */

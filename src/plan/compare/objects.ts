@@ -123,8 +123,8 @@ const replicas = ['spec', 'replicas'];
  */
 export function keepReplicas<
   T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'former' | 'live'>,
->(input: T): T {
-  const kept = findHandOvers(input.former, input.wanted)
+>(input: T, before = input.former): T {
+  const kept = findHandOvers(before, input.wanted)
     .filter(({ to }) => to === 'autoscaler')
     .map(({ kind, name }) => `${kind}/${name}`);
   if (kept.length === 0) return input;

@@ -6,7 +6,6 @@ import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { readKind } from '../../release/status/read-kind.ts';
 import type { Tree } from '../../values/tree.ts';
-import type { Draft } from '../draft.ts';
 import type { LiveObject } from './objects.ts';
 
 const anyTree = z.record(z.string(), z.unknown());
@@ -45,22 +44,4 @@ export async function readLiveObjects(
 /** Returns undefined if the workload is absent or could not be read. */
 export function parseLiveWorkload(live: LiveObject | undefined): Workload | undefined {
   return live?.state === 'present' ? z.safeParse(workload, live.object).data : undefined;
-}
-
-/**
- * Reads the objects that the release may have before an upgrade. After a failed or unfinished
- * revision, helm also removes objects of the last deployed revision, which the newest may lack.
- */
-export async function readFormerObjects(
-  { session, live, state }: Pick<Draft, 'session' | 'live' | 'state'>,
-  signal: AbortSignal,
-): Promise<readonly ManifestObject[]> {
-  const newest = live?.manifest.objects ?? [];
-  const revision = state.history?.deployedRevision;
-  if (!live || revision === undefined || revision === live.revision) return newest;
-  const { namespace, name } = live;
-  const read = await session.releases.revision({ namespace, name, revision }, signal);
-  const deployed = (read.ok && read.value?.manifest.objects) || [];
-  const keys = new Set(newest.map(keyOf));
-  return [...newest, ...deployed.filter((object) => !keys.has(keyOf(object)))];
 }

@@ -5,14 +5,13 @@ import { optional } from '../../cluster/api/api-result.ts';
 import { labelQuery } from '../../cluster/api/paths.ts';
 import { type KindReference, resourcePath } from '../../cluster/api/resources.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { managedObject } from '../../cluster/objects/objects.ts';
+import { belongsTo } from '../../cluster/objects/owner.ts';
 import { managedMetadata } from '../../cluster/objects/parts.ts';
-import { isOfXervChart, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
+import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
 import { readKind } from '../../release/status/read-kind.ts';
-import type { ReleaseName } from '../../release/target.ts';
 import type { Session } from '../session.ts';
 import { chartKinds, mayLieElsewhere } from './chart-kinds.ts';
 
@@ -54,7 +53,7 @@ export async function findObjects(
   const listed = [...here, ...elsewhere].flatMap(({ objects }) => objects);
   const objects = [
     ...named.flatMap(({ object }) => object ?? []),
-    ...listed.filter((object) => belongsTo(target, object)),
+    ...listed.filter(({ metadata }) => belongsTo(target, metadata)),
   ].filter(({ metadata }) => !metadata.deletionTimestamp);
   const failedIn = (lists: typeof here) => lists.flatMap(({ failed }) => failed ?? []);
   const records = listed.filter(
@@ -114,19 +113,4 @@ async function listKind(
   const pathOf = ({ namespace = '', name }: Metadata) =>
     resourcePath(apiVersion, resource, namespace, name);
   return { objects: all.map((metadata) => ({ kind, path: pathOf(metadata), metadata })) };
-}
-
-function belongsTo({ namespace, release }: ReleaseName, { metadata }: ReleaseObject): boolean {
-  const { labels, annotations, ownerReferences } = metadata;
-  // A controller may copy labels and annotations to what it makes, as KEDA does to its autoscaler.
-  if (ownerReferences.some(({ controller }) => controller)) return false;
-  if (helmAnnotations.release in annotations)
-    return (
-      annotations[helmAnnotations.release] === release &&
-      annotations[helmAnnotations.namespace] === namespace
-    );
-  // Labels do not tell this release from one of the same name in another namespace.
-  return (
-    metadata.namespace === namespace && isOfXervChart(metadata) && labels[releaseLabel] === release
-  );
 }

@@ -13,6 +13,7 @@ import { readReleaseDriver } from '../../cluster/helm/storage/releases.ts';
 import { gitOpsToolOf, isAppliedBy } from '../../cluster/objects/helm-fields.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Owner, ownerOf } from '../../cluster/objects/object-owner.ts';
+import { describeDoubt } from '../../cluster/objects/owner.ts';
 import type { ReleaseDriver, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { findOtherReleases } from '../../release/record/find-other-releases.ts';
@@ -60,6 +61,10 @@ export async function planHandOver(
   const record = await fateOfRecord(session, history, keepsAnnotations, driver, signal);
   const orphans = held.filter((one) => unapplied.includes(one)).map((one) => nameOf(one, target));
   const warnings: string[] = [];
+  if (owner.mayHaveGone)
+    warnings.push(
+      `${describeDoubt(owner)} Hand XERV over only if ${tool} still syncs it, or nobody manages it afterwards.`,
+    );
   if (orphans.length > 0)
     warnings.push(
       `${tool} has not applied ${orphans.join(', ')}. Nobody manages these objects afterwards. If Git has them, sync them first.`,

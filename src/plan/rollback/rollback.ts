@@ -13,6 +13,7 @@ import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { restoredRevision } from '../../release/record/description.ts';
+import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled, isPending } from '../../release/record/release-state.ts';
 import {
   lastWorkingRevision,
@@ -101,7 +102,8 @@ export async function makeRollbackPlan(
   const stored = isCurrent
     ? live
     : await readRollbackRevision(session, target, history, revision, signal);
-  const draftBase = { session, api, state, served, live, manualChanges, skips };
+  const current = await readRunning(api, target, state, signal);
+  const draftBase = { ...current, session, api, state, served, live, manualChanges, skips };
   const storedWithReplicas = {
     ...stored,
     manifest: withReplicas(stored.manifest, replicasOf(stored)),
@@ -152,10 +154,11 @@ export async function makeRollbackPlan(
     createNamespace: false,
     secrets,
     live,
+    ...current,
     ranBefore: lastWorkingRevision(history),
     manifest: goal.manifest,
     lacksReplicas: storedWithReplicas.manifest !== stored.manifest && !kept,
-    claimsToKeep: claimsToProtect(live.manifest.objects, objects),
+    claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
     valuesFile: written.file,
@@ -253,7 +256,15 @@ export async function readSettled(
 function toDraft(
   draftBase: Pick<
     Draft,
-    'session' | 'api' | 'state' | 'served' | 'live' | 'manualChanges' | 'skips'
+    | 'session'
+    | 'api'
+    | 'state'
+    | 'served'
+    | 'live'
+    | 'running'
+    | 'recorded'
+    | 'manualChanges'
+    | 'skips'
   >,
   { chartVersion, appVersion, chartValues, values }: StoredRelease,
 ): Draft {

@@ -8,7 +8,7 @@ import { imageVersion, isBareVersion } from '../../values/image-name.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Draft } from '../draft.ts';
 import { describeLeftQueue, readQueue, withQueue } from './queue.ts';
-import { liveSide, type Rendered, settingsOf, workloadOf } from './settings.ts';
+import { liveSide, type Rendered, settingsWithRoutes, workloadOf } from './settings.ts';
 
 export interface ChangeSummary {
   readonly summary: readonly ChangedRow[];
@@ -18,7 +18,7 @@ export interface ChangeSummary {
 
 /** Compares the settings of the live release with those of an upgrade or rollback. */
 export async function describeChange(
-  { api, chart, chartVersion, chartDefaults, effective, live }: Draft,
+  draft: Draft,
   {
     action,
     target,
@@ -28,11 +28,12 @@ export async function describeChange(
   { data, objects }: Pick<Preview, 'data' | 'objects'>,
   signal: AbortSignal,
 ): Promise<ChangeSummary> {
+  const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
   const before = liveSide({ chartDefaults }, live);
   const after = { effective, objects: manifest.objects };
-  const oldSettings = settingsOf(chart, before);
-  const newSettings = settingsOf(chart, after);
+  const oldSettings = settingsWithRoutes(draft, before);
+  const newSettings = settingsWithRoutes(draft, after);
   const source = { api, namespace: target.namespace, planned: secrets, signal };
   const [oldQueue, newQueue] = await Promise.all(
     [oldSettings, newSettings].map(({ values }) => readQueue(values, source)),

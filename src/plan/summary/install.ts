@@ -5,17 +5,18 @@ import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
-import { settingsOf, workloadOf } from './settings.ts';
+import { settingsWithRoutes, workloadOf } from './settings.ts';
 
 /** Returns the choices of a first install, topic by topic. Only the bundled chart has such rows. */
 export async function describeInstall(
-  { chart, effective }: Pick<Draft, 'chart' | 'effective'>,
+  draft: Pick<Draft, 'chart' | 'effective' | 'running' | 'recorded'>,
   { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
   { data }: Pick<Preview, 'data'>,
   cluster: Cluster,
 ): Promise<ReturnType<typeof reviewRows>> {
+  const { chart, effective } = draft;
   if (!chart.bundled) return [];
-  const { values, texts } = settingsOf(chart, { effective, objects });
+  const { values, texts } = settingsWithRoutes(draft, { effective, objects });
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
   const text = usesDefault && (await describeDefaultClass(cluster));
   return reviewRows(values, {

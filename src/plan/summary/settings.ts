@@ -1,10 +1,13 @@
 import { counted } from '../../base/text.ts';
 import { findExposures } from '../../checks/network/exposures.ts';
+import { findForeignRoutes, findLeftRoutes } from '../../checks/network/left-routes.ts';
 import { hasApiKey, loginOf } from '../../checks/network/protection.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
+import { isExposed } from '../../questions/network.ts';
 import { describeRequest } from '../../questions/resources.ts';
 import type { Chart } from '../../release/types.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
@@ -51,6 +54,22 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
       }),
     },
   };
+}
+
+/** The same, with the routes that the values lack, so that no row calls an exposed API internal. */
+export function settingsWithRoutes(
+  draft: CurrentObjects & Pick<Draft, 'chart'>,
+  side: Rendered,
+): Settings {
+  const settings = settingsOf(draft.chart, side);
+  const { values, texts } = settings;
+  const routes = [
+    ...findLeftRoutes(draft, side.objects),
+    ...findForeignRoutes(draft, side.objects),
+  ];
+  if (routes.length === 0 || isExposed(values)) return settings;
+  const expose = routes.map(({ text }) => text).join(', ');
+  return { values, texts: { 'require-api-key': 'API key required', ...texts, expose } };
 }
 
 /** Returns XERV's container, and its number of pods unless an autoscaler sets that. */

@@ -31,11 +31,17 @@ export async function planKeptValues(
   const { target, release } = plan;
   if (plan.namespaceEnds || keptClaims(plan).withData.length === 0)
     return { pipelineFile: await findPipelineFile(context, plan) };
-  if (!release) return { valuesFile: await findKeptValues(context, target) };
+  if (!release) return findKeptValues(context, target);
   if (userFiles.length > 0) {
     const lacking = listSome(release.filesNote?.changed ?? []);
     return {
       userFiles,
+      // If the files lack the backend or the volume, the printed command must name both.
+      ...(release.filesNote?.changed.some((path) =>
+        /^(?:dispatch\.backend|persistence)/.test(path),
+      ) && {
+        values: { ...release.values, dispatch: {}, persistence: {} },
+      }),
       pipelineFile: await findPipelineFile(context, plan),
       ...(lacking && { unsaved: `The values are not saved, and your files lack ${lacking}.` }),
     };
@@ -99,11 +105,9 @@ export function keptValuesLines({ toWrite, unsaved }: KeptValues): readonly Line
 }
 
 /** Returns the values file of an uninstalled release, as the user sees its path. */
-export async function findKeptValues(
-  context: CommandContext,
-  target: Target,
-): Promise<string | undefined> {
-  return (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn)?.shown;
+export async function findKeptValues(context: CommandContext, target: Target): Promise<KeptValues> {
+  const file = (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn);
+  return { valuesFile: file?.shown, values: file?.document?.toTree() };
 }
 
 /** Reads the release's usual file and a spare file beside it, unless the values go to a stream. */

@@ -6,6 +6,7 @@ import { type Pod, pod as podSchema, secret } from '../../cluster/objects/object
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { beyondSync } from '../../shell/command.ts';
 import { hasEnded } from '../pods/leftovers.ts';
 import type { ReleaseName } from '../target.ts';
 import { defines } from './definition.ts';
@@ -109,6 +110,6 @@ export async function describeWaitingPipelines(
   const lost = await findLost(api, target.namespace, stash.pipelines, signal);
   if (lost.length === 0) return describeUnreadable(target, stash);
   return [
-    `Saved before a restart, and not deployed again yet: ${listIds(lost)}.\nThe next upgrade, rollback or restart does that: ${ownCommand(target, 'upgrade')}`,
+    `Saved before a restart, and not deployed again yet: ${listIds(lost)}.\nThe next upgrade, rollback or restart does that: ${beyondSync(ownCommand(target, 'upgrade'))}`,
   ];
 }

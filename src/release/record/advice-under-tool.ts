@@ -3,7 +3,9 @@
 
 import { startedAs } from '../../cli/own-command.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
+import { passwordCommand } from '../../cluster/secret-command.ts';
 import { pack, replaceCommands, unpack } from '../../shell/command.ts';
+import { apiKeySecretIn } from '../../values/api-key.ts';
 import type { LocatedRelease } from './context-namespace.ts';
 
 /** The values behind the flags of `upgrade` that advice uses. */
@@ -25,9 +27,18 @@ export function adviceFor({ target, state }: LocatedRelease): (text: string) => 
   return (text) =>
     replaceCommands(text, (calls) => {
       const [call] = calls;
-      const isOurs = call?.program === start?.program;
+      if (call?.underTool) return pack(call.underTool);
       const words = call?.args.slice(start?.args.length) ?? [];
-      return (isOurs && describeInSource(words, owner)) || pack(calls);
+      const inSource = call?.program === start?.program && describeInSource(words, owner);
+      if (!inSource) return pack(calls);
+      const key = apiKeySecretIn(
+        { auth: { enabled: words.includes('--require-api-key') } },
+        target.release,
+      );
+      if (key) return `${inSource}. Create its Secret first: ${passwordCommand(target, key)}`;
+      return owner?.mayHaveGone && !unrecorded
+        ? `${inSource}. If ${owner.name} has gone: ${pack(calls)}`
+        : inSource;
     });
 }
 
@@ -41,7 +52,8 @@ function describeInSource(
   if (command === 'rollback') return `revert the change ${place}`;
   if (command === 'uninstall') return `remove XERV ${place}`;
   if (command === 'install') return `change the values ${place}`;
-  if (command !== 'upgrade') return undefined;
+  // With --confirm, the command repairs helm's record, which no sync does.
+  if (command !== 'upgrade' || args.some((word) => word.startsWith('--confirm'))) return undefined;
   const values = args.flatMap((word, index) =>
     word.startsWith('--set') ? (args[index + 1] ?? []) : (valuesOfFlags.get(word) ?? []),
   );

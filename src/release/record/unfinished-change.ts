@@ -5,6 +5,7 @@ import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manife
 import type { Workload } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { beyondSync } from '../../shell/command.ts';
 
 /** What a guided upgrade wants of the workload in the end, and does not have yet. */
 export interface UnfinishedChange {
@@ -65,7 +66,7 @@ export function unfinishedProblems(
   const running = main && live(main.name);
   if (!running) return [];
   const { replicas, size } = unfinishedChange(running, revision);
-  const finish = `Finish it: ${ownCommand(target, 'upgrade')}`;
+  const finish = `Finish it: ${beyondSync(ownCommand(target, 'upgrade'))}`;
   const before = main.object.spec.replicas ?? 1;
   const now = running.spec.replicas ?? 1;
   return [

@@ -3,25 +3,32 @@
 import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { whereToEdit } from '../../cluster/objects/object-owner.ts';
+import { describeDoubt } from '../../cluster/objects/owner.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { TargetState } from './target-state.ts';
 
 type State = Pick<TargetState, 'unrecorded' | 'owner' | 'flux'>;
 
-export function describeUnrecorded({ unrecorded, flux }: State, target: CommandTarget): string {
+export function describeUnrecorded(
+  { unrecorded, owner, flux }: State,
+  target: CommandTarget,
+): string {
   const { release, namespace } = target;
   const managedBy = unrecorded?.managedBy;
   if (flux?.recordIn)
     return `Release ${release} is managed by ${managedBy}, which keeps helm’s record in namespace ${flux.recordIn}.`;
-  const managed = managedBy ? `is managed by ${managedBy}, and ` : '';
+  const managed = managedBy && !owner?.mayHaveGone ? `is managed by ${managedBy}, and ` : '';
   return `Release ${release} ${managed}has no helm record in namespace ${namespace}.`;
 }
 
 /** Says how to change the release. An owner would undo a take-over, so none is offered then. */
 export function adviseChange({ owner }: State, target: CommandTarget): string {
-  if (owner) return `${owner.gitTool ?? owner.name} manages it: change it ${whereToEdit(owner)}.`;
+  if (owner && !owner.mayHaveGone)
+    return `${owner.gitTool ?? owner.name} manages it: change it ${whereToEdit(owner)}.`;
   return [
-    'To change it, apply new manifests, or let helm take it over.',
+    owner
+      ? `${describeDoubt(owner)} Change XERV ${whereToEdit(owner)}, or let helm take it over if the tool has gone.`
+      : 'To change it, apply new manifests, or let helm take it over.',
     `A take-over needs the values that it runs with: ${ownCommand(target, 'install', '-f', 'FILE')}`,
   ].join('\n');
 }

@@ -11,7 +11,8 @@ export function handOverNotice({ kind, owner, workloads }: TargetState, target: 
     ({ object }) => object.metadata.managedFields,
   );
   if (!entries.some(isHelmEntry)) return [];
+  const step = owner?.mayHaveGone ? `If ${owner.name} still syncs XERV, make` : 'Make';
   return [
-    `helm still owns fields of XERV, so what you remove in Git stays in the cluster.\nMake helm let go: ${ownCommand(target, 'hand-over')}`,
+    `helm still owns fields of XERV, so what you remove in Git stays in the cluster.\n${step} helm let go: ${ownCommand(target, 'hand-over')}`,
   ];
 }

@@ -2,11 +2,16 @@
 
 import { servers } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
+import { counted } from '../../base/text.ts';
+import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
+import { describePod } from '../rollout/pod-state.ts';
+import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../rollout/rollout-state.ts';
 import { type Snapshot, type WorkloadSnapshot, xervWorkloads } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
+import type { ReleaseReader } from '../types.ts';
 import type { ReleaseHealth } from './health.ts';
 
 /** Number of ready and updated pods of a workload. */
@@ -60,3 +65,24 @@ export function toWorkloadStatus({ kind, name, live, replicas }: WorkloadSnapsho
 
 export const runningSpecs = (snapshot: Snapshot) =>
   podsOf(snapshot).flatMap(({ spec, status }) => (status.phase === 'Running' ? spec : []));
+
+/** Reads the workloads that an unfinished change or a take-over has left. They do not count for the health. */
+export async function readLeftWorkloads(
+  { api, now }: ReleaseReader,
+  { namespace }: Target,
+  current: CurrentObjects,
+  signal: AbortSignal | undefined,
+) {
+  const shape = releaseShape(stayingBehind(current, current.recorded));
+  const read = await readSnapshot(api, namespace, shape, signal);
+  const workloads = read.ok ? read.value.workloads.filter(({ pods }) => pods.length > 0) : [];
+  return {
+    workloads: workloads.map(toWorkloadStatus),
+    pods: workloads.flatMap(({ pods }) => pods.map((pod) => describePod(pod, false, now()))),
+    specs: read.ok ? runningSpecs(read.value) : [],
+    notices: workloads.map(
+      ({ kind, name, pods }) =>
+        `${kind} ${name} still has ${counted(pods.length, 'pod')}, but is not part of this revision.`,
+    ),
+  };
+}

@@ -1,6 +1,7 @@
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { askXerv } from '../pods/ask-xerv.ts';
+import { readRunning } from '../record/read-running.ts';
 import type { TargetState } from '../record/target-state.ts';
 import { describeUnrecorded } from '../record/unrecorded.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
@@ -13,7 +14,6 @@ import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
 import { callersOf } from './callers.ts';
 import { judgeHealth } from './health.ts';
-import { readLiveObjects } from './live-objects.ts';
 import { readAddresses } from './read-addresses.ts';
 import type { ReleaseStatus } from './release-status.ts';
 import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
@@ -33,9 +33,14 @@ async function readWithoutRecord(
   const { api, access } = deps;
   const { target } = empty;
   const { namespace } = target;
-  const [read, objects] = await Promise.all([
+  const [read, { running: objects }] = await Promise.all([
     readSnapshot(api, namespace, releaseShape(workloads), signal),
-    readLiveObjects(api, namespace, workloads, signal),
+    readRunning(
+      api,
+      target,
+      { workloads: { ok: true, value: workloads }, history: undefined },
+      signal,
+    ),
   ]);
   const known = { ...empty, version: versionIn(objects), backend: backendOf(objects) };
   if (!read.ok) {

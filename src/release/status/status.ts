@@ -1,5 +1,6 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
+import { describeLeftRoute, findLeftRoutes } from '../../checks/network/left-routes.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
@@ -12,6 +13,7 @@ import { adviceFor } from '../record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../record/context-namespace.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
 import { findOtherReleases } from '../record/find-other-releases.ts';
+import { readRunning } from '../record/read-running.ts';
 import { isInstalled, nothingInstalled, releaseStateProblems } from '../record/release-state.ts';
 import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
@@ -33,7 +35,13 @@ import { judgeHealth } from './health.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import type { ReleaseStatus } from './release-status.ts';
-import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
+import {
+  describeRollout,
+  podsOf,
+  readLeftWorkloads,
+  runningSpecs,
+  stoppedServerProblems,
+} from './status-pods.ts';
 import { judgeRevision } from './status-revision.ts';
 import { describeRunning } from './status-running.ts';
 import { autoscalerOf, meshOf } from './status-setup.ts';
@@ -116,11 +124,14 @@ async function readRecordedRelease(
   const { target } = empty;
   const { newest } = state.history;
   const objects = newest.manifest.objects;
-  const [read, states, allClaims] = await Promise.all([
+  const [read, states, allClaims, current] = await Promise.all([
     readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
     readObjectStates(deps.api, target, objects, signal),
     readReleaseClaims(deps.api, target, objects, signal),
+    readRunning(deps.api, target, state, signal),
   ]);
+  const leftRoutes = findLeftRoutes(current, objects);
+  const routes = leftRoutes.map(({ object }) => object);
   const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
   const known = {
     ...empty,
@@ -150,16 +161,17 @@ async function readRecordedRelease(
     };
   }
   const now = deps.now();
-  const [snapshot, xerv, revisions, addresses, outdated, waiting, own] = await Promise.all([
+  const [snapshot, xerv, revisions, addresses, outdated, waiting, own, left] = await Promise.all([
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
     askXerv(deps, target.namespace, podsOf(read.value), signal),
     readRevisions(deps, state.history, signal, read.value),
-    readAddresses(deps.api, target.namespace, objects, signal),
+    readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
     findOutdated(deps.api, target, newest, signal, read.value.workloads),
     describeWaitingPipelines(deps.api, target, signal),
     readOwnPipeline(deps.api, target.namespace, pipelineSourceOf(objects), signal),
+    readLeftWorkloads(deps, target, current, signal),
   ]);
   const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
   const rollout = rolloutState(snapshot, now);
@@ -177,11 +189,11 @@ async function readRecordedRelease(
   const seen = ends || latest.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
   const callers = callersOf(
-    states.map(({ live, object }) => live ?? object),
-    runningSpecs(snapshot),
+    [...states.map(({ live, object }) => live ?? object), ...routes],
+    [...runningSpecs(snapshot), ...left.specs],
   );
   const running = describeRunning(target, {
-    objects,
+    objects: [...objects, ...routes],
     snapshot,
     rollout,
     addresses,
@@ -192,6 +204,8 @@ async function readRecordedRelease(
   return {
     ...known,
     ...running,
+    workloads: [...running.workloads, ...left.workloads],
+    pods: [...running.pods, ...left.pods],
     health,
     summary: `${latest.summary} ${describeRollout(rollout, judged)}.`,
     rollout: latest.rollout,
@@ -202,6 +216,8 @@ async function readRecordedRelease(
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
       ...latest.notices,
+      ...left.notices,
+      ...leftRoutes.map(describeLeftRoute),
       ...(short && short.state !== 'scaling' ? [short.message] : []),
       ...waiting,
       ...stale,

@@ -2,6 +2,8 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { beyondSync } from '../../shell/command.ts';
 import { isSmaller } from '../../values/quantity.ts';
 
 /** A PVC's name and its size in the manifest. */
@@ -44,10 +46,19 @@ export function sizeNotices(
   const [first] = small;
   if (!first) return [];
   const names = small.map(({ name, size }) => `${name} (${size})`).join(', ');
+  const patch = `spec: {resources: {requests: {storage: ${wanted.get(first.name)}}}}`;
+  const grow = kubectlCommand(
+    target,
+    'patch',
+    'pvc',
+    ...small.map(({ name }) => name),
+    '-p',
+    patch,
+  );
   return [
     advise(
-      `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. An upgrade grows volumes`,
-      ownCommand(target, 'upgrade'),
+      `PVC ${names}: smaller than the ${wanted.get(first.name)} of the values. Grow the volumes`,
+      beyondSync(ownCommand(target, 'upgrade'), grow),
     ),
   ];
 }

@@ -4,6 +4,7 @@ import { byLabels } from '../../cluster/api/paths.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { listWorkloads, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ObjectMetadata } from '../../cluster/types.ts';
+import { getNode } from '../../values/tree.ts';
 import { isInstalled } from '../record/release-state.ts';
 import type { ReleaseReader } from '../types.ts';
 import { findReleaseClaims, type ReleaseClaim } from './claims.ts';
@@ -61,4 +62,48 @@ function keyOf({ namespace, labels }: Pick<ObjectMetadata, 'namespace' | 'labels
 export function describeVolumes({ volumes }: KeptData): string {
   const sizes = new Set(volumes.map(({ size }) => size));
   return `${counted(volumes.length, 'volume')} of ${[...sizes].join(' and ')}`;
+}
+
+/**
+ * Returns the answers that make these values mount the kept volumes, by question.
+ * @returns none if they already do, and undefined if the volumes have other names than the values give
+ */
+export function answersToMount(
+  { name: release, volumes }: Pick<KeptData, 'name' | 'volumes'>,
+  values: unknown,
+): Readonly<Record<string, string>> | undefined {
+  const read = (path: string) => getNode(values, path.split('.'));
+  // The chart builds the names of its objects in the same way, and shortens long ones.
+  const chart = String(read('nameOverride') || 'xerv');
+  const fullName = String(
+    read('fullnameOverride') || (release.includes(chart) ? release : `${release}-${chart}`),
+  );
+  const named = (pattern: RegExp) =>
+    volumes.filter(({ name }) => pattern.exec(name)?.[1]?.slice(0, 40) === fullName.slice(0, 40));
+  const members = named(/^data-(.+)-\d+$/);
+  const [member] = members;
+  const [single] = named(/^(.+)-data$/);
+  const isRaft = read('dispatch.backend') === 'raft';
+  if (isRaft ? member : single && read('persistence.enabled')) return {};
+  const unscaled = Boolean(read('autoscaling.enabled') || read('keda.enabled')) && {
+    autoscaling: 'none',
+  };
+  if (member)
+    return {
+      backend: 'raft',
+      replicas: String(members.length),
+      'storage-class': member.storageClass,
+      'storage-size': member.size,
+      ...unscaled,
+    };
+  return (
+    single && {
+      ...(isRaft && { backend: 'memory' }),
+      ...(Number(read('replicaCount')) > 1 && { replicas: '1' }),
+      persistence: 'true',
+      'persistence-class': single.storageClass,
+      'persistence-size': single.size,
+      ...unscaled,
+    }
+  );
 }

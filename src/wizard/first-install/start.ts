@@ -196,25 +196,21 @@ function withFittingAnswers(state: WizardState, chosen: WizardState): WizardStat
     : cleared;
 }
 
-/** Starts from the values file of the kept data, or else from the answers that lead to its volumes. */
+/** Starts from the values file of the kept data, and from the answers that lead to its volumes. */
 async function startOnKeptData(
   state: WizardState,
   { path, answers }: OwnData,
 ): Promise<WizardState | undefined> {
   if (state.isReinstall) return state;
-  if (path === undefined) {
-    const fitting = Object.entries(answers ?? {}).filter(
-      ([id]) => !state.given.answers.includes(id),
-    );
-    const empty = withFittingAnswers(state, { ...withPresets(state, []), isReinstall: true });
-    return answers && withAnswers(empty, Object.fromEntries(fitting));
+  let start = withPresets(state, []);
+  if (path !== undefined) {
+    const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
+    if (typeof values === 'string') return undefined;
+    start = startFrom(state, new Map([[path, values]]));
   }
-  const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
-  if (typeof values === 'string') return undefined;
-  return withFittingAnswers(state, {
-    ...startFrom(state, new Map([[path, values]])),
-    isReinstall: true,
-  });
+  const fitting = Object.entries(answers ?? {}).filter(([id]) => !state.given.answers.includes(id));
+  const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
+  return answers && withAnswers(cleared, Object.fromEntries(fitting));
 }
 
 /** Asks for values files, and for the release if a file names another one. */

@@ -1,4 +1,6 @@
+import { withLeftRoutes } from '../../checks/network/left-routes.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { shareReads } from '../../cluster/api/share-reads.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
@@ -9,8 +11,8 @@ import {
   readOwnPipeline,
 } from '../../release/pipelines/own.ts';
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
+import { readRunning } from '../../release/record/read-running.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
-import { readLiveObjects } from '../../release/status/live-objects.ts';
 import { listAddresses } from '../../release/status/next-steps.ts';
 import { readAddresses } from '../../release/status/read-addresses.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
@@ -47,17 +49,21 @@ export async function readOverview(
   signal: AbortSignal,
 ): Promise<ReleaseOverview> {
   const { session } = state.cluster;
-  const { api, target } = session;
+  const { target } = session;
+  const api = shareReads(session.api);
   const found = { target, state: await readTargetState(session, target, signal) };
-  const status = await readStatusOf({ ...session, contextNamespace: undefined }, found, signal);
+  const status = await readStatusOf(
+    { ...session, api, contextNamespace: undefined },
+    found,
+    signal,
+  );
   // After a failed read, the menu stays as it was.
   const { kind, workloads, problems } = found.state;
   const isUnread =
     kind === 'nothing' ? !workloads.ok : kind !== 'unrecorded' && problems.length > 0;
   const { history, unrecorded } = isUnread ? state.cluster : found.state;
-  const objects = unrecorded
-    ? await readLiveObjects(api, target.namespace, unrecorded.workloads, signal)
-    : (history?.newest.manifest.objects ?? []);
+  const current = await readRunning(api, target, { workloads, history }, signal);
+  const objects = unrecorded ? current.running : withLeftRoutes(current, current.recorded);
   const [addresses, pipeline, unmergedFiles] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),

@@ -1,13 +1,15 @@
 import { serverOf, servers } from '../../base/backends.ts';
-import { capitalise } from '../../base/text.ts';
+import { capitalise, counted } from '../../base/text.ts';
+import { bytesText } from '../../checks/shared/amounts.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
-import type { ClaimState, PodState } from '../../release/events.ts';
+import type { PodState } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
 import { countRestarts, describeReason } from '../../release/rollout/pod-state.ts';
 import type { Health } from '../../release/status/health.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
+import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../evidence.ts';
 import type { Panel, PodRow } from '../ui.ts';
 import type { ReleaseOverview } from './overview.ts';
@@ -66,7 +68,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     ...outside.map((text) => ({ label: 'Outside', text })),
     ...(status.callers ? [{ label: 'Callers', text: status.callers }] : []),
     { label: 'Pipeline', text: describePipelines(overview) },
-    { label: 'Volumes', text: describeVolumes(status.claims) },
+    { label: 'Volumes', text: describeVolumes(status) },
   ];
   const isFound = status.health !== 'unknown' && status.health !== 'absent';
   return {
@@ -138,9 +140,19 @@ function describePipelines({ pipeline, status }: ReleaseOverview): string {
   return names.join(', ') || 'none';
 }
 
-/** Returns a summary such as `3 × 50Gi`. */
-function describeVolumes(claims: readonly ClaimState[]): string {
-  const sizes = claims.map(({ size, phase }) => (phase === 'Bound' ? size : phase.toLowerCase()));
+/** Returns a summary such as `3 × 50Gi; 2 unused volumes, 100Gi`. */
+function describeVolumes({ claims, ledger }: ReleaseStatus): string {
+  const others = ledger.filter(
+    ({ name, owner }) => owner !== 'user' && !claims.some((claim) => claim.name === name),
+  );
+  const unused = others.filter(({ mountedBy }) => mountedBy.length === 0);
+  const used = [...claims, ...others.filter((claim) => !unused.includes(claim))];
+  const bytes = unused.reduce((sum, { size }) => sum + parseQuantity(size), 0);
+  const sizes = used.map(({ size, phase }) => (phase === 'Bound' ? size : phase.toLowerCase()));
   const count = (size: string) => sizes.filter((claimSize) => claimSize === size).length;
-  return [...new Set(sizes)].map((size) => `${count(size)} × ${size}`).join(', ') || 'none';
+  const parts = [
+    [...new Set(sizes)].map((size) => `${count(size)} × ${size}`).join(', '),
+    unused.length > 0 && `${counted(unused.length, 'unused volume')}, ${bytesText(bytes)}`,
+  ];
+  return parts.filter(Boolean).join('; ') || 'none';
 }

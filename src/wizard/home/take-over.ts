@@ -1,4 +1,4 @@
-import { describeHandOver } from '../../cluster/objects/owner.ts';
+import { describeDoubt, describeHandOver } from '../../cluster/objects/owner.ts';
 import type { Line } from '../../plain/line.ts';
 import { installFlow } from '../first-install/install.ts';
 import type { Ending, Switched } from '../results.ts';
@@ -17,7 +17,12 @@ export async function takeOver(
   const owner = unrecorded?.owner;
   const ownerLines: readonly Line[] = owner
     ? [
-        { text: `${owner.name} manages it, and would undo what helm does.`, sign: 'warning' },
+        {
+          text: owner.mayHaveGone
+            ? describeDoubt(owner)
+            : `${owner.name} manages it, and would undo what helm does.`,
+          sign: 'warning',
+        },
         ...describeHandOver(owner, state.cluster.session.target).map((text) => ({ text })),
         { text: '' },
       ]

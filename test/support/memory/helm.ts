@@ -1,13 +1,16 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
-import type { Helm, TemplateOptions } from '../../../src/cluster/types.ts';
+import type { Helm } from '../../../src/cluster/types.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
+import { testHome } from '../home.ts';
 import type { MemoryApi, Stored } from './api.ts';
 import { bindClaim, removePods, rollOut } from './workloads.ts';
 
-const renderings = new Map<string, ReturnType<Helm['template']>>();
 const done = { ok: true, value: '' } as const;
 
 const encode = (record: Stored) => Buffer.from(JSON.stringify(record)).toString('base64');
@@ -44,13 +47,18 @@ export function loseRecord(api: MemoryApi, release = 'xerv'): void {
 }
 
 /** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
-export function memoryHelm(api: MemoryApi, real: Helm): Helm {
-  const template = (options: TemplateOptions) => {
+export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
+  // Most tests render the same few values, so all workers of a run share the results.
+  const template: Helm['template'] = async (options) => {
     const key = [options.release, options.namespace, options.values].join();
-    const rendering =
-      renderings.get(key) ?? real.template({ ...options, signal: new AbortController().signal });
-    renderings.set(key, rendering);
-    return rendering;
+    const file = join(testHome, createHash('sha1').update(key).digest('hex'));
+    if (existsSync(file)) return { ok: true, value: readFileSync(file, 'utf8') };
+    const rendered = await (await real()).template(options);
+    if (!rendered.ok) return rendered;
+    const unfinished = join(testHome, randomUUID());
+    writeFileSync(unfinished, rendered.value);
+    renameSync(unfinished, file);
+    return rendered;
   };
   const change = (request: string, act: () => void) => {
     if (api.onRequest(request))
@@ -63,7 +71,8 @@ export function memoryHelm(api: MemoryApi, real: Helm): Helm {
     return done;
   };
   return {
-    ...real,
+    showChart: async (...input) => (await real()).showChart(...input),
+    showValues: async (...input) => (await real()).showValues(...input),
     template,
     version: async () => ({
       ok: true,

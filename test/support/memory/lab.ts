@@ -31,7 +31,6 @@ import { statusOfPod, xervIn } from './workloads.ts';
 // Tables of our own decisions run whole commands in this process, on objects in memory. They prove
 // nothing about Kubernetes or helm: the journeys and the cluster tests do that.
 
-const tools = await ensureTools();
 const { createHelm } = helm;
 const { openSession } = sessions;
 
@@ -55,8 +54,9 @@ export async function openLab(...history: readonly string[]) {
   const env: Record<string, string> = {
     KUBECONFIG,
     HOME: folders.homeDirectory,
-    XERV_DEPLOY_HELM: tools.helm4,
-    XERV_DEPLOY_KUBECTL: tools.kubectl,
+    // A session only checks that both exist.
+    XERV_DEPLOY_HELM: process.execPath,
+    XERV_DEPLOY_KUBECTL: process.execPath,
   };
   let cancel = new AbortController();
 
@@ -217,7 +217,9 @@ function openCluster(): MemoryApi {
 function connectTo(api: MemoryApi): void {
   onTestFinished(() => void vi.restoreAllMocks());
   vi.spyOn(connection, 'openApi').mockReturnValue(createApi(api, 1_000));
-  vi.spyOn(helm, 'createHelm').mockImplementation((deps) => memoryHelm(api, createHelm(deps)));
+  vi.spyOn(helm, 'createHelm').mockImplementation((deps) =>
+    memoryHelm(api, async () => createHelm({ ...deps, path: (await ensureTools()).helm4 })),
+  );
   vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {
     if (command[0] !== 'curl') return { ran: true, exitCode: 0, stdout: '' };
     const request = { method: input ? 'POST' : 'GET', url: command.at(-1)?.replace(/^.*:\d+/, '') };

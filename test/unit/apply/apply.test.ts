@@ -32,6 +32,8 @@ async function apply(steps: readonly Step[], signal = new AbortController().sign
     action: 'install',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab', server: '', identity: '' },
     manifest: new Manifest(''),
+    running: [],
+    recorded: [],
     steps,
   } as unknown as SteppedPlan;
   const events: ReleaseEvent[] = [];

@@ -27,6 +27,7 @@ test.each([
   const plan = {
     action: 'upgrade',
     live,
+    running: manifest.objects,
     manifest,
     values: {},
     secrets: [],
@@ -41,6 +42,7 @@ test('does not report a class as changed while the PVCs keep theirs', () => {
   const plan = {
     action: 'upgrade',
     live: { revision: 1, values: {}, manifest },
+    running: manifest.objects,
     manifest,
     secrets: [],
     summary: [{ id: 'volumes', label: 'Volumes', before: '', after: 'class fast-ssd' }],

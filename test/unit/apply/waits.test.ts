@@ -90,6 +90,8 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
     target,
     live,
     manifest: new Manifest(JSON.stringify(set)),
+    running: [],
+    recorded: [],
     secrets: [],
     steps: [watchStep(60), ...(laterStep ? [later] : [])],
   } as unknown as SteppedPlan;

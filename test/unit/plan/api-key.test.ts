@@ -95,7 +95,11 @@ function change(from: string | undefined, to: string | undefined, options: Optio
     ...rest,
   };
   const live = { manifest: manifestWith(from) } as Release;
-  return [{ target, manifest: manifestWith(to, type), live, secrets }, [workload]] as const;
+  const current = { running: live.manifest.objects, recorded: live.manifest.objects };
+  return [
+    { target, manifest: manifestWith(to, type), live, ...current, secrets },
+    [workload],
+  ] as const;
 }
 
 test('a key is generated only if its Secret is missing, or a new one is asked for', async () => {

@@ -32,8 +32,13 @@ async function draftOf(line: string, values: Tree) {
   } as CommandContext;
   const manifest = new Manifest('');
   const newest = { revision: 1, chartVersion: bundledChartVersion, values, manifest };
-  const state = { namespace: 'present', history: { newest }, problems: [] };
-  const liveState = { api: emptyApi, served: {}, state } as unknown as LiveState;
+  const state = { namespace: 'present', history: { newest }, problems: [], workloads: {} };
+  const liveState = {
+    api: emptyApi,
+    served: {},
+    state,
+    listed: { objects: [] },
+  } as unknown as LiveState;
   const request = await readRequest(context, []);
   const startsFromLive = keepsLiveValues(context, request);
   const draft = await makeDraft(context, session, { ...request, startsFromLive, liveState });

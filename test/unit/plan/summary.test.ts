@@ -50,7 +50,15 @@ function manifestOf({ image = 'xerv:0.1.0', size, resources = {} }: Side): Manif
 async function describe(before: Side, after: Side, objects: object[] = []): Promise<string[]> {
   const live = { chartValues: {}, values: before.values ?? {}, manifest: manifestOf(before) };
   const effective = coalesce(chartDefaults, after.values ?? {});
-  const draft = { api, chart: { bundled: true }, chartDefaults, effective, live };
+  const draft = {
+    api,
+    chart: { bundled: true },
+    chartDefaults,
+    effective,
+    live,
+    running: [],
+    recorded: [],
+  };
   const data = before.size ? [{ claim: 'data-xerv-0', size: before.size, fate: 'used' }] : [];
   const { summary, risks } = await describeChange(
     draft as unknown as Draft,

@@ -1,12 +1,23 @@
 import { expect, test } from 'vitest';
 import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
+const bundled = 'install --backend redis --redis-bundled';
+const ownRedis = '--redis-url redis://redis.example.com:6379';
 const newImage = 'upgrade --xerv-version 0.1.1';
 
 test.each([
   { release: raft, line: newImage, isTried: true },
   { release: 'install --persistence', line: newImage, isTried: true },
   { release: 'install', line: `${newImage} --backend raft --replicas 3`, isTried: true },
+  {
+    release: 'install --persistence',
+    line: 'upgrade --set image.pullPolicy=Always',
+    isTried: true,
+  },
+  { release: bundled, line: `${newImage} ${ownRedis}`, isTried: true },
+  { release: `${bundled} --replicas 3`, line: `${newImage} --replicas 1`, isTried: true },
+  { release: bundled, line: `upgrade ${ownRedis}` },
+  { release: bundled, line: newImage },
   { release: 'install', line: newImage },
   { release: raft, line: 'upgrade --log-level warn' },
   { release: raft, line: `${newImage} --set command[0]=serve`, warns: true },

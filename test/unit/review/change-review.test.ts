@@ -28,6 +28,7 @@ test('the screen of a change ends with every new risk, and counts the earlier wa
   const plan = {
     action: 'upgrade',
     live: { manifest },
+    running: manifest.objects,
     manifest,
     ranBefore: 4,
     steps,
@@ -52,6 +53,7 @@ test('the screen of a change does not open with "Also"', () => {
   const plan = {
     action: 'upgrade',
     live: { manifest },
+    running: manifest.objects,
     manifest,
     steps,
     choices: [],
@@ -68,6 +70,7 @@ test('the loss of Raft’s majority opens the screen, the review of a command, a
   const plan = {
     action: 'restart',
     live: { manifest },
+    running: manifest.objects,
     manifest,
     steps,
     choices: [],

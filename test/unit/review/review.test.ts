@@ -122,6 +122,7 @@ test('a review counts no passed checks for a new pipeline, which no check reads'
       reviewScreen({
         ...plan,
         live: secretName && { manifest: manifestWith(secretName) },
+        running: secretName ? manifestWith(secretName).objects : [],
         manifest: manifestWith('new'),
         preview: { ...plan.preview, pipeline: 'every pod loads orders' },
       } as Plan),

@@ -13,6 +13,7 @@ const statusOf = (health: Health, revision?: number) =>
     pods: [],
     xerv: [],
     claims: [],
+    ledger: [],
     diagnoses: [],
     notices: [],
   }) as unknown as ReleaseStatus;

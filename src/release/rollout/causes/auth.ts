@@ -1,6 +1,8 @@
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { apiKeySourceOf, authContainer } from '../../../cluster/objects/xerv-workloads.ts';
+import { passwordCommand } from '../../../cluster/secret-command.ts';
+import { beyondSync } from '../../../shell/command.ts';
 import { apiKeySecretName } from '../../../values/api-key.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
@@ -22,7 +24,7 @@ export function explainAuthFailure(
     return change({
       next: advise(
         'That Secret held the API key. Restore it, or generate a key that all callers then need',
-        ownCommand(target, 'upgrade'),
+        beyondSync(ownCommand(target, 'upgrade'), passwordCommand(target, source)),
       ),
     });
   if (!source || diagnosis.cause !== 'crash-loop') return found;

@@ -38,7 +38,12 @@ spec:
     manifest: new Manifest(manifest.text.replace('replicas: 5', `replicas: ${recorded}`)),
   };
   return podsToChangeFirst({
-    plan: { action, live, manifest, chart: { bundled: true } } as unknown as StepContext['plan'],
+    plan: {
+      action,
+      recorded: live.manifest.objects,
+      manifest,
+      chart: { bundled: true },
+    } as unknown as StepContext['plan'],
     live: () =>
       makeSet({ replicas: before, spec: { template: { spec: { containers, ...rules } } } }),
     objects: [

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { callerChecks } from '../../../../src/checks/network/callers.ts';
 import { runChecks } from '../../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
-import type { Release } from '../../../../src/cluster/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { balancerFor, deploymentOf, podWithKey, podWithoutKey } from '../../../support/api-key.ts';
 import { anyListener } from '../../../support/check-facts.ts';
@@ -93,8 +92,8 @@ test.each([
   ['a new exposure to known addresses', [plain], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 with %s', async (_, objects, way, spec, status) => {
-  const record = { manifest: { objects } } as unknown as Release;
-  const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), record };
+  const current = { running: objects, recorded: objects };
+  const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), current };
   const items = [{ metadata: { name: 'xerv-0' }, spec, status: { phase: 'Running' } }];
   const checks = callerChecks.filter(({ id }) => id === 'XV-720');
   const [found] = await runChecks(
@@ -108,8 +107,8 @@ test.each([
 test('XV-720 warns if the key replaces Istio’s policy in one change', async () => {
   const istio = { authorizationPolicy: { enabled: true, rules: [{ from: [{ source: {} }] }] } };
   const live = { serviceMesh: { enabled: true, provider: 'istio', istio } };
-  const record = { manifest: { objects: [plain, ingress] } } as unknown as Release;
-  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), live, record };
+  const current = { running: [plain, ingress], recorded: [] };
+  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), live, current };
   const items = [
     { metadata: { name: 'xerv-0' }, spec: podWithoutKey, status: { phase: 'Running' } },
   ];

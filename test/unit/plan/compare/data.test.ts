@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { planData } from '../../../../src/plan/compare/data.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
 
 interface SetOptions {
   readonly replicas?: number;
@@ -35,7 +36,8 @@ const releaseClaims = [0, 1, 2, 3, 4].map((ordinal) => ({
 }));
 const plan = (former: SetOptions, wanted: SetOptions | undefined, claims?: typeof releaseClaims) =>
   planData({
-    former: raft(former),
+    running: raft(former),
+    workloads: [{ object: 'StatefulSet/xerv', after: wanted && (raft(wanted)[0] as Tree) }],
     wanted: wanted ? raft(wanted) : [],
     claims,
     claimsToKeep: [],
@@ -105,7 +107,8 @@ metadata: { name: xerv-data }
 spec: { resources: { requests: { storage: ${size} } } }
 `);
   const [found] = planData({
-    former: claim('1Gi'),
+    workloads: [],
+    running: claim('1Gi'),
     wanted: claim('2Gi'),
     claims: [{ name: 'xerv-data', size: '1Gi', owner: 'chart', volume: { kind: 'none' } }],
     claimsToKeep: [],
@@ -119,7 +122,8 @@ test.each([
   ['80Gi', true, '80Gi'],
 ])('from 50Gi to %s (members first: %s), new volumes have %s', (size, addsMembersFirst, made) => {
   const data = planData({
-    former: raft({ replicas: 3, size: '50Gi' }),
+    workloads: [],
+    running: raft({ replicas: 3, size: '50Gi' }),
     wanted: raft({ size }),
     claims: undefined,
     claimsToKeep: [],

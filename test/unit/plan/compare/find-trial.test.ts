@@ -86,7 +86,13 @@ function trialOf(upgrade: Upgrade = {}) {
       changes: path ? [{ kind: 'changed', path }] : [],
     }),
   );
-  const plan = { action: 'upgrade', values: {}, manifest, ...upgrade.plan } as InstallPlan;
+  const plan = {
+    action: 'upgrade',
+    values: {},
+    running: [],
+    manifest,
+    ...upgrade.plan,
+  } as InstallPlan;
   return findTrials(plan, workloads, objects)[0];
 }
 
@@ -140,7 +146,6 @@ test.each<[string, Upgrade]>([
 });
 
 test.each<[string, Upgrade]>([
-  ['this is an install', { plan: { action: 'install' } }],
   ['the values set a command', { plan: { values: { command: ['start'] } } }],
   ['the ServiceAccount is new', { other: [account] }],
   ['the ServiceAccount changes', { other: [account, 'metadata.annotations.role'] }],

@@ -238,7 +238,7 @@ describe('the values of kept data', () => {
     expect(await keep({ replicaCount: 3 })).toEqual({ valuesFile: native('./xerv-values.yaml') });
     const { valuesFile } = await keep({ replicaCount: 5 });
     expect(valuesFile).toBe(native('./xerv-values-production-flows-xerv-kept.yaml'));
-    expect(await findKeptValues(contextOf(), target)).toBe(valuesFile);
+    expect((await findKeptValues(contextOf(), target)).valuesFile).toBe(valuesFile);
     expect(valuesOf(readFileSync(path, 'utf8'))).toEqual({ replicaCount: 3 });
     expect((await keep({ replicaCount: 7 })).toWrite).toMatchObject({ keepsOld: false });
   });

@@ -1,0 +1,216 @@
+import { isHelm } from '../../apply/steps/step-kind.ts';
+import { servers } from '../../base/backends.ts';
+import { isNewer } from '../../base/versions.ts';
+import { limitsNote } from '../../base/xerv-features.ts';
+import { compareTakenSettings, type TakenSetting } from '../../checks/release/take-over.ts';
+import type { Finding } from '../../checks/types.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
+import { blocksRollback } from '../../cluster/objects/immutable-fields.ts';
+import type { Manifest, ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { ChangedRow, SectionSummary } from '../../questions/describe.ts';
+import { changesPods, type Preview } from '../../release/preview.ts';
+import { describeFailure } from '../../release/record/describe-state.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  ranBefore,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
+import { findOutdated } from '../../release/start-inputs/outdated.ts';
+import type { InstallPlan } from '../../release/types.ts';
+import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
+import { describeTransition } from '../../values/diff.ts';
+import type { ExtractedSecrets } from '../../values/secrets.ts';
+import type { CheckReport } from '../check-draft.ts';
+import type { compareWithLive } from '../compare/compare.ts';
+import type { Draft } from '../draft.ts';
+import { typedValuesFor } from '../input/chart.ts';
+import { readDescription, reviewDescription } from '../input/description.ts';
+import type { ValuesInput } from '../input/values-input.ts';
+import type { Session } from '../session.ts';
+import { describeTotals } from '../totals.ts';
+import { otherValues } from '../values/other-values.ts';
+import type { compareUserFiles } from '../values-file/files-note.ts';
+import { describeChange } from './change.ts';
+import { findEarlierWarnings } from './earlier-warnings.ts';
+import { describeInstall } from './install.ts';
+
+/** What the review says of a change. */
+export interface Review {
+  readonly preview: Preview;
+  /** The rows that open the review: the choices of an install, or the revision of a rollback. */
+  readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
+  /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for a first install. */
+  readonly summary?: readonly ChangedRow[];
+  /** What an install makes of a XERV that runs without a record. */
+  readonly takenSettings?: readonly TakenSetting[];
+  /** The effects that a rollback does not undo. `notices` has them, too. */
+  readonly risks?: readonly string[];
+  /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
+  readonly otherValues?: readonly string[];
+  /** The requests of all pods and volumes, and the free room on the nodes. Only an install has them. */
+  readonly totals?: readonly string[];
+  /** A note on what XERV cannot do yet. Only a first install has it. */
+  readonly limits?: string;
+  /** Notes on inputs, such as Secrets, that changed after the pods started. `notices` has them, too. */
+  readonly outdated?: readonly string[];
+  /** The findings that the live release has, too. The review only counts them. */
+  readonly earlierWarnings?: readonly Finding[];
+  /** Other warnings before the consent. */
+  readonly notices: readonly string[];
+}
+
+/** What `makePlan` has found and decided. */
+interface Planned {
+  readonly draft: Draft;
+  readonly input: { readonly input: ValuesInput; readonly startsFromLive: boolean };
+  readonly plan: InstallPlan;
+  readonly report: CheckReport;
+  readonly findings: readonly Finding[];
+  readonly compared: Awaited<ReturnType<typeof compareWithLive>>;
+  readonly revisions: Revisions | undefined;
+  readonly files: Awaited<ReturnType<typeof compareUserFiles>>;
+  readonly written: { readonly notices: readonly string[] } | undefined;
+  readonly undone: readonly string[];
+  readonly otherInstalls: readonly string[];
+}
+
+/** Writes the review of an install or upgrade. */
+export async function writeReview(context: CommandContext, planned: Planned): Promise<Review> {
+  const { signal, flags } = context;
+  const { draft, input, plan, report, findings, compared, revisions, files } = planned;
+  const { api, live } = draft;
+  const { target, manifest } = plan;
+  const { preview, steps, restarts } = compared;
+  const { forgotten, merge } = files;
+  const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
+  const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
+  const makesRevision = steps.some(isHelm);
+  const change = await describeChange(draft, plan, preview, signal);
+  const described = reviewDescription(readDescription(flags), makesRevision);
+  const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
+  const { choices, ...installNotes } = await describeFirstInstall(draft, plan, preview, report);
+  return {
+    preview: {
+      ...preview,
+      ...(forgotten && { forgottenFiles: forgotten }),
+      ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
+      upgradeNotes: notesOf(draft, manifest),
+      ...wayBackOf(
+        draft,
+        manifest.objects,
+        revisions && lastWorkingRevision(revisions),
+        makesRevision,
+      ),
+    },
+    choices: [...choices, ...described.rows],
+    summary: change.summary,
+    risks,
+    otherValues: otherValues(draft, live && describeTransition),
+    ...(outdated?.isOutdated && { outdated: outdated.notices }),
+    ...installNotes,
+    earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
+    notices: [
+      ...risks,
+      ...planned.undone,
+      ...(merge?.warning ? [merge.warning] : []),
+      ...files.leftBehind,
+      ...planned.otherInstalls,
+      ...compared.pipelines.notices,
+      ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
+      ...describeOlderChart(draft),
+      ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
+      ...draft.overrides.notices,
+      ...input.input.warnings.map(({ message }) => message),
+      ...describeTaken(draft.taken),
+      ...(planned.written?.notices ?? []),
+      ...described.notices,
+    ],
+  };
+}
+
+/** Returns the parts of the review that only a first install has. */
+async function describeFirstInstall(
+  draft: Draft,
+  plan: InstallPlan,
+  preview: Preview,
+  { cluster }: CheckReport,
+): Promise<Pick<Review, 'choices' | 'totals' | 'limits' | 'takenSettings'>> {
+  const { live, chart, effective } = draft;
+  if (live) return { choices: [] };
+  return {
+    choices: await describeInstall(draft, plan, preview, cluster),
+    ...(plan.unrecorded && {
+      takenSettings: compareTakenSettings(plan.unrecorded, plan.manifest.objects),
+    }),
+    totals: await describeTotals(plan.manifest.objects, cluster),
+    ...(chart.bundled && { limits: limitsNote(typedValuesFor(chart, effective)) }),
+  };
+}
+
+/** Returns the command that rolls back to the last working revision, unless that one stays live or is out of reach. */
+function wayBackOf(
+  { session, live }: Draft,
+  objects: readonly ManifestObject[],
+  workingRevision: number | undefined,
+  makesRevision: boolean,
+): Pick<Preview, 'wayBack'> {
+  if (workingRevision === undefined) return {};
+  if (
+    workingRevision === live?.revision &&
+    (!makesRevision || blocksRollback(live.manifest.objects, objects))
+  )
+    return {};
+  return { wayBack: ownCommand(session.target, 'rollback', String(workingRevision)) };
+}
+
+/** Returns the notes on what a newer chart or server changes for the live release. */
+function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: Manifest) {
+  if (!live || chartName !== live.chartName) return [];
+  return notesBetween(versionOf(live), { chartVersion, values, objects });
+}
+
+/** Warns of a downgrade to a chart that the user named. XV-904 covers the bundled chart. */
+function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
+  if (chart.bundled || !live || !isNewer(live.chartVersion, chartVersion)) return [];
+  return [
+    `This takes the release back from chart ${live.chartVersion} to ${chartVersion}. An older XERV may not read the data of a newer one.`,
+  ];
+}
+
+/** Warns if the live revision failed or is unfinished, because its values may be the cause. */
+function describeBase(
+  revisions: Revisions,
+  target: Session['target'],
+  startsFromLive: boolean,
+  makesRevision: boolean,
+): string[] {
+  const { newest: live, isUnfinished } = revisions;
+  if (stateOf(revisions, live.revision) !== 'failed') {
+    if (!isUnfinished || !makesRevision) return [];
+    const keeps = startsFromLive ? ' and starts from its values' : '';
+    return [
+      `The rollout of revision ${live.revision} is not finished. This change replaces it${keeps}.`,
+    ];
+  }
+  if (!startsFromLive) return [describeFailure(revisions)];
+  const workingRevision = ranBefore(revisions);
+  const start = `Revision ${live.revision} failed. This starts from its values`;
+  if (workingRevision === undefined) return [`${start}.`];
+  const rollback = ownCommand(target, 'rollback', String(workingRevision));
+  return [
+    advise(
+      `${start}, not those of revision ${workingRevision}, which ran before. To start from that one, roll back`,
+      rollback,
+    ),
+  ];
+}
+
+function describeTaken(taken: ExtractedSecrets['taken']): string[] {
+  return taken.map(({ backend, origin }) =>
+    origin.kind === 'live'
+      ? `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`
+      : `The ${servers[backend].product} URL has a password: it goes into a Secret, not into the values.`,
+  );
+}

@@ -1,0 +1,95 @@
+import {
+  discoverResources,
+  type KindReference,
+  kindKey,
+  resourcePath,
+} from '../../cluster/api/resources.ts';
+import { shareReads } from '../../cluster/api/share-reads.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { foreignClaimNames, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Metadata } from '../../cluster/objects/objects.ts';
+import { anyObject } from '../../cluster/objects/objects.ts';
+import { belongsTo } from '../../cluster/objects/owner.ts';
+import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { ReleaseName } from '../target.ts';
+import { isInstalled } from './release-state.ts';
+import type { TargetState } from './target-state.ts';
+
+/** The kinds that give the API an address. */
+const addressKinds = [
+  { apiVersion: 'v1', kind: 'Service' },
+  { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress' },
+  { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute' },
+  { apiVersion: 'networking.istio.io/v1', kind: 'VirtualService' },
+];
+const claimKind = { apiVersion: 'v1', kind: 'PersistentVolumeClaim' };
+
+type ListedObject = ManifestObject & { readonly metadata: Metadata };
+
+/** The objects of a namespace, whoever owns them, and the kinds that could not be listed. */
+export interface Listed {
+  readonly objects: readonly ListedObject[];
+  readonly unlisted: readonly string[];
+}
+
+/** Lists Services, routes and PVCs in parallel. It selects no label, because `extraObjects` have none. */
+export async function listNamespace(
+  api: ReadApi,
+  namespace: string,
+  signal?: AbortSignal,
+): Promise<Listed> {
+  const list = async (reference: KindReference): Promise<ListedObject[] | string> => {
+    const { found, failed } = await discoverResources(api, [reference], signal);
+    const resource = found.get(kindKey(reference));
+    if (!resource) return failed.length > 0 ? reference.kind : [];
+    const read = await api.list(
+      resourcePath(reference.apiVersion, resource, namespace),
+      anyObject,
+      signal,
+    );
+    return read.ok ? read.value.map((object) => ({ ...object, ...reference })) : reference.kind;
+  };
+  const lists = await Promise.all([...addressKinds, claimKind].map(list));
+  return {
+    objects: lists.filter((one) => typeof one !== 'string').flat(),
+    unlisted: lists
+      .filter((one) => typeof one === 'string')
+      .filter((kind) => kind !== claimKind.kind),
+  };
+}
+
+/** Says what runs, with or without helm's record. */
+export function findRunning(
+  target: ReleaseName,
+  state: Pick<TargetState, 'workloads'>,
+  recorded: readonly ManifestObject[],
+  { objects, unlisted }: Listed,
+): CurrentObjects {
+  const workloads = state.workloads.ok ? state.workloads.value : [];
+  // Argo CD may have replaced this label on every object.
+  const label = workloads[0]?.metadata.labels[releaseLabel];
+  const mounted = foreignClaimNames(workloads);
+  const own = objects
+    .filter(({ metadata }) => belongsTo(target, metadata, label) && !metadata.deletionTimestamp)
+    .filter(({ kind, metadata }) => kind !== claimKind.kind || mounted.includes(metadata.name));
+  const running = new Map([...recorded, ...workloads, ...own].map((one) => [keyOf(one), one]));
+  const foreign = objects.filter((one) => one.kind !== claimKind.kind && !running.has(keyOf(one)));
+  return { running: [...running.values()], recorded, foreign, unlisted };
+}
+
+/** The same, for a caller that has not listed the namespace yet. */
+export async function readRunning(
+  api: ReadApi,
+  target: ReleaseName,
+  state: Pick<TargetState, 'workloads' | 'history'>,
+  signal?: AbortSignal,
+): Promise<CurrentObjects> {
+  const recorded = isInstalled(state.history) ? state.history.newest.manifest.objects : [];
+  return findRunning(
+    target,
+    state,
+    recorded,
+    await listNamespace(shareReads(api), target.namespace, signal),
+  );
+}

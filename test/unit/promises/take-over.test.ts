@@ -1,0 +1,203 @@
+import { describe, expect, test } from 'vitest';
+import type { MemoryApi } from '../../support/memory/api.ts';
+import { loseRecord } from '../../support/memory/helm.ts';
+import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { postPipeline, syncWithFlux } from '../../support/memory/others.ts';
+import { rollOut } from '../../support/memory/workloads.ts';
+
+const deletes = '--set storage.retentionPolicy.whenScaled=Delete';
+const five = 'install --backend raft --replicas 5';
+const keyed = 'install --require-api-key';
+const redis = '--backend redis --redis-bundled --replicas 1';
+
+test.each([
+  { loss: 'erases volumes', before: `${five} ${deletes}`, line: `${raft} ${deletes}` },
+  { loss: 'opens the API', before: `${keyed} --ingress-host a.example.com`, line: 'install' },
+  {
+    loss: 'leaves a route to an open API',
+    before: 'install --ingress-host a.example.com',
+    line: 'install',
+  },
+  { loss: 'lowers the chart', before: raft, line: raft, chart: 'xerv-9.0.0' },
+])('a take-over that $loss needs the typed name', async ({ before, line, chart }) => {
+  const { api, run } = await openLab(before);
+  if (chart) api.patch('StatefulSet', 'xerv', { metadata: { labels: { 'helm.sh/chart': chart } } });
+  loseRecord(api);
+  expect(await run(`${line} --yes`)).toMatchObject({ code: 2, writes: [] });
+});
+
+test('a take-over tries its image first', async () => {
+  const { api, run } = await openLab(raft);
+  loseRecord(api);
+  const { code, writes, text } = await run(`${raft} ${unpullable} --yes`);
+  expect([code, writes.filter((write) => !write.includes('trial'))]).toEqual([4, []]);
+  expect(text).toMatch(/XERV was not touched\.[\s\S]*deploy install .*--image REPOSITORY/);
+});
+
+test('members leave under the policy that the review showed', async () => {
+  const { api, run } = await openLab(`${five} ${deletes}`);
+  api.refuse(/^helm/);
+  expect((await run(`${raft} --set storage.retentionPolicy=null --yes`)).text).toContain(
+    'the data is kept',
+  );
+  expect(api.find('StatefulSet', 'xerv')?.spec.persistentVolumeClaimRetentionPolicy).toMatchObject({
+    whenScaled: 'Retain',
+  });
+});
+
+describe('an Ingress that a take-over leaves behind', () => {
+  async function takeOver() {
+    const lab = await openLab(`${keyed} --ingress-host a.example.com --network-policy`);
+    loseRecord(lab.api);
+    return { ...lab, review: (await lab.run(`${keyed} --yes`)).text };
+  }
+  const turnOff = 'upgrade --no-require-api-key';
+
+  test('counts as exposure from then on', async () => {
+    const { run, review } = await takeOver();
+    expect(review).toMatch(/Stays behind +Ingress\/xerv, NetworkPolicy\/xerv/);
+    const refused = await run(`${turnOff} --yes`);
+    expect(refused).toMatchObject({
+      code: 2,
+      writes: [],
+      text: expect.stringContaining('Ingress xerv'),
+    });
+    expect(review + refused.text).not.toContain('inside the cluster');
+
+    await run(`${turnOff} --confirm=xerv`);
+    expect((await run('check')).text).toContain('Ingress xerv: no authentication');
+    expect(await run('status')).toMatchObject({
+      code: 0,
+      text: expect.stringMatching(/From outside .*Ingress xerv/),
+    });
+    expect(await run('upgrade --log-level warn --yes')).toMatchObject({ code: 0 });
+    expect((await run('uninstall --yes')).text).toContain('Ingress/xerv');
+    expect(await run('install --yes')).toMatchObject({ code: 2 });
+  });
+
+  test.each<{ when: string; arrange: (api: MemoryApi) => unknown; says?: string }>([
+    {
+      when: 'leads elsewhere',
+      arrange: (api) => api.patch('Ingress', 'xerv', { spec: { rules: [] } }),
+    },
+    {
+      when: 'is another release’s',
+      says: 'for it. Ingress xerv leads to the API',
+      arrange: (api) =>
+        api.patch('Ingress', 'xerv', {
+          metadata: { annotations: { 'meta.helm.sh/release-name': 'two' } },
+        }),
+    },
+    {
+      when: 'cannot be listed',
+      arrange: (api) => api.refuse(/^GET ingresses$/),
+      says: 'Could not list Ingress',
+    },
+  ])('changes no exit code if it $when', async ({ arrange, says = 'inside the cluster' }) => {
+    const { api, run } = await takeOver();
+    arrange(api);
+    expect(await run(`${turnOff} --yes`)).toMatchObject({
+      code: 0,
+      text: expect.stringContaining(says),
+    });
+    for (const line of ['status', 'check']) expect(await run(line)).toMatchObject({ code: 0 });
+  });
+});
+
+describe('after a change of the backend', () => {
+  test('status and the home show the old pods, and then the unused volumes', async () => {
+    const { api, run, wizard } = await openLab(raft);
+    const set = api.find('StatefulSet', 'xerv') ?? {};
+    await run(`upgrade ${redis} --confirm=xerv`);
+    const home = async () => JSON.stringify((await wizard([], '--context lab')).last?.panel);
+    expect(await home()).toContain('3 unused volumes, 30Gi');
+
+    rollOut(api, api.put(set));
+    const { code, text } = await run('status');
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/xerv-2 +ready[\s\S]*StatefulSet xerv/),
+    ]);
+    expect(await home()).toContain('xerv-2');
+  });
+
+  test.each([
+    { first: `${raft} --storage-size 20Gi`, change: redis, mounts: 'data-xerv-2' },
+    { first: 'install --persistence', change: `${redis} --no-persistence`, mounts: 'xerv-data' },
+  ])('a reinstall mounts $mounts', async ({ first, change, mounts }) => {
+    const { api, run, wizard } = await openLab(first, `upgrade ${change}`);
+    await run('uninstall --yes');
+    const { text } = await run('uninstall --yes');
+    expect((await wizard(['enter'], '--context lab')).last?.text).toContain(
+      'already there, with data',
+    );
+
+    const [, again] = /kept data: create-xerv-deploy (.*)/.exec(text) ?? [];
+    expect(await run(`${again} --yes`)).toMatchObject({ code: 0 });
+    expect(JSON.stringify(api.all('Pod'))).toContain(mounts);
+  });
+});
+
+describe('under a tool', () => {
+  test('whose labels are gone, commands say that it may have gone', async () => {
+    const { api, run } = await openLab(raft);
+    api.patch('StatefulSet', 'xerv', {
+      metadata: { managedFields: [{ manager: 'helm' }, { manager: 'kustomize-controller' }] },
+    });
+    expect((await run('status')).text).toMatch(/If Flux still syncs XERV.*hand-over/);
+    for (const line of [
+      'status',
+      'upgrade --log-level warn --dry-run',
+      'hand-over --yes',
+      'status',
+    ])
+      expect(await run(line)).toMatchObject({
+        code: 0,
+        text: expect.stringContaining('may have gone'),
+      });
+    expect((await run('uninstall --yes')).text).toMatch(/may have gone[\s\S]*kubectl .*delete/);
+  });
+
+  test('a hand-over frees the fields of Terraform’s helm', async () => {
+    const { api, run } = await openLab(raft);
+    const managedFields = [
+      { manager: 'terraform-provider-helm_v2.17.0_x5' },
+      { manager: 'argocd-controller' },
+    ];
+    api.patch('StatefulSet', 'xerv', { metadata: { managedFields } });
+    await run('hand-over --yes');
+    expect(api.find('StatefulSet', 'xerv')?.metadata.managedFields).toEqual(managedFields.slice(1));
+  });
+
+  test('status prints the commands for what no sync does', async () => {
+    const { api, run } = await openLab(`${raft} --require-api-key`);
+    syncWithFlux(api);
+    const small = { storage: '5Gi' };
+    api.patch('PersistentVolumeClaim', 'data-xerv-0', {
+      spec: { resources: { requests: small } },
+      status: { capacity: small },
+    });
+    const waiting = {
+      reason: 'CreateContainerConfigError',
+      message: 'secret "xerv-api-key" not found',
+    };
+    api.patch('Pod', 'xerv-0', {
+      status: { conditions: [], containerStatuses: [{ name: 'auth', state: { waiting } }] },
+    });
+    const { text } = await run('status');
+    expect(text).toMatch(/create secret generic xerv-api-key[\s\S]*patch pvc data-xerv-0 .*10Gi/);
+    expect(text).not.toContain('apply it again');
+  });
+});
+
+test('without a record, uninstall’s command spares what helm keeps, and pipelines get a warning', async () => {
+  const { api, run } = await openLab(raft);
+  api.patch('ConfigMap', 'xerv-config', {
+    metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } },
+  });
+  postPipeline(api);
+  loseRecord(api);
+  const { text } = await run('uninstall --yes');
+  expect(text).toMatch(/hello@v1[\s\S]*delete .*statefulset\/xerv/);
+  expect(text).not.toMatch(/configmap\/|persistentvolumeclaim\//);
+});

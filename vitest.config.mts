@@ -78,6 +78,7 @@ const slowFiles = [
   'test/chart/alerts-promtool.test.ts',
   'test/chart/archive.test.ts',
   'test/chart/drop-in.test.ts',
+  'test/chart/flag-effects.test.ts',
   'test/chart/helm-3.test.ts',
   'test/chart/kube-versions.test.ts',
   'test/chart/random-values.test.ts',

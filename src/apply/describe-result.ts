@@ -32,6 +32,7 @@ function describeAction(plan: StepContext['plan']): readonly string[] {
 }
 
 function describeUpgrade(plan: InstallPlan): readonly string[] {
+  if (plan.onlyStoresValues) return ['The values are stored, and XERV runs as before.'];
   const version = describeVersion(plan);
   const rows = (plan.summary ?? []).filter(
     ({ id }) => !version || (id !== 'version' && id !== 'image'),

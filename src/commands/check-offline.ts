@@ -13,6 +13,7 @@ import { typedValuesFor } from '../plan/input/chart.ts';
 import type { Request } from '../plan/input/request.ts';
 import { skipFindings } from '../plan/input/skips.ts';
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
+import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import { userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { extractSecrets } from '../values/secrets.ts';
@@ -60,6 +61,7 @@ export async function checkOffline(
     },
     cluster,
   );
+  warnOfIgnoredChoices(context, { chart, layers, values: given, findings });
   const { takenAt } = saved;
   return reportFindings(context, skipFindings(findings, skips), { target, takenAt });
 }

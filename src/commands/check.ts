@@ -11,6 +11,7 @@ import { keepsLiveValues, type Request, readRequest } from '../plan/input/reques
 import { skipFindings } from '../plan/input/skips.ts';
 import { printWarnings } from '../plan/input/values-input.ts';
 import { openSession } from '../plan/session.ts';
+import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import { makeKeepingDraft } from '../plan/values/manual-changes.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import type { Target } from '../release/target.ts';
@@ -46,6 +47,7 @@ export async function check(context: CommandContext): Promise<ExitCode> {
       withoutRecord: !startsFromLive,
     });
     const findings = await findAndFix(context, draft, request);
+    warnOfIgnoredChoices(context, { ...request, values: draft.values, findings });
     return reportFindings(context, findings, {
       target: session.target,
       live: draft.live,

@@ -9,6 +9,7 @@ import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
 import { printWarnings } from '../plan/input/values-input.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
+import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import { refuseOtherRelease, warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -40,6 +41,7 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
+    warnOfIgnoredChoices(context, { ...request, values: plan.values, findings: plan.findings });
     const edits = await describeOwnFile(context, session, plan.draft.values);
     const { undone, leftBehind = [], merge } = plan;
     const kept = merge?.warning ? [merge.warning] : [];

@@ -14,6 +14,7 @@ import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { printWarnings, type ValuesInput } from '../plan/input/values-input.ts';
 import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
+import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import { planOfflineFile } from '../plan/values-file/offline-file.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeOtherOwner, namedPath } from '../plan/values-file/values-path.ts';
@@ -59,6 +60,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
   });
   printWarnings(context, input);
+  warnOfIgnoredChoices(context, { chart, layers, values });
   for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
     context.showOnStderr(`Warning: ${message} ${next}\n`);
   warnOfOtherRelease(context, files, { namespace, release });

@@ -1,5 +1,5 @@
 import type { SteppedPlan } from '../apply/steps/step.ts';
-import { isHelm } from '../apply/steps/step-kind.ts';
+import { changesCluster, isHelm } from '../apply/steps/step-kind.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
@@ -23,6 +23,7 @@ import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import type { InstallPlan } from '../release/types.ts';
 import { claimsToProtect } from '../release/volumes/claims.ts';
 import { type Difference, diffTrees } from '../values/diff.ts';
+import type { Layers } from '../values/layers.ts';
 import { type CheckReport, checkDraft } from './check-draft.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
@@ -52,6 +53,8 @@ import { wantsNoFile } from './values-file/values-path.ts';
 /** The values to plan, and the options of the plan. */
 export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState'> {
   readonly input: ValuesInput;
+  /** The layers with what the user typed, for the warnings of choices without effect. */
+  readonly layers?: Layers;
   readonly saved?: FilesInput['saved'];
   readonly skips: Skips;
   /** `upgrade` fails if nothing is installed. Without an action, the live release decides. */
@@ -164,6 +167,11 @@ export async function makePlan(
     ...(context.flags.isOn('rollback-on-failure') && {
       onFailure: chooseOnFailure(draft, plan, preview, revisions, steps.some(isHelm)),
     }),
+    onlyStoresValues:
+      changes.length > 0 &&
+      live?.status === 'deployed' &&
+      preview.objects.every(({ action }) => action === 'unchanged') &&
+      !steps.some(changesCluster),
     atRisk: preview.forgotten,
     editedPipeline: compared.pipelines.edited,
     liveObjects: compared.live,

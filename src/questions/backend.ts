@@ -5,6 +5,7 @@ import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
 import type { Question, QuestionContext, QuestionOption } from './question.ts';
+import { onlyFor } from './question.ts';
 
 export const backendQuestions: readonly Question[] = [
   choiceQuestion({
@@ -52,8 +53,13 @@ export const backendQuestions: readonly Question[] = [
     title: 'How many replicas?',
     placeholder: 'N',
     help: 'how many pods; raft needs a majority: 3, 5 or 7',
-    // Otherwise the autoscaler sets the number.
-    when: (values) => scalerOf(values) === undefined,
+    ...onlyFor({
+      name: 'a fixed number of pods',
+      holds: (values) => scalerOf(values) === undefined,
+      needs: () => ['--autoscaling none'],
+      check: 'XV-403',
+    }),
+    counterpart: { id: 'min-replicas', name: 'the autoscaler' },
     needs: ['nodes'],
     options: ({ values }) => counts(values),
     checkedBy: ['XV-203', 'XV-205'],

@@ -5,7 +5,7 @@ import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { isExposed } from './network.ts';
 import { plainOption, secretEntries, soundsLikeUrl } from './options.ts';
 import { parseSecretReference, rejectItem, splitList } from './parse.ts';
-import { accept, type Question } from './question.ts';
+import { accept, onlyFor, type Question } from './question.ts';
 
 /** Who may call the API. */
 export const callerQuestions: readonly Question[] = [
@@ -27,7 +27,11 @@ export const callerQuestions: readonly Question[] = [
     title: 'Which Secret holds the API key?',
     placeholder: 'NAME[/KEY]',
     help: `require the API key in an existing Secret (default key: ${defaultApiKeyKey})`,
-    when: ({ auth }) => auth.enabled,
+    ...onlyFor({
+      name: 'an API that requires a key',
+      holds: ({ auth }) => auth.enabled,
+      needs: () => ['--require-api-key'],
+    }),
     needs: ['secretNames'],
     options: ({ facts }) => [
       { value: '', label: 'a generated one', description: 'with a random key' },
@@ -56,7 +60,11 @@ export const callerQuestions: readonly Question[] = [
     title: 'Which addresses may call it?',
     placeholder: 'CIDR[,...]',
     help: 'the only addresses that the load balancer lets in',
-    when: ({ service }) => service.type === 'LoadBalancer',
+    ...onlyFor({
+      name: 'a load balancer',
+      holds: ({ service }) => service.type === 'LoadBalancer',
+      needs: () => ['--expose load-balancer'],
+    }),
     ifEmpty: 'any address',
     read: ({ service }) => service.loadBalancerSourceRanges.join(','),
     write: (answer) => {

@@ -7,6 +7,7 @@ import { knownFact, plainOption, secretEntries, soundsLikeUrl } from './options.
 import { parseSecretReference } from './parse.ts';
 import {
   accept,
+  onlyFor,
   type Question,
   type QuestionContext,
   type QuestionOption,
@@ -21,7 +22,6 @@ function bundledQuestion(backend: ServerName): Question {
     short: 'run for you',
     section: 'connection',
     title: `Run a ${product} for you?`,
-    when: ({ dispatch }) => dispatch.backend === backend,
     help: `run a ${product} for evaluation: one pod without a volume`,
     yes: 'for evaluation: one pod without a volume',
     no: `use your own ${product}`,
@@ -37,7 +37,6 @@ function secretQuestion(backend: ServerName): Question {
     short: 'Secret {}',
     section: 'connection',
     title: `Which Secret holds the ${product} URL?`,
-    when: ({ dispatch }) => dispatch.backend === backend,
     placeholder: 'NAME[/KEY]',
     help: `an existing Secret that holds the ${product} URL (default key: url)`,
     needs: ['secretNames'],
@@ -84,7 +83,6 @@ function urlQuestion(backend: ServerName): Question {
     section: 'connection',
     title: `What is the ${product} URL?`,
     kind: 'secret',
-    when: ({ dispatch }) => dispatch.backend === backend,
     flag: `${backend}-url`,
     placeholder: 'URL',
     example: example.replace('://', '://user:password@'),
@@ -116,8 +114,14 @@ function connection(backend: ServerName, values: Tree): Tree {
   return { dispatch: { [backend]: values } };
 }
 
-export const connectionQuestions: readonly Question[] = serverNames.flatMap((name) => [
-  bundledQuestion(name),
-  secretQuestion(name),
-  urlQuestion(name),
-]);
+export const connectionQuestions: readonly Question[] = serverNames.flatMap((name) => {
+  const forBackend = onlyFor({
+    name: `the ${servers[name].product} backend`,
+    holds: ({ dispatch }) => dispatch.backend === name,
+    needs: () => [`--backend ${name}`],
+  });
+  return [bundledQuestion, secretQuestion, urlQuestion].map((make) => ({
+    ...make(name),
+    ...forBackend,
+  }));
+});

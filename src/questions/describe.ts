@@ -183,8 +183,13 @@ function answersOf(settings: Settings, has: Row['has']): Answers {
   );
 }
 
-const textOf = (question: Question, { values, texts = {} }: Settings) =>
-  question.id in texts ? texts[question.id] : summaryOf(question, values);
+function textOf(question: Question, { values, texts = {} }: Settings): string | undefined {
+  const text = question.id in texts ? texts[question.id] : summaryOf(question, values);
+  const isIgnored = question.when?.(values) !== false && question.purpose?.holds(values) === false;
+  return text && isIgnored ? markNoEffect(text) : text;
+}
+
+export const markNoEffect = (text: string): string => `${text} (no effect)`;
 
 const join = (answers: Answers) => [...answers.values()].join(', ');
 

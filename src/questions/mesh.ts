@@ -2,10 +2,22 @@ import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { knownFact, plainOption, words } from './options.ts';
 import { parseName } from './parse.ts';
-import { accept, type Question, type QuestionContext, type QuestionOption } from './question.ts';
+import {
+  accept,
+  onlyFor,
+  type Purpose,
+  type Question,
+  type QuestionContext,
+  type QuestionOption,
+} from './question.ts';
 
 const isIstio = ({ serviceMesh }: Values) =>
   serviceMesh.enabled && serviceMesh.provider === 'istio';
+
+const istioMesh: Purpose = { name: 'Istio', holds: isIstio, needs: () => ['--mesh istio'] };
+
+const hasSidecar = ({ serviceMesh: { istio } }: Values) =>
+  istio.injection.enabled && !istio.ambient.enabled;
 
 export const meshQuestions: readonly Question[] = [
   choiceQuestion({
@@ -26,6 +38,11 @@ export const meshQuestions: readonly Question[] = [
         description: 'encrypted, with retries only where safe',
       },
     ],
+    purpose: {
+      name: 'a service mesh',
+      holds: ({ serviceMesh }) => serviceMesh.enabled,
+      needs: ({ serviceMesh }) => [`--mesh ${serviceMesh.provider}`],
+    },
     checkedBy: ['XV-501', 'XV-502', 'XV-520', 'XV-540', 'XV-541'],
     read: ({ serviceMesh: { enabled, provider } }) => (enabled ? provider || undefined : 'none'),
     write: (answer) =>
@@ -38,7 +55,7 @@ export const meshQuestions: readonly Question[] = [
     section: 'mesh',
     title: 'How should Istio handle the pods?',
     help: 'with a sidecar in each pod, or in ambient mode',
-    when: isIstio,
+    ...onlyFor(istioMesh),
     flagOnly: true,
     answers: [
       { value: 'sidecar', label: 'Sidecar', description: 'a proxy in each pod' },
@@ -67,6 +84,14 @@ export const meshQuestions: readonly Question[] = [
     placeholder: 'NAME',
     help: "revision or tag of Istio's control plane (default: its default one)",
     when: (values) => isIstio(values) && !values.serviceMesh.istio.ambient.enabled,
+    purpose: {
+      name: "Istio's sidecar",
+      holds: (values) => isIstio(values) && hasSidecar(values),
+      needs: (values) => [
+        !isIstio(values) && '--mesh istio',
+        !hasSidecar(values) && '--istio-mode sidecar',
+      ],
+    },
     needs: ['istio'],
     options: revisionOptions,
     checkedBy: ['XV-502'],
@@ -83,7 +108,8 @@ export const meshQuestions: readonly Question[] = [
     section: 'mesh',
     title: 'Who may connect to the pods?',
     help: 'whether callers outside the mesh are refused',
-    when: isIstio,
+    ...onlyFor(istioMesh),
+    off: 'inherit',
     answers: [
       { value: 'strict', label: 'Strict', description: 'encrypted, from the mesh only' },
       {

@@ -4,6 +4,7 @@ import { classOptions, knownFact, plainOption, words } from './options.ts';
 import { hostName, namespaceName, parseList, parseName } from './parse.ts';
 import {
   accept,
+  onlyFor,
   type Question,
   type QuestionContext,
   type QuestionOption,
@@ -14,6 +15,18 @@ import {
 const serviceTypes = { 'load-balancer': 'LoadBalancer', 'node-port': 'NodePort' } as const;
 
 const hosts = { item: hostName, what: 'a host name', example: 'xerv.example.com' };
+
+const forIngress = onlyFor({
+  name: 'an Ingress',
+  holds: ({ ingress }) => ingress.enabled,
+  needs: () => ['--expose ingress'],
+});
+
+const forGateway = onlyFor({
+  name: 'a route on a Gateway',
+  holds: ({ httpRoute }) => httpRoute.enabled,
+  needs: () => ['--expose gateway', '--gateway NAMESPACE/NAME'],
+});
 
 export const networkQuestions: readonly Question[] = [
   yesNoQuestion({
@@ -37,7 +50,11 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which namespaces may call the API?',
     placeholder: 'NAMESPACE[,...]',
     help: 'namespaces that the NetworkPolicy lets call the API',
-    when: ({ networkPolicy }) => networkPolicy.enabled,
+    ...onlyFor({
+      name: 'a NetworkPolicy',
+      holds: ({ networkPolicy }) => networkPolicy.enabled,
+      needs: () => ['--network-policy'],
+    }),
     needs: ['namespaces'],
     options: ({ facts }) => [
       {
@@ -98,7 +115,8 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which host name?',
     placeholder: 'HOST[,...]',
     help: 'host name of an Ingress to the API; creates the Ingress',
-    when: ({ ingress }) => ingress.enabled,
+    ...forIngress,
+    counterpart: { id: 'gateway-host', name: 'the Gateway' },
     ifEmpty: 'any host name',
     read: ({ ingress }) =>
       ingress.hosts.map((one) => (typeof one === 'string' ? one : (one.host ?? ''))).join(','),
@@ -112,7 +130,7 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which ingress controller?',
     placeholder: 'NAME',
     help: "class of the Ingress (default: the cluster's default)",
-    when: ({ ingress }) => ingress.enabled,
+    ...forIngress,
     needs: ['ingressClasses', 'server'],
     options: ingressClassOptions,
     suggest: ({ values: { ingress }, facts }) => {
@@ -131,7 +149,7 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which Secret holds the certificate?',
     placeholder: 'NAME',
     help: 'Secret with the certificate of the Ingress',
-    when: ({ ingress }) => ingress.enabled,
+    ...forIngress,
     needs: ['secretNames'],
     ifEmpty: "the controller's own certificate, or no TLS",
     options: ({ facts }) => {
@@ -155,7 +173,7 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which Gateway should publish the API?',
     placeholder: 'NAMESPACE/NAME',
     help: 'Gateway of an HTTPRoute to the API; creates the HTTPRoute',
-    when: ({ httpRoute }) => httpRoute.enabled,
+    ...forGateway,
     needs: ['gateways'],
     options: ({ facts }) =>
       (knownFact(facts, 'gateways')?.gateways ?? []).map(({ namespace, name, class: of }) =>
@@ -181,7 +199,8 @@ export const networkQuestions: readonly Question[] = [
     title: 'Which host name should the Gateway use for it?',
     placeholder: 'HOST[,...]',
     help: "host name of the HTTPRoute (default: the listener's)",
-    when: ({ httpRoute }) => httpRoute.enabled,
+    ...forGateway,
+    counterpart: { id: 'ingress-host', name: 'the Ingress' },
     ifEmpty: 'the host names of the Gateway',
     read: ({ httpRoute }) => httpRoute.hostnames.join(','),
     write: (answer) =>

@@ -6,6 +6,8 @@ import { knownFact, plainOption, words } from './options.ts';
 import { parseList, parseName } from './parse.ts';
 import {
   accept,
+  onlyFor,
+  type Purpose,
   type Question,
   type QuestionContext,
   type QuestionOption,
@@ -17,6 +19,22 @@ const monitoring = (values: Tree): Tree => ({ monitoring: values });
 /** A valid Kubernetes label, as KEY=VALUE. */
 const label =
   /^([a-z0-9][-a-z0-9.]{0,252}\/)?[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?=([A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?)?$/;
+
+const forMetrics = onlyFor({
+  name: "XERV's metrics",
+  holds: ({ metrics }) => metrics.enabled,
+  needs: () => ['--metrics'],
+  check: 'XV-604',
+});
+
+/** Objects of the Prometheus Operator, which the chart creates only with metrics. */
+const operatorObjects = (name: string, flags: string, isOn: Purpose['holds']): Purpose => ({
+  name,
+  holds: (values) => values.metrics.enabled && isOn(values),
+  needs: (values) => [!values.metrics.enabled && '--metrics', !isOn(values) && flags],
+});
+const hasMonitor = (values: Values) => values.metrics.serviceMonitor.enabled;
+const hasAlerts = (values: Values) => values.monitoring.alerts.enabled;
 
 export const observabilityQuestions: readonly Question[] = [
   yesNoQuestion({
@@ -39,7 +57,7 @@ export const observabilityQuestions: readonly Question[] = [
     help: 'a ServiceMonitor; needs the Prometheus Operator in the cluster',
     yes: 'a ServiceMonitor for the API port, the only port in XERV 0.1.0',
     no: 'collected only if your Prometheus is set up for it',
-    when: ({ metrics }) => metrics.enabled,
+    ...forMetrics,
     checkedBy: ['XV-601', 'XV-602'],
     read: ({ metrics }) => metrics.serviceMonitor.enabled,
     write: (enabled) => ({
@@ -55,7 +73,7 @@ export const observabilityQuestions: readonly Question[] = [
     help: 'a PrometheusRule with a runbook per alert; needs the Prometheus Operator',
     yes: 'on errors, long queues, slow workflow runs and missing pods',
     no: 'none',
-    when: ({ metrics }) => metrics.enabled,
+    ...forMetrics,
     checkedBy: ['XV-601', 'XV-602'],
     read: (values) => values.monitoring.alerts.enabled,
     write: (enabled) => monitoring({ alerts: { enabled } }),
@@ -67,8 +85,17 @@ export const observabilityQuestions: readonly Question[] = [
     title: 'Which labels does your Prometheus select by?',
     placeholder: 'KEY=VALUE[,...]',
     help: 'labels on the ServiceMonitor and alerts that Prometheus selects by',
-    when: ({ metrics, ...values }) =>
-      metrics.enabled && (metrics.serviceMonitor.enabled || values.monitoring.alerts.enabled),
+    ...onlyFor(
+      operatorObjects(
+        'a ServiceMonitor and alerts',
+        '--service-monitor or --alerts',
+        (values) => hasMonitor(values) || hasAlerts(values),
+      ),
+    ),
+    valuePurposes: {
+      metrics: operatorObjects('a ServiceMonitor', '--service-monitor', hasMonitor),
+      monitoring: operatorObjects('alerts', '--alerts', hasAlerts),
+    },
     needs: ['prometheusOperator'],
     options: ({ facts }) => [
       ...selectedLabels(facts).map(({ name, labels }) =>
@@ -112,7 +139,11 @@ export const observabilityQuestions: readonly Question[] = [
     title: 'In which namespace does Grafana look for dashboards?',
     placeholder: 'NAME',
     help: "namespace of the dashboard (default: the release's)",
-    when: (values) => values.monitoring.dashboards.enabled,
+    ...onlyFor({
+      name: 'the dashboard',
+      holds: (values) => values.monitoring.dashboards.enabled,
+      needs: () => ['--dashboards'],
+    }),
     flagOnly: true,
     needs: ['grafana'],
     options: grafanaOptions,
@@ -166,6 +197,11 @@ export const observabilityQuestions: readonly Question[] = [
     ifEmpty: 'no tracing',
     placeholder: 'URL',
     help: 'OpenTelemetry collector for traces, gRPC, usually port 4317',
+    purpose: {
+      name: 'tracing',
+      holds: (values) => values.monitoring.tracing.enabled,
+      needs: () => ['--set monitoring.tracing.enabled=true'],
+    },
     needs: ['knownServices'],
     options: ({ facts }) => [
       { value: '', label: 'nowhere', description: 'no tracing' },

@@ -44,6 +44,20 @@ export interface QuestionOption {
   readonly saysDefault?: true;
 }
 
+/** The feature that an answer configures. Without that feature, the chart ignores the answer. */
+export interface Purpose {
+  /** Completes "--api-clients is for …". */
+  readonly name: string;
+  readonly holds: (values: Values) => boolean;
+  /** What would make the answer count. Each entry completes "It needs …". */
+  readonly needs: (values: Values) => readonly (string | false)[];
+  /** The check that may already say so. */
+  readonly check?: string;
+}
+
+/** For a question that the wizard asks whenever its answer has an effect. */
+export const onlyFor = (purpose: Purpose) => ({ purpose, when: purpose.holds });
+
 /**
  * One question about the deployment, as data. It reads its answer from the values and writes it to
  * them. Without a terminal, a flag gives the same answer.
@@ -78,6 +92,14 @@ export interface Question {
   readonly choices?: readonly string[];
   /** Whether the wizard asks it with these values; by default always. */
   readonly when?: (values: Values) => boolean;
+  /** Missing if every answer has an effect. */
+  readonly purpose?: Purpose;
+  /** For an answer that writes several values: the purpose of each, by the first key of its path. */
+  readonly valuePurposes?: Readonly<Record<string, Purpose>>;
+  /** The question that sets the same for another purpose, and a name for that purpose. */
+  readonly counterpart?: { readonly id: string; readonly name: string };
+  /** An answer that turns the feature off, besides `false`, `none` and the empty one. */
+  readonly off?: string;
   /** Not asked in the wizard's normal flow; available as a flag and in the advanced view. */
   readonly flagOnly?: true;
   /** Facts that the options and the suggestion need. */

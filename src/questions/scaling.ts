@@ -1,9 +1,10 @@
 import { hasFeature } from '../base/xerv-features.ts';
-import { replicaRange, scalerOf } from '../values/scale.ts';
+import { replicaRange } from '../values/scale.ts';
+import { anyAutoscaler, hpaScaler, kedaScaler, scalableBackend } from './autoscalers.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
-import { accept, type Question, reject } from './question.ts';
+import { accept, onlyFor, type Question, reject } from './question.ts';
 import { startingMaximum, startingMinimum } from './starting-range.ts';
 import { triggerQuestions } from './triggers.ts';
 
@@ -21,6 +22,11 @@ const minimumHints = [
 ];
 
 const ascending = (...counts: number[]) => [...new Set(counts)].sort((one, other) => one - other);
+
+const forRange = {
+  ...onlyFor(anyAutoscaler),
+  valuePurposes: { keda: kedaScaler, autoscaling: hpaScaler },
+};
 
 export const scalingQuestions: readonly Question[] = [
   choiceQuestion({
@@ -43,6 +49,7 @@ export const scalingQuestions: readonly Question[] = [
           : 'by CPU usage, memory or queued work',
       },
     ],
+    purpose: scalableBackend,
     followedBy: [
       'keda-triggers',
       'prometheus-address',
@@ -68,7 +75,7 @@ export const scalingQuestions: readonly Question[] = [
     title: 'What is the minimum number of replicas?',
     placeholder: 'N',
     help: 'minimum replicas with --autoscaling',
-    when: (values) => scalerOf(values) !== undefined,
+    ...forRange,
     options: ({ values }) =>
       ascending(1, 2, values.replicaCount || 1, replicaRange(values).min).map((count) =>
         plainOption(String(count), minimumHints[count] ?? `${count} are always up`),
@@ -98,7 +105,7 @@ export const scalingQuestions: readonly Question[] = [
     title: 'What is the maximum number of replicas?',
     placeholder: 'N',
     help: 'maximum replicas with --autoscaling',
-    when: (values) => scalerOf(values) !== undefined,
+    ...forRange,
     options: ({ values }) => {
       const { min, max } = replicaRange(values);
       return ascending(5, 10, 20, max || 1)
@@ -123,7 +130,8 @@ export const scalingQuestions: readonly Question[] = [
     title: 'At which CPU usage should replicas be added?',
     placeholder: 'PERCENT',
     help: 'CPU usage that hpa aims for, in percent of the request',
-    when: (values) => scalerOf(values) === 'hpa',
+    ...onlyFor(hpaScaler),
+    off: '0',
     options: () => [
       plainOption('60', 'earlier, with room for load spikes'),
       plainOption('80', 'later, with fewer pods'),
@@ -152,6 +160,11 @@ export const scalingQuestions: readonly Question[] = [
         description: 'without a restart where possible; needs Kubernetes 1.33',
       },
     ],
+    purpose: {
+      name: 'the Vertical Pod Autoscaler',
+      holds: ({ vpa }) => vpa.enabled,
+      needs: () => ['--set vpa.enabled=true'],
+    },
     checkedBy: ['XV-410', 'XV-415', 'XV-416', 'XV-417', 'XV-420'],
     read: ({ vpa: { enabled, updateMode } }) => {
       if (!enabled) return 'none';

@@ -1,12 +1,12 @@
 import type { FactValue } from '../facts/facts.ts';
 import { findMissingUnit, isSmaller } from '../values/quantity.ts';
-import { scalerOf } from '../values/scale.ts';
+import { replicaRange, scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { classOptions, knownFact, plainOption, words } from './options.ts';
 import { refuseWithoutUnit } from './parse.ts';
-import { accept, type Question, reject } from './question.ts';
+import { accept, onlyFor, type Purpose, type Question, reject } from './question.ts';
 
 /** A size in a format that the API server accepts (resource.Quantity). */
 const quantity = /^[1-9]\d*(\.\d+)?(Ki|Mi|Gi|Ti|Pi|Ei|k|M|G|T|P|E)?$/;
@@ -16,13 +16,42 @@ const className = /^(-|[a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$/;
 const isRaft = ({ dispatch }: Values) => dispatch.backend === 'raft';
 const isKept = (values: Values) => !isRaft(values) && values.persistence.enabled;
 
+const forRaft = onlyFor({ name: "Raft's volumes", holds: isRaft, needs: () => ['--backend raft'] });
+
+const canMount = (values: Values) =>
+  replicaRange(values).max <= 1 || values.persistence.accessMode === 'ReadWriteMany';
+
+const singleReplica: Purpose = {
+  name: 'a single replica without Raft',
+  holds: (values) => !isRaft(values) && canMount(values),
+  needs: (values) => [
+    !canMount(values) && scalerOf(values) !== undefined && '--autoscaling none',
+    !canMount(values) && '--replicas 1',
+  ],
+  check: 'XV-303',
+};
+
+const createsVolume = (values: Values) => isKept(values) && !values.persistence.existingClaim;
+
+const ownVolume: Purpose = {
+  name: 'the volume that --persistence creates',
+  holds: (values) => createsVolume(values) && canMount(values),
+  needs: (values) => [
+    ...singleReplica.needs(values),
+    !values.persistence.enabled && '--persistence',
+    values.persistence.existingClaim !== '' && 'an empty persistence.existingClaim',
+  ],
+  check: 'XV-303',
+};
+
 export const storageQuestions: readonly Question[] = [
   classQuestion({
     id: 'storage-class',
     title: 'Which StorageClass should provision the volumes?',
     short: 'class {}',
     help: "StorageClass of raft's volumes (default: the cluster's default)",
-    when: isRaft,
+    ...forRaft,
+    counterpart: { id: 'persistence-class', name: 'this one' },
     read: ({ storage }) => storage.class,
     write: (name) => ({ storage: { class: name } }),
   }),
@@ -31,7 +60,8 @@ export const storageQuestions: readonly Question[] = [
     short: '{} each',
     title: 'How large should each volume be?',
     help: "size of each of raft's volumes; many classes can grow, none can shrink",
-    when: isRaft,
+    ...forRaft,
+    counterpart: { id: 'persistence-size', name: 'this one' },
     checkedBy: ['XV-307'],
     read: ({ storage }) => String(storage.size),
     write: (size) => ({ storage: { size } }),
@@ -44,7 +74,8 @@ export const storageQuestions: readonly Question[] = [
     help: 'a volume for /data of a single replica without raft',
     yes: 'one volume, which keeps the write-ahead log',
     no: 'scratch space, lost with the pod',
-    // Only a single replica can use the volume.
+    purpose: singleReplica,
+    counterpart: { id: 'storage-size', name: "Raft's volumes" },
     followedBy: ['persistence-class', 'persistence-size'],
     when: (values) =>
       isKept(values) ||
@@ -57,7 +88,9 @@ export const storageQuestions: readonly Question[] = [
     title: 'Which StorageClass should provision the volume?',
     short: 'class {}',
     help: "StorageClass of that volume (default: the cluster's default)",
-    when: (values) => isKept(values) && !values.persistence.existingClaim,
+    when: createsVolume,
+    purpose: ownVolume,
+    counterpart: { id: 'storage-class', name: "Raft's volumes" },
     read: ({ persistence }) => persistence.storageClass,
     write: (name) => ({ persistence: { storageClass: name } }),
   }),
@@ -65,7 +98,9 @@ export const storageQuestions: readonly Question[] = [
     id: 'persistence-size',
     title: 'How large should the volume be?',
     help: 'size of that volume; many classes can grow, none can shrink',
-    when: (values) => isKept(values) && !values.persistence.existingClaim,
+    when: createsVolume,
+    purpose: ownVolume,
+    counterpart: { id: 'storage-size', name: "Raft's volumes" },
     checkedBy: ['XV-307'],
     read: ({ persistence }) => String(persistence.size),
     write: (size) => ({ persistence: { size } }),
@@ -74,7 +109,7 @@ export const storageQuestions: readonly Question[] = [
 
 type StorageParts = Pick<
   Question,
-  'id' | 'short' | 'title' | 'help' | 'when' | 'checkedBy' | 'read'
+  'id' | 'short' | 'title' | 'help' | 'when' | 'purpose' | 'counterpart' | 'checkedBy' | 'read'
 > & {
   readonly write: (answer: string) => Tree;
 };

@@ -1,13 +1,15 @@
 import { type ServerName, serverOf, servers } from '../base/backends.ts';
 import { hasFeature } from '../base/xerv-features.ts';
-import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
+import { kedaScaler } from './autoscalers.ts';
 import { textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseHostAndPort, parseHttpUrl, splitList } from './parse.ts';
 import {
   accept,
+  onlyFor,
+  type Purpose,
   type Question,
   type QuestionContext,
   type QuestionOption,
@@ -29,13 +31,28 @@ const triggerKeys: Readonly<Record<Exclude<Trigger, 'queue'>, keyof Values['keda
 /** The chart's default: the Service of the chart prometheus-community/prometheus. */
 const defaultPrometheus = 'http://prometheus-server.monitoring.svc.cluster.local';
 
-const isKeda = (values: Values) => scalerOf(values) === 'keda';
+const isKeda = kedaScaler.holds;
 const usesQueue = ({ dispatch, keda: { triggers } }: Values) =>
   dispatch.backend === 'nats' ? triggers.natsJetstream.enabled : triggers.redisStreams.enabled;
 const usesPrometheus = ({ keda: { triggers } }: Values) =>
   triggers.pendingTraces.enabled || triggers.activeTraces.enabled;
-const isQueueOf = (backend: ServerName) => (values: Values) =>
-  isKeda(values) && values.dispatch.backend === backend && usesQueue(values);
+const queueTrigger = (backend: ServerName): Purpose => ({
+  name: `KEDA's trigger on the ${servers[backend].product} queue`,
+  holds: (values) => isKeda(values) && values.dispatch.backend === backend && usesQueue(values),
+  needs: (values) => [
+    values.dispatch.backend !== backend && `--backend ${backend}`,
+    !values.keda.enabled && '--autoscaling keda',
+    !usesQueue(values) && '--keda-triggers queue',
+  ],
+});
+const redisTrigger = queueTrigger('redis');
+const natsTrigger = queueTrigger('nats');
+const hasConsumer = ({ keda }: Values) => keda.triggers.natsJetstream.consumer !== '';
+const natsMonitoring: Purpose = {
+  name: natsTrigger.name,
+  holds: (values) => natsTrigger.holds(values) && hasConsumer(values),
+  needs: (values) => [...natsTrigger.needs(values), !hasConsumer(values) && '--nats-consumer NAME'],
+};
 
 const triggers = (values: Tree): Tree => ({ keda: { triggers: values } });
 
@@ -48,7 +65,7 @@ export const triggerQuestions: readonly Question[] = [
     title: 'What should replicas scale on?',
     placeholder: 'NAME[,NAME]',
     help: `what keda scales on: ${names.join(', ')}`,
-    when: isKeda,
+    ...onlyFor(kedaScaler),
     options: triggerOptions,
     checkedBy: ['XV-404', 'XV-409', 'XV-410', 'XV-420', 'XV-605'],
     suggest: ({ values: { dispatch, image }, given }) => {
@@ -90,7 +107,14 @@ export const triggerQuestions: readonly Question[] = [
     title: 'Which Prometheus should KEDA query?',
     placeholder: 'URL',
     help: 'Prometheus that keda queries for pending and active workflow runs',
-    when: (values) => isKeda(values) && usesPrometheus(values),
+    ...onlyFor({
+      name: "KEDA's triggers on workflow runs",
+      holds: (values) => isKeda(values) && usesPrometheus(values),
+      needs: (values) => [
+        ...(isKeda(values) ? [] : kedaScaler.needs(values)),
+        !usesPrometheus(values) && '--keda-triggers pending,active',
+      ],
+    }),
     needs: ['prometheusOperator', 'knownServices'],
     options: ({ facts }) =>
       prometheusAddresses(facts).map((address) => plainOption(address, 'found in this cluster')),
@@ -109,7 +133,8 @@ export const triggerQuestions: readonly Question[] = [
     placeholder: 'HOST:PORT',
     help: 'Redis address for keda (default: that of the URL)',
     flagOnly: true,
-    when: (values) => isQueueOf('redis')(values) && values.dispatch.redis.existingSecret !== '',
+    purpose: redisTrigger,
+    when: (values) => redisTrigger.holds(values) && values.dispatch.redis.existingSecret !== '',
     needs: ['knownServices'],
     options: ({ facts }) =>
       (knownFact(facts, 'knownServices') ?? [])
@@ -128,7 +153,7 @@ export const triggerQuestions: readonly Question[] = [
     title: 'Which durable consumer do the replicas share?',
     placeholder: 'NAME',
     help: 'JetStream consumer whose lag keda scales on; XERV 0.1.0 has no durable one',
-    when: isQueueOf('nats'),
+    ...onlyFor(natsTrigger),
     ifEmpty: 'replicas that do not scale on the NATS queue',
     read: ({ keda }) => keda.triggers.natsJetstream.consumer,
     write: (answer) =>
@@ -145,10 +170,8 @@ export const triggerQuestions: readonly Question[] = [
     placeholder: 'HOST:PORT',
     help: 'NATS monitoring address for keda (default: port 8222 of the URL)',
     flagOnly: true,
-    when: (values) =>
-      isQueueOf('nats')(values) &&
-      values.keda.triggers.natsJetstream.consumer !== '' &&
-      values.dispatch.nats.existingSecret !== '',
+    purpose: natsMonitoring,
+    when: (values) => natsMonitoring.holds(values) && values.dispatch.nats.existingSecret !== '',
     needs: ['knownServices'],
     options: ({ facts }) =>
       (knownFact(facts, 'knownServices') ?? [])

@@ -86,6 +86,8 @@ export interface ChangePlan extends CurrentObjects {
   readonly leftBehind?: readonly string[];
   /** The settings that change, as the review shows them. */
   readonly summary?: readonly ChangedRow[];
+  /** Set if the values change, but no object, Secret, volume or pod does. */
+  readonly onlyStoresValues?: boolean;
   /** Says which class or access mode the existing PVCs keep, against the values. */
   readonly keptVolumes?: readonly string[];
   /** The new manifest. */

@@ -20,6 +20,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
       topmostFile: await readTopmostFile(state),
       warnings: [],
     },
+    layers: state.given.layers ?? [],
     action: isChange ? 'upgrade' : 'install',
     manualChanges: state.manualChanges,
     newApiKey: replacesApiKey(state),

@@ -44,6 +44,8 @@ export interface Given {
   readonly start: boolean;
   /** Ids of the questions that flags and variables have answered. */
   readonly answers: readonly string[];
+  /** Those answers and `--set` as layers, so that the review can name the ones without effect. */
+  readonly layers?: Layers;
 }
 
 /** Everything that the screens share. Each screen returns the next state. */

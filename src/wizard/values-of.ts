@@ -48,8 +48,8 @@ export interface ChosenValues {
 }
 
 /**
- * Applies the answers in the order of the questions. An answer to a question that another answer
- * hides stays among the choices, and is not applied.
+ * Applies the answers in the order of the questions. An answer without effect to a hidden question
+ * stays among the choices, and is not applied.
  */
 export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues {
   const live: Layers =
@@ -74,29 +74,37 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   const open = new Set<Question>();
   const changed = new Set<string>();
   const problems: Problem[] = [];
+  const hidden: Question[] = [];
   for (const question of questions) {
-    if (question.when && !question.when(merged.values)) continue;
+    if (question.when?.(merged.values) === false) hidden.push(question);
+    else apply(question);
+  }
+  // A later answer can make an earlier one count, as "no autoscaling" does for the replicas.
+  for (const question of hidden)
+    if (question.id in choices.answers && question.purpose?.holds(merged.values)) apply(question);
+  return { ...merged, answers, open, problems };
+
+  function apply(question: Question): void {
     open.add(question);
     const secret = sources.secrets[question.id];
     const text =
       secret?.reveal() ?? choices.answers[question.id] ?? implied(question) ?? suggestion(question);
-    if (text === undefined) continue;
+    if (text === undefined) return;
     const isSame = question.read(merged.values) === text;
     // "No mesh" or "the default class" needs no flag where nothing else is set.
-    if (isSame && ['', 'none'].includes(text)) continue;
+    if (isSame && ['', 'none'].includes(text)) return;
     const written = question.write(text);
     const conflict = question.conflict?.(text, merged.values);
     if (!written.ok || conflict) {
       const problem = written.ok ? conflict : written.problem;
       if (problem) problems.push({ ...problem, where: `--${question.flag}` });
-      continue;
+      return;
     }
     if (!isSame) changed.add(question.id);
     answers.push({ question, text, isSecret: secret !== undefined });
     layers = [...layers, answerLayer(question, text, written)];
     merged = merge(layers);
   }
-  return { ...merged, answers, open, problems };
 
   function implied({ implied: rule }: Question): string | undefined {
     return rule && changed.has(rule.by) ? rule.answer(merged.values, merged.given) : undefined;
@@ -125,7 +133,7 @@ function startLayers({ presets, files }: Choices, sources: ValueSources): Layers
   ];
 }
 
-function answerLayer(
+export function answerLayer(
   question: Question,
   text: string,
   { values, replaces }: Extract<Answer, { ok: true }>,

@@ -11,6 +11,7 @@ import { readSkips } from '../plan/input/skips.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { planUninstall } from '../plan/uninstall.ts';
 import { questions } from '../questions/catalogue.ts';
+import type { Layer } from '../values/layers.ts';
 import { userValues } from '../values/layers.ts';
 import { printPath } from '../values/path.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
@@ -29,6 +30,7 @@ import { offerSession, resumeAsFlagged } from './sessions/resume.ts';
 import { liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
 import { readFiles } from './values-files.ts';
+import { answerLayer } from './values-of.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.
@@ -109,17 +111,20 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
   );
   const answers: Record<string, string> = {};
   const secrets: Record<string, SecretMaterial> = {};
-  for (const { id, flag, write } of questions) {
+  const layers: Layer[] = [];
+  for (const question of questions) {
+    const { id, flag, write } = question;
     const text = flags.answer(flag);
     if (text === undefined) continue;
     const answer = write(text);
-    if (!answer.ok) problems.push({ ...answer.problem, where: `--${flag}` });
-    else if (hasPassword(text)) secrets[id] = new SecretMaterial(text);
+    if (answer.ok) layers.push(answerLayer(question, text, answer));
+    else problems.push({ ...answer.problem, where: `--${flag}` });
+    if (hasPassword(text)) secrets[id] = new SecretMaterial(text);
     else answers[id] = text;
   }
   // Naming a Secret turns the key on, because the Secret's question is hidden while the key is off.
   if (answers['api-key-secret']) answers['require-api-key'] ??= 'true';
-  const sets = userValues(await readSets(context, [], problems));
+  const sets = await readSets(context, [], problems);
   const pipeline = await readGivenPipeline(context, problems);
   const skips = readSkips(context, problems);
   const choices: Choices = {
@@ -133,7 +138,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
     resetValues: flags.isOn('reset-values'),
     answers,
     edits: Object.fromEntries(
-      [...leaves(sets)]
+      [...leaves(userValues(sets))]
         .filter(({ path }) => path.length > 0)
         .map(({ path, node }) => [printPath(path), JSON.stringify(node)]),
     ),
@@ -144,6 +149,7 @@ async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui
   const given = {
     start: choices.presets.length > 0 || choices.files.length > 0,
     answers: Object.keys({ ...answers, ...secrets }),
+    layers: [...layers, ...sets],
   };
   return {
     context,

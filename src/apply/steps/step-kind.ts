@@ -34,3 +34,11 @@ export const leadsToNewPods = isOneOf(...guidedKinds, 'create-secrets', 'helm');
 
 /** Whether the review of a change must list a step, because no other row explains what it writes. */
 export const needsOwnRow = isOneOf('trial', 'create-secrets', 'supporting', 'delete-broken-pods');
+
+/** Whether a step besides helm changes a Secret, a volume or a pod of the release. */
+export const changesCluster = isOneOf(
+  ...guidedKinds,
+  'create-secrets',
+  'restart-pods',
+  'delete-broken-pods',
+);

@@ -21,6 +21,7 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import type { InstallPlan } from '../../release/types.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
 import { describeTransition } from '../../values/diff.ts';
+import type { Layers } from '../../values/layers.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import type { CheckReport } from '../check-draft.ts';
 import type { compareWithLive } from '../compare/compare.ts';
@@ -30,6 +31,7 @@ import { readDescription, reviewDescription } from '../input/description.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
 import { describeTotals } from '../totals.ts';
+import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { otherValues } from '../values/other-values.ts';
 import type { compareUserFiles } from '../values-file/files-note.ts';
 import { describeChange } from './change.ts';
@@ -64,7 +66,11 @@ export interface Review {
 /** What `makePlan` has found and decided. */
 interface Planned {
   readonly draft: Draft;
-  readonly input: { readonly input: ValuesInput; readonly startsFromLive: boolean };
+  readonly input: {
+    readonly input: ValuesInput;
+    readonly layers?: Layers;
+    readonly startsFromLive: boolean;
+  };
   readonly plan: InstallPlan;
   readonly report: CheckReport;
   readonly findings: readonly Finding[];
@@ -113,6 +119,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [
       ...risks,
+      ...describeIgnoredChoices(context, { ...draft, layers: input.layers ?? [], findings }),
       ...planned.undone,
       ...(merge?.warning ? [merge.warning] : []),
       ...files.leftBehind,

@@ -1,9 +1,11 @@
-import { describedPaths } from '../../questions/describe.ts';
+import { describedPaths, markNoEffect } from '../../questions/describe.ts';
+import { findIgnored, turnsOff } from '../../questions/effect.ts';
 import { type Difference, describeValue, diffTrees } from '../../values/diff.ts';
 import { originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
-import { getNode, isTree, type Path, type Tree } from '../../values/tree.ts';
+import type { Values } from '../../values/schema/index.ts';
+import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
 
@@ -23,16 +25,29 @@ export function otherValues(
   describe = describeValue,
 ): readonly string[] {
   const before = coalesce(chartDefaults, (live?.values ?? {}) as Tree);
-  const described = chart.bundled
-    ? describedPaths(typedValuesFor(chart, effective), live && typedValuesFor(chart, before))
-    : [];
+  const values = typedValuesFor(chart, effective);
+  const liveValues = live && typedValuesFor(chart, before);
+  const described = chart.bundled ? describedPaths(values, liveValues) : [];
   const changes = live
     ? // The program names the Secrets that it creates.
       diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')
     : diffTrees({}, userValues(layers.filter(({ origin }) => origin.kind === 'set')));
   return changes
     .filter((change) => !described.some((describedPath) => covers(describedPath, change)))
-    .map((change) => describe(change));
+    .map((change) =>
+      chart.bundled && hasNoEffect(change, values, liveValues)
+        ? markNoEffect(describe(change))
+        : describe(change),
+    );
+}
+
+/** Turning a value off has an effect if the chart has used it so far. */
+function hasNoEffect(change: Difference, values: Values, live: Values | undefined): boolean {
+  const after = change.kind === 'removed' ? null : change.after;
+  return [...leaves(after, change.path)].every(
+    ({ path, node }) =>
+      findIgnored(path, values) && (!turnsOff(node) || (live && findIgnored(path, live))),
+  );
 }
 
 /**

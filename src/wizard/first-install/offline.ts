@@ -1,5 +1,6 @@
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
+import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
 import { planOfflineFile } from '../../plan/values-file/offline-file.ts';
 import { describeHeldPasswords } from '../../plan/values-file/passwords.ts';
 import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
@@ -35,6 +36,11 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   const passwordRefusal = await findPasswordRefusal(state, given, file);
   if (passwordRefusal) problems.push({ message: passwordRefusal });
   const warnings = [
+    ...describeIgnoredChoices(context, {
+      chart: { bundled: context.flags.text('chart') === undefined },
+      layers: state.given.layers ?? [],
+      values: given,
+    }),
     notice,
     old.exists &&
       old.text !== file.text &&

@@ -133,9 +133,11 @@ export class MemoryApi implements Transport {
       expected.some(([key, value]) => found?.metadata[key] !== value)
     )
       return failure(409, 'conflict');
-    const changed = isApply
-      ? { ...found, ...body, metadata: merge(found?.metadata, body.metadata) }
-      : merge(found, body);
+    // A PVC keeps the fields that its binding has set.
+    const changed =
+      isApply && body.kind !== 'PersistentVolumeClaim'
+        ? { ...found, ...body, metadata: merge(found?.metadata, body.metadata) }
+        : merge(found, body);
     if (searchParams.has('dryRun') || body.dryRun) return [200, changed];
     this.writes.push(request);
     if (method === 'POST') this.onCreate(changed);

@@ -1,0 +1,53 @@
+import type { Layer } from '../values/layers.ts';
+import { overlap } from '../values/path.ts';
+import type { Values } from '../values/schema/index.ts';
+import { leaves, type Path, type TreeNode } from '../values/tree.ts';
+import { questions } from './catalogue.ts';
+import { flagOf, type Purpose, type Question } from './question.ts';
+
+/** A choice that the chart ignores, because the values lack the feature that it is for. */
+export interface Ignored {
+  readonly question: Question;
+  readonly purpose: Purpose;
+}
+
+/** Finds out whether the chart ignores the value at a path. It knows only the values of questions. */
+export function findIgnored(path: Path, values: Values): Ignored | undefined {
+  const holdsPath = (own: Path) => own.length <= path.length && overlap(own, path);
+  const question = questions.find(
+    (candidate) => candidate.purpose && pathsOf(candidate).some(holdsPath),
+  );
+  const purposes = [question?.valuePurposes?.[String(path[0])], question?.purpose];
+  const purpose = purposes.find((candidate) => candidate?.holds(values) === false);
+  return question && purpose && { question, purpose };
+}
+
+/** Returns the paths of all values, lists and maps that a question's answers write. */
+function pathsOf({ choices, example = '', write }: Question): readonly Path[] {
+  return (choices ?? [example]).flatMap((text) => {
+    const answer = write(text);
+    if (!answer.ok) return [];
+    const written = [...leaves(answer.values)].map(({ path }) => upToList(path));
+    return [...written, ...(answer.replaces ?? [])];
+  });
+}
+
+/** Cuts a path before its first index. */
+export function upToList(path: Path): Path {
+  const index = path.findIndex((step) => typeof step === 'number');
+  return index === -1 ? path : path.slice(0, index);
+}
+
+/** Whether an answer or a value turns something off, or removes it. */
+export function turnsOff(node: TreeNode, question?: Question): boolean {
+  if (typeof node === 'object') return Object.values(node ?? {}).every((item) => turnsOff(item));
+  return ['', 'false', 'none', question?.off].includes(String(node));
+}
+
+/** Returns the question whose flag or answer has made a layer. */
+export function questionOf({ origin }: Layer): Question | undefined {
+  if (origin.kind !== 'flag') return undefined;
+  return questions.find((question) =>
+    ['true', 'false'].some((answer) => flagOf(question, answer) === origin.flag),
+  );
+}

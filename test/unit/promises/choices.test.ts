@@ -1,0 +1,117 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openLab, raft } from '../../support/memory/lab.ts';
+
+const warningsIn = (text: string) => text.match(/No effect: .*/g) ?? [];
+const withVolume = 'install --persistence';
+const forPolicy = 'No effect: --api-clients is for a NetworkPolicy. It needs --network-policy.';
+
+test.each([
+  { line: 'install --yes', history: [] },
+  { line: 'upgrade --yes', history: [raft] },
+  { line: 'plan', history: [] },
+  { line: 'check', history: [] },
+  { line: 'render', history: [] },
+])('$line warns once of a flag without effect, and continues', async ({ line, history }) => {
+  const { code, text } = await (await openLab(...history)).run(`${line} --api-clients shop`);
+  expect(warningsIn(text)).toEqual([forPolicy]);
+  expect(code).toBe(0);
+});
+
+test('the warning stays out of a manifest and out of JSON', async () => {
+  const { run } = await openLab();
+  for (const line of ['render', 'plan -o json', 'check -o json']) {
+    const { stdout, stderr } = await run(`${line} --api-clients shop`);
+    expect([stdout, stderr].map(warningsIn)).toEqual([[], [forPolicy]]);
+  }
+});
+
+test.each([
+  {
+    flags: '--persistence --storage-size 30Gi --storage-class fast',
+    warns:
+      /--storage-class and --storage-size are .* use --persistence-class and --persistence-size/,
+  },
+  { flags: '--backend raft --persistence', warns: /--persistence is .* use --storage-size/ },
+  { flags: '--max-replicas 7', warns: /--backend redis or nats, and --autoscaling hpa or keda/ },
+  {
+    flags: '--set auth.existingSecret=key',
+    warns: /--set auth.existingSecret .*--require-api-key/,
+  },
+  { flags: '--set ingress.hosts={a.test,b.test}', warns: /--set ingress.hosts is for an Ingress/ },
+  {
+    flags: '--preset redis --autoscaling hpa --set keda.maxReplicaCount=7',
+    warns: /keda.maxReplicaCount is for KEDA/,
+  },
+  { flags: '--preset redis --preset keda --replicas 3', warns: /--replicas .* use --min-replicas/ },
+  { flags: '--replicas 3 --set replicaCount=1', warns: /--set replicaCount overrides --replicas/ },
+  { flags: 'XERV_DEPLOY_REDIS_URL=redis://:hunter22@redis', warns: /XERV_DEPLOY_REDIS_URL/ },
+])('$flags gets one line, without a password', async ({ flags, warns }) => {
+  const { text } = await (await openLab()).run(`render ${flags}`);
+  expect(warningsIn(text)).toEqual([expect.stringMatching(warns)]);
+  expect(text).not.toContain('hunter22');
+});
+
+test.each([
+  '--no-redis-bundled --no-persistence --api-clients= --istio-mtls inherit --autoscaling none',
+  '--set dispatch.redis.bundled.enabled=false --set storage.class= --set storage.size=null',
+  '--preset production-raft --backend memory --replicas 1',
+  '-f unused.yaml',
+  '--preset redis --autoscaling hpa --replicas 3 --set autoscaling.maxReplicas=9',
+  '--ingress-host a.test --ingress-class traefik --api-key-secret mine',
+  '--cpu 200m:1 --set resources.limits.cpu=2',
+  '--set dispatch.backend=raft --set replicaCount=3',
+  '--set dispatch.backend=redis --set dispatch.redis.url=redis://redis:6379',
+  '--set dispatch.backend=nats --set dispatch.nats.url=nats://nats:4222',
+])('%s gets no warning', async (flags) => {
+  const { run, directory } = await openLab();
+  const file = join(directory, 'unused.yaml');
+  await writeFile(file, 'storage: {size: 30Gi}');
+  const { code, text } = await run(`render ${flags.replace('unused.yaml', file)}`);
+  expect({ code, warnings: warningsIn(text) }).toEqual({ code: 0, warnings: [] });
+});
+
+test('a check’s warning is not repeated', async () => {
+  const { run } = await openLab();
+  const flags = '--backend redis --redis-bundled --replicas 3 --persistence';
+  const { text } = await run(`check ${flags}`);
+  expect(text).toContain('XV-303');
+  expect(warningsIn(text)).toEqual([]);
+  expect(warningsIn((await run(`render ${flags}`)).text)).toHaveLength(1);
+});
+
+test('a value without effect is stored, and nothing calls it a change', async () => {
+  const { run } = await openLab(withVolume);
+  const { text } = await run('upgrade --storage-size 30Gi --yes');
+  expect(text).toContain(
+    "--storage-size is for Raft's volumes. For this one, use --persistence-size.",
+  );
+  expect(text).toMatch(/storage.size: .*30Gi.* \(no effect\)/);
+  expect(text).toContain('The values are stored, and XERV runs as before.');
+
+  const later = await run('upgrade --log-level warn --yes');
+  expect(later.text).not.toMatch(/no effect|as before/i);
+});
+
+test('the review marks a file’s value without effect, but does not warn', async () => {
+  const { run, directory } = await openLab(withVolume);
+  const file = join(directory, 'unused.yaml');
+  await writeFile(file, 'storage: {size: 30Gi}');
+  const { text } = await run(`upgrade -f ${file} --dry-run`);
+  expect(text).toContain('(no effect)');
+  expect(warningsIn(text)).toEqual([]);
+});
+
+test('the wizard’s review warns of a flag without effect', async () => {
+  const { wizard } = await openLab();
+  const { last } = await wizard([], '--context lab --preset evaluation --api-clients shop');
+  expect(warningsIn(last?.text ?? '')).toEqual([forPolicy]);
+});
+
+test('the wizard applies a flag that only a later flag makes count', async () => {
+  const { wizard } = await openLab();
+  const flags = '--preset redis --preset keda --redis-bundled --autoscaling none --replicas 3';
+  const { last } = await wizard(['tab'], `--context lab ${flags}`);
+  expect(last?.text).toMatch(/Replicas +3/);
+});

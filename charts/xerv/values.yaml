@@ -1503,6 +1503,10 @@ readinessProbe:
   # Failures in a row before Kubernetes acts.
   failureThreshold: 3
 
+# For policies that demand a liveness and a readiness probe in every container. Adds those that
+# are missing with auth.enabled or a bundled server.
+probeEveryContainer: false
+
 ## Scheduling
 
 # Keeps the replicas of this release apart. Not used where affinity.podAntiAffinity is set.

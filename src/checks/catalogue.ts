@@ -19,6 +19,7 @@ import { linkerdCanaryChecks } from './mesh/linkerd-canary.ts';
 import { meshChecks } from './mesh/mesh.ts';
 import { addressFamilyCheck } from './network/address-family.ts';
 import { callerChecks } from './network/callers.ts';
+import { cloudChecks } from './network/clouds.ts';
 import { gatewayChecks } from './network/gateway.ts';
 import { ingressChecks } from './network/ingress.ts';
 import { ingressCertificateCheck } from './network/ingress-certificate.ts';
@@ -77,6 +78,7 @@ export const catalogue: readonly Check[] = [
   leftDataCheck,
   servedHostsCheck,
   servedPathsCheck,
+  ...cloudChecks,
   serviceNumbersCheck,
   addressFamilyCheck,
   ...apiServerChecks.map(quotingProxies),

@@ -155,3 +155,16 @@ test.concurrent('the notes say how to get the key, and where it can be read', as
     expect(notes).toContain(text);
   expect(notes).not.toContain('asks for no password');
 });
+
+test('only probeEveryContainer gives every container both probes', async () => {
+  const values = {
+    auth: { enabled: true },
+    dispatch: { backend: 'redis', redis: { bundled: { enabled: true } } },
+  };
+  const countProbes = async (more: object) => {
+    const { objects } = await render({ ...values, ...more });
+    return JSON.stringify(objects).match(/"(liveness|readiness)Probe"/g)?.length;
+  };
+  expect(await countProbes({})).toBe(3);
+  expect(await countProbes({ probeEveryContainer: true })).toBe(6);
+});

@@ -76,10 +76,13 @@ test('a value that the chart does not know would be refused', async () => {
   expect(await renderError(`${cases[0]?.values}\nnoSuchValue: 1\n`)).toContain('noSuchValue');
 });
 
-test('an upgrade from 0.6.0 with the same values changes no pod and no PVC template', async () => {
-  const record = parse(await readFile(`${releasedFiles('0.6.0')}/release.yaml`, 'utf8'));
-  const contents = ({ objects }: Rendering) => objects.map(({ metadata: _, ...rest }) => rest);
-  const upgraded = await render(record.config, { namespace: 'flows', args: ['--no-hooks'] });
-  expect(upgraded.names).toContain('StatefulSet/xerv');
-  expect(contents(upgraded)).toEqual(contents(new Rendering(record.manifest)));
-});
+test.each(['0.6.0', '0.7.0'] as const)(
+  'an upgrade from %s with the same values changes no pod and no PVC template',
+  async (version) => {
+    const record = parse(await readFile(`${releasedFiles(version)}/release.yaml`, 'utf8'));
+    const contents = ({ objects }: Rendering) => objects.map(({ metadata: _, ...rest }) => rest);
+    const upgraded = await render(record.config, { namespace: 'flows', args: ['--no-hooks'] });
+    expect(upgraded.names).toContain('StatefulSet/xerv');
+    expect(contents(upgraded)).toEqual(contents(new Rendering(record.manifest)));
+  },
+);

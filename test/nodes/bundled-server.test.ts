@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { it, vi } from 'vitest';
 import { serverNames } from '../../src/base/backends.ts';
 import { describeCluster, kubectl as runKubectl } from '../support/cluster.ts';
@@ -15,7 +16,7 @@ const refusals = { redis: 'NOAUTH', nats: 'Authorization Violation' };
 
 describeCluster('a bundled server with real containers', (cluster) => {
   it.concurrent.for(serverNames)(
-    '%s accepts XERV’s URL, and rejects clients without the password',
+    '%s accepts XERV’s URL, rejects clients without the password, and passes its probes',
     async (server, { expect, onTestFinished }) => {
       const { run, kubectl, namespace } = await openPlace(cluster, { onTestFinished });
       await kubectl('create', 'namespace', namespace);
@@ -26,7 +27,13 @@ describeCluster('a bundled server with real containers', (cluster) => {
         'pod-security.kubernetes.io/enforce=restricted',
       );
       const flags = [`--backend=${server}`, `--${server}-bundled`, '--set=shutdownDelaySeconds=0'];
-      const installed = await run(['install', ...flags, '--yes']);
+      const installed = await run([
+        'install',
+        ...flags,
+        '--require-api-key',
+        '--set=probeEveryContainer=true',
+        '--yes',
+      ]);
       expect(installed).toMatchObject({ code: 0, stderr: '' });
       expect(installed.stdout).toContain('XERV is running: 1 of 1 ready');
 
@@ -53,6 +60,11 @@ describeCluster('a bundled server with real containers', (cluster) => {
         expect(stdout.toLowerCase()).toContain(server);
         expectNoSecret(stdout, url.password);
       }
+
+      // A liveness probe that always fails would restart its container after a minute.
+      await sleep(70_000);
+      const restarts = await kubectl('get', 'pods', '-o', 'jsonpath={..restartCount} {..ready}');
+      expect(restarts.stdout).toBe('0 0 0 true true true');
 
       expect(await run(['uninstall', '--yes'])).toMatchObject({ code: 0 });
       expect((await kubectl('get', 'pods,services,secrets', '-o', 'name')).stdout).toBe('');

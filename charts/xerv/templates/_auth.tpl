@@ -32,7 +32,7 @@
 {{- end -}}
 
 {{/*
-The proxy. It has no liveness probe, because HAProxy exits by itself if it hangs. It stops after
+The proxy. It needs no liveness probe, because HAProxy exits by itself if it hangs. It stops after
 XERV, whatever XERV's own hook does, so it serves as long as XERV does. In /proc/net/tcp, 0A is a
 listener.
 */}}
@@ -58,6 +58,7 @@ env:
 ports:
   {{- include "xerv.apiContainerPort" . | nindent 2 }}
 {{- include "xerv.probesOf" (list . (dict "readinessProbe" (include "xerv.healthProbe" . | fromYaml))) }}
+{{- include "xerv.lenientLivenessProbe" (list . "http") }}
 lifecycle:
   preStop:
     exec:
@@ -90,9 +91,15 @@ restart XERV and clear its pipelines. Only a refused connection (7) fails the li
 startupProbe:
   exec:
     command: {{ list "sh" "-c" (printf "exec %s --fail %s" $curl $url) | toJson }}
+{{- $listens := list "sh" "-c" (printf "%s --max-time 0.5 %s; [ $? != 7 ]" $curl $url) | toJson }}
 livenessProbe:
   exec:
-    command: {{ list "sh" "-c" (printf "%s --max-time 0.5 %s; [ $? != 7 ]" $curl $url) | toJson }}
+    command: {{ $listens }}
+{{- if .Values.probeEveryContainer }}
+readinessProbe:
+  exec:
+    command: {{ $listens }}
+{{- end }}
 {{- end -}}
 
 {{- define "xerv.requirements.auth" -}}

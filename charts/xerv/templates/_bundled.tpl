@@ -109,6 +109,7 @@ readinessProbe:
   tcpSocket:
     port: tcp-client
   periodSeconds: 3
+{{- include "xerv.lenientLivenessProbe" (list . "tcp-client") }}
 {{- with $server.bundled.resources }}
 resources:
   {{- toYaml . | nindent 2 }}

@@ -52,6 +52,18 @@ httpGet:
   port: http
 {{- end -}}
 
+{{/* For probeEveryContainer: (list $ port). It waits a minute, because a restart empties a bundled server. */}}
+{{- define "xerv.lenientLivenessProbe" -}}
+{{- if (index . 0).Values.probeEveryContainer }}
+livenessProbe:
+  tcpSocket:
+    port: {{ index . 1 }}
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+{{- end }}
+{{- end -}}
+
 {{/* The enabled probes with their timing: (list $ handlers), a handler for each probe's name. */}}
 {{- define "xerv.probesOf" -}}
 {{- $values := (index . 0).Values -}}

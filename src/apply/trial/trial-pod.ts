@@ -109,6 +109,8 @@ export function makeTrialPod(release: string, trial: Trial, form: TrialForm) {
       annotations: {
         ...(form.isFaithful && metadata.annotations),
         'linkerd.io/inject': 'disabled',
+        // Vault's injector would refuse this pod, which has no service account token.
+        'vault.hashicorp.com/agent-inject': 'false',
       },
     },
     spec: {

@@ -16,6 +16,7 @@ import type { dryRun } from '../../facts/reads/change.ts';
 import type { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
+import { bundledServerIn } from '../../values/bundled-server.ts';
 import { correctName } from '../../values/target-names.ts';
 import { fail, orElse } from '../results.ts';
 import { about, type CheckResult, type Remedy } from '../types.ts';
@@ -99,12 +100,26 @@ export function describeRefusal(
       ...(reason === 'conflict' && /\.spec\.replicas\b/.test(message)
         ? replicaRemedies(object, input, live)
         : []),
+      ...probeRemedies(message, input),
       { text, ...more },
       ...(path
         ? [{ ...orElse('leave it out.'), changes: [{ path: [path], value: undefined }] }]
         : []),
     ],
   });
+}
+
+/** A policy may demand probes that the API key's proxy and the bundled servers lack by default. */
+function probeRemedies(message: string, { values, effective }: CheckInput): Remedy[] {
+  const lacksProbes =
+    effective.probeEveryContainer === false && (values.auth.enabled || bundledServerIn(values));
+  if (!lacksProbes || !/probe|liveness|readiness/i.test(message)) return [];
+  return [
+    {
+      text: 'Give every container both probes.',
+      changes: [{ path: ['probeEveryContainer'], value: true }],
+    },
+  ];
 }
 
 /** Someone else scaled the workload. If both set the same number, there is no conflict. */

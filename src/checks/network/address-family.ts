@@ -33,7 +33,7 @@ export const addressFamilyCheck: Check = {
 };
 
 /** An address of the family that Services and pods have first; empty if none was found. */
-const clusterAddress = defineRead({
+export const clusterAddress = defineRead({
   name: 'clusterAddress',
   words: 'the address family of the pods',
   schema: z.string(),

@@ -10,9 +10,13 @@ import {
 import type { Metadata } from '../../cluster/objects/objects.ts';
 import { describeHandOver, describeOwner, type Unrecorded } from '../../cluster/objects/owner.ts';
 import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { runningXerv } from '../../facts/reads/change.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { getNode, type Path } from '../../values/tree.ts';
 import { orPass, pass, report } from '../results.ts';
+import { listAt } from '../shared/rendered.ts';
+import type { Remedy } from '../types.ts';
 import { about, type Check, type CheckResult } from '../types.ts';
 import { type ExistingObject, findForeignObjects } from './foreign-objects.ts';
 import { takeOverCheck } from './take-over.ts';
@@ -24,8 +28,9 @@ import { takeOverCheck } from './take-over.ts';
 function ownershipFailures(
   refused: readonly ExistingObject[],
   unrecorded: Unrecorded | undefined,
-  target: CommandTarget,
+  input: CheckInput,
 ): CheckResult[] {
+  const { target } = input;
   const ownerOfXerv = workloadsOf(unrecorded?.workloads ?? [])
     .map(({ object }) => markedOwnerOf(object.metadata))
     .find(Boolean);
@@ -42,10 +47,63 @@ function ownershipFailures(
     }),
     ...refused
       .filter((one) => keptBy(one) === undefined)
-      .map((one) => ({
-        ...report('fail', describeForeign(one, target)),
-        [about]: [keyOf(one.object)],
-      })),
+      .map((one) => {
+        const { remedies = [], ...result } = report('fail', describeForeign(one, target));
+        return {
+          ...result,
+          remedies: [...useExisting(one, input), ...remedies],
+          [about]: [keyOf(one.object)],
+        };
+      }),
+  ];
+}
+
+/** The value that makes the chart create an optional object, by kind. */
+const switches: Readonly<Record<string, Path>> = {
+  ServiceAccount: ['serviceAccount', 'create'],
+  PersistentVolumeClaim: ['persistence', 'enabled'],
+  PodDisruptionBudget: ['podDisruptionBudget', 'enabled'],
+  HorizontalPodAutoscaler: ['autoscaling', 'enabled'],
+  ScaledObject: ['keda', 'enabled'],
+  VerticalPodAutoscaler: ['vpa', 'enabled'],
+  Ingress: ['ingress', 'enabled'],
+  HTTPRoute: ['httpRoute', 'enabled'],
+  NetworkPolicy: ['networkPolicy', 'enabled'],
+  ServiceMonitor: ['metrics', 'serviceMonitor', 'enabled'],
+  PodMonitor: ['metrics', 'podMonitor', 'enabled'],
+  PrometheusRule: ['monitoring', 'alerts', 'enabled'],
+};
+
+/**
+ * Names the values with which the chart leaves an existing object alone. They are no automatic fix,
+ * because only the user knows whether that object is meant for XERV.
+ */
+function useExisting({ object, existing }: ExistingObject, { effective }: CheckInput): Remedy[] {
+  const {
+    kind,
+    metadata: { name },
+  } = object;
+  const path = switches[kind];
+  const mayBeExtra = listAt(effective, 'extraObjects').some((extra) =>
+    JSON.stringify(extra).includes(kind),
+  );
+  if (
+    !path ||
+    !getNode(effective, path) ||
+    mayBeExtra ||
+    helmAnnotations.release in existing.annotations
+  )
+    return [];
+  const sets = [
+    kind === 'PersistentVolumeClaim'
+      ? `persistence.existingClaim=${name}`
+      : `${path.join('.')}=false`,
+    ...(kind === 'ServiceAccount' ? [`serviceAccount.name=${name}`] : []),
+  ];
+  return [
+    {
+      text: `If it is meant for XERV, use it instead of the chart’s: --set ${sets.join(' --set ')}`,
+    },
   ];
 }
 
@@ -110,14 +168,14 @@ export const foreignObjectCheck: Check = {
   category: 'release',
   title: 'No object of the same name has another owner',
   why: 'helm does not take over objects it did not create, and stops there.',
-  fix: 'Choose another --release or namespace, or remove the other object.',
+  fix: 'Use the object through a value, such as persistence.existingClaim. Or choose another --release or namespace.',
   reads: 'each rendered object that the release does not have yet, with its labels and annotations',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,
   run: async (input, cluster) => {
     const { refused, unrecorded, unseen } = await findForeignObjects(input, cluster);
-    const found = ownershipFailures(refused, unrecorded, input.target);
+    const found = ownershipFailures(refused, unrecorded, input);
     return orPass([...found, ...unseen], 'No object of the same name has another owner.');
   },
 };

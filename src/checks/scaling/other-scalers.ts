@@ -7,7 +7,7 @@ import { cmd } from '../../shell/command.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { fail, orElse, pass, skip, warn } from '../results.ts';
+import { fail, pass, skip, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Autoscaler = ValueOf<typeof autoscalers>[number];
@@ -110,8 +110,11 @@ function judgeOther(
     return fail(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
       evidence,
       remedies: [
-        remove,
-        { ...orElse('keep it.'), changes: [{ path: [section, 'enabled'], value: false }] },
+        {
+          text: 'Keep it, and turn off the release’s own.',
+          changes: [{ path: [section, 'enabled'], value: false }],
+        },
+        { ...remove, text: remove.text.replace('Remove', 'Or remove') },
       ],
     });
   if (isVertical) return pass(`${kind} ${name} sets the requests of ${target}.`, { evidence });

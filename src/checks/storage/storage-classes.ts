@@ -4,7 +4,9 @@ import { paths } from '../../cluster/api/paths.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import {
   anyObject,
+  type PersistentVolume,
   type PersistentVolumeClaim,
+  persistentVolume,
   persistentVolumeClaim,
   type StorageClass,
   storageClass,
@@ -21,18 +23,11 @@ import { skipIfLater } from '../shared/coming-later.ts';
 import { textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
+import { type WantedClaim, withoutFreeVolume } from './free-volumes.ts';
 import { liveVolume } from './possible-volumes.ts';
 import { isStatic, releasedProblems, requestedSize, type StaticClaim } from './released-volumes.ts';
 
 type Input = Pick<CheckInput, 'target' | 'objects' | 'values'>;
-
-/** A PVC that the release will need, and its StorageClass. */
-interface WantedClaim {
-  readonly name: string;
-  /** undefined: the cluster's default class; empty: no class, but a manually created volume. */
-  readonly storageClass: string | undefined;
-  readonly size: string;
-}
 
 /**
  * Reports why new PVCs would get no volume: a missing StorageClass, no default class, or a missing
@@ -69,20 +64,42 @@ export async function storageProblems(
   const classes = [...existing, ...added];
   const used = new Set(missing.flatMap((claim) => classOf(claim, classes) ?? []));
   const unbound = [...missing, ...old.map((claim) => toWanted(claim.metadata.name, claim))];
+  const classless = unbound.filter(
+    (claim) => claim.storageClass !== '' && !classOf(claim, classes),
+  );
+  const listedVolumes =
+    classless.length > 0 ? await api.list(paths.volumes, persistentVolume) : undefined;
+  const volumes = listedVolumes?.ok ? listedVolumes.value : [];
+  const lacking = withoutFreeVolume(classless, volumes, target.namespace);
+  const binding = classless.filter((claim) => !lacking.includes(claim)).map(({ name }) => name);
+  const waiting = old.filter(({ metadata }) => !binding.includes(metadata.name));
   const others = await Promise.all([
     ...[...used].map((one) => driverProblems(api, one, input).catch(unread)),
-    stuckProblems(api, old, classes, input).catch(unread),
+    stuckProblems(api, waiting, classes, input).catch(unread),
     releasedProblems(
       api,
-      unbound.flatMap((claim) => asStatic(claim, classes)),
-      input.target.namespace,
+      [
+        ...unbound.flatMap((claim) => asStatic(claim, classes)),
+        ...(listedVolumes?.ok ? lacking.map(withClassName) : []),
+      ],
+      target.namespace,
     ),
   ]);
-  const fixes = [...useAnotherClass(values, classes, liveClass), skipIfLater('XV-301')];
+  const fixes = [
+    ...useAnotherClass(values, classes, liveClass),
+    ...(liveClass === undefined ? useFreeVolumes(input, lacking, volumes) : []),
+    skipIfLater('XV-301'),
+  ];
+  // The volumes that the user may not list could fit.
+  const status = listedVolumes?.ok === false ? 'unknown' : 'fail';
   return [
-    ...classProblems(missing, classes).map((problem) =>
+    ...classProblems(
+      missing.filter((claim) => lacking.includes(claim)),
+      classes,
+      values,
+    ).map((problem) =>
       report(
-        'fail',
+        status,
         liveClass === undefined ? problem : { ...problem, next: keepClass(liveClass) },
         fixes,
       ),
@@ -195,10 +212,16 @@ function asStatic(claim: WantedClaim, classes: readonly StorageClass[]): StaticC
   return name !== undefined && isStatic(name, classes) ? [{ ...claim, storageClass: name }] : [];
 }
 
+const withClassName = (claim: WantedClaim): StaticClaim => ({
+  ...claim,
+  storageClass: claim.storageClass ?? '',
+});
+
 const toWanted = (name: string, claim: PersistentVolumeClaim): WantedClaim => ({
   name,
   storageClass: claim.spec.storageClassName ?? undefined,
   size: requestedSize(claim),
+  spec: claim.spec,
 });
 
 function wantedClaims(objects: readonly ManifestObject[]): WantedClaim[] {
@@ -216,32 +239,50 @@ function wantedClaims(objects: readonly ManifestObject[]): WantedClaim[] {
 
 /** Reports the classes that new PVCs need and the cluster lacks. */
 function classProblems(
-  missing: readonly WantedClaim[],
+  lacking: readonly WantedClaim[],
   classes: readonly StorageClass[],
+  { dispatch }: CheckInput['values'],
 ): Problem[] {
   const names = classes.map(({ metadata }) => metadata.name);
-  const list = names.length > 0 ? `It has ${names.join(', ')}.` : 'It has none.';
-  const wanted = new Set(missing.map((claim) => claim.storageClass));
-  return [...wanted].flatMap((name): Problem[] => {
-    if (name === undefined)
-      return classes.some(isDefaultClass)
-        ? []
-        : [
-            {
-              message: 'No StorageClass is named, and the cluster has no default.',
-              why: list,
-              next: 'Name one, or mark one as the default.',
-            },
-          ];
-    if (name === '' || names.includes(name)) return [];
-    return [
-      {
-        message: `The cluster has no StorageClass ${name}.`,
-        why: list,
-        next: 'Name an existing one, or none to use the default.',
-      },
-    ];
+  const flag = dispatch.backend === 'raft' ? '--storage-class' : '--persistence-class';
+  return [...new Set(lacking.map((claim) => claim.storageClass))].map((name) => {
+    const message = name
+      ? `The cluster has no StorageClass ${name}.`
+      : 'No StorageClass is named, and the cluster has no default.';
+    if (names.length === 0) {
+      const claims = lacking.filter((claim) => claim.storageClass === name);
+      return {
+        message,
+        why: `It has none, and no free PersistentVolume is known to fit ${claims.map((claim) => `${claim.name} (${claim.size})`).join(', ')}.`,
+        next: `Install a storage provisioner. Or create a PersistentVolume for each PVC, and name its class with ${flag}.`,
+      };
+    }
+    const next = name
+      ? 'Name an existing one, or none to use the default.'
+      : 'Name one, or mark one as the default.';
+    return { message, why: `It has ${names.join(', ')}.`, next };
   });
+}
+
+/** Names a class whose free volumes are enough for these PVCs. */
+function useFreeVolumes(
+  { values, target }: Input,
+  claims: readonly WantedClaim[],
+  volumes: readonly PersistentVolume[],
+): Remedy[] {
+  const path = storageClassPath(values);
+  const isEnough = (name: string) =>
+    withoutFreeVolume(
+      claims.map((claim) => ({ ...claim, storageClass: name })),
+      volumes,
+      target.namespace,
+    ).length === 0;
+  const value = [...new Set(volumes.flatMap(({ spec }) => spec.storageClassName || []))].find(
+    isEnough,
+  );
+  return path && value
+    ? [{ text: `Use class ${value}, which has free volumes.`, changes: [{ path, value }] }]
+    : [];
 }
 
 const keepClass = (name: string): string =>
@@ -272,10 +313,10 @@ export const storageClassCheck: Check = {
   id: 'XV-301',
   category: 'storage',
   title: 'The volumes can be provisioned',
-  why: 'Pods wait for their volumes. Without a StorageClass that provisions them, they stay Pending forever.',
+  why: 'Pods wait for their volumes. Without a StorageClass that provisions them, or free volumes that fit, they stay Pending forever.',
   fix: 'Name an existing class with --storage-class or --persistence-class, mark one as the default, or install its driver. A class without a provisioner needs a free PersistentVolume: a Released one takes no new PVC.',
   reads:
-    'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers; the PersistentVolumes, if a class has no provisioner',
+    'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers; the PersistentVolumes, if a class is missing or has no provisioner',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,

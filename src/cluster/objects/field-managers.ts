@@ -6,7 +6,7 @@ export const reservationManager = `${fieldManager}-reservation`;
 
 /**
  * Whether a field manager is a controller, which keeps updating objects as its job: an
- * autoscaler, a mesh, Argo CD, Flux.
+ * autoscaler, a mesh, Argo CD, Flux. On k3s, Kubernetes' own controllers write as `k3s`.
  */
 export const isController = (manager: string): boolean =>
-  /controller|operator|autoscaler|^(?:argocd|flux|istio|keda|linkerd|vpa)/i.test(manager);
+  /controller|operator|autoscaler|^(?:argocd|flux|istio|k3s$|keda|linkerd|vpa)/i.test(manager);

@@ -17,6 +17,7 @@ export const persistentVolumeClaim = z.looseObject({
     /** Absent: the cluster's default class. Empty: no class, for a volume that an admin created. */
     storageClassName: optionalText,
     volumeName: optionalText,
+    volumeMode: optionalText,
     accessModes: listOf(z.string()),
     resources: z._default(z.looseObject({ requests: quantities }), { requests: {} }),
   }),
@@ -30,6 +31,8 @@ export const persistentVolume = z.looseObject({
   metadata: objectMetadata,
   spec: z.looseObject({
     storageClassName: optionalText,
+    accessModes: listOf(z.string()),
+    volumeMode: optionalText,
     persistentVolumeReclaimPolicy: optionalText,
     /** The PVC that it is reserved for; with the uid, the one that it is or was bound to. */
     claimRef: z.optional(

@@ -48,4 +48,9 @@ export const probes = {
       failureThreshold: 3,
     },
   ),
+  probeEveryContainer: value(
+    z.boolean(),
+    false,
+    'For policies that demand a liveness and a readiness probe in every container. Adds those that are missing with auth.enabled or a bundled server.',
+  ),
 };

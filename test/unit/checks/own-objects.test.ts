@@ -59,7 +59,10 @@ const needsPullSecret = {
 };
 const needsClass = {
   objects: [object('v1', 'PersistentVolumeClaim', 'data', { spec: { storageClassName: 'fast' } })],
-  answers: { '/storageclasses': { metadata: {}, items: [] } },
+  answers: {
+    '/storageclasses': { metadata: {}, items: [] },
+    '/persistentvolumes': { metadata: {}, items: [] },
+  },
 };
 const storageClass = (provisioner: string) =>
   object('storage.k8s.io/v1', 'StorageClass', 'fast', { provisioner });

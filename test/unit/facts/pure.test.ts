@@ -110,7 +110,7 @@ describe('the zones of a volume', () => {
   const zones = (...nodeSelectorTerms: ReturnType<typeof term>[]) =>
     volumeZones({
       metadata,
-      spec: { capacity: {}, nodeAffinity: { required: { nodeSelectorTerms } } },
+      spec: { accessModes: [], capacity: {}, nodeAffinity: { required: { nodeSelectorTerms } } },
     });
 
   test('come from its node affinity, with any topology key', () => {
@@ -127,7 +127,7 @@ describe('the zones of a volume', () => {
 
   test('come from its label otherwise, or are empty', () => {
     const labels = { 'topology.kubernetes.io/zone': 'a__b' };
-    const spec = { capacity: {} };
+    const spec = { accessModes: [], capacity: {} };
     expect(volumeZones({ metadata: { ...metadata, labels }, spec })).toEqual(['a', 'b']);
     expect(volumeZones({ metadata, spec })).toEqual([]);
   });

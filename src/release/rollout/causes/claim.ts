@@ -152,14 +152,15 @@ function missingClass(
     )
     .map(({ metadata }) => metadata.name);
   return {
-    settles: 'now',
+    // Until Kubernetes complains, it may still bind the PVC to a free volume of that class.
+    settles: evidence.length > 0 ? 'now' : 'claim',
     message: `the cluster has no StorageClass ${className}`,
     evidence,
     next: [
       `Create StorageClass ${className}; the PVCs then bind by themselves. Or use another class, in this order:`,
       advise('1. remove XERV and keep its data', ownCommand(target, 'uninstall', '--keep-data')),
       `2. delete the pending PVCs, which have no volume: ${kubectlCommand(target, 'delete', 'pvc', ...pending)}`,
-      '3. install again with --storage-class.',
+      '3. install again with --storage-class for Raft, or --persistence-class.',
     ].join('\n'),
   };
 }

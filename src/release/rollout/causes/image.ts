@@ -41,7 +41,7 @@ const imageReasons = new Set([
 
 /** Final answers of registries, for which a retry does not help. */
 const missing =
-  /not found|manifest unknown|does not exist|name unknown|no such (?:image|manifest)/i;
+  /not found|code = NotFound|manifest unknown|does not exist|name unknown|no such (?:image|manifest)/i;
 const refused = /unauthorized|authentication required|denied|forbidden|no basic auth/i;
 const malformed = /invalid reference format|InvalidImageName|couldn't parse image/i;
 const wrongPlatform =
@@ -62,10 +62,14 @@ const plainHttp = /server gave HTTP response to HTTPS client/;
 
 const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 
-/** Linux answers "exec format error" to a program for another processor. */
+/** On AKS, a node that finds no image tries again without its login, and reports both answers. */
+const isRefused = (said: string): boolean =>
+  refused.test(said) && !said.includes('code = NotFound');
+
+/** Linux answers "exec format error" to a program for another processor. crun capitalizes it. */
 export const isWrongArchitecture = ({ cause, evidence }: Diagnosis): boolean =>
   ['config', 'out-of-memory', 'crash-loop'].includes(cause) &&
-  evidence.some((line) => line.includes('exec format error'));
+  evidence.some((line) => /exec format error/i.test(line));
 
 /** Whether another image may help. */
 export const isAboutImage = (diagnosis: Diagnosis): boolean =>
@@ -213,7 +217,7 @@ function classify(
       next: build,
     };
   const secrets = spec.imagePullSecrets.map(({ name }) => name);
-  if (refused.test(said) && secrets.length > 0)
+  if (isRefused(said) && secrets.length > 0)
     return {
       final: true,
       message: (image) =>
@@ -221,7 +225,7 @@ function classify(
       next: ({ target }) =>
         `Check that the Secret exists, is for ${registry} and may read this image. This shows it: ${kubectlCommand(target, 'describe', 'secret', ...secrets)}`,
     };
-  if (refused.test(said))
+  if (isRefused(said))
     return {
       final: true,
       message: (image) =>
@@ -253,7 +257,7 @@ function classify(
 }
 
 function describePull(said: string, image: string): string {
-  if (refused.test(said)) return `the registry denies access to ${image}`;
+  if (isRefused(said)) return `the registry denies access to ${image}`;
   return missing.test(said)
     ? `the registry has no image ${image}`
     : `its image ${image} cannot be pulled`;

@@ -243,6 +243,24 @@ const further: readonly Change[] = [
     },
   },
   {
+    what: 'a load balancer on EKS',
+    values: {
+      ...raft(),
+      replicaCount: 3,
+      auth: { enabled: true },
+      service: { type: 'LoadBalancer' },
+    },
+    facts: { server: { gitVersion: 'v1.34.3-eks-1', minor: 34, distribution: 'eks' } },
+  },
+  {
+    what: 'a NetworkPolicy in EKS Auto Mode',
+    values: { networkPolicy: { enabled: true } },
+    facts: {
+      nodes: allNodes(makeNode('a', { labels: { 'eks.amazonaws.com/compute-type': 'auto' } })),
+      clusterAddress: '10.100.0.1',
+    },
+  },
+  {
     what: 'a large maximum',
     on: 'add-ons',
     values: vpa({

@@ -135,6 +135,14 @@ test.each([
     /is not built for this node’s architecture.*--image REPOSITORY:TAG/,
   ],
   [
+    'crun finds the image to be for another architecture',
+    statusOf('Failed', {
+      xerv: ended(1, 'exec container process `/bin/xerv`: Exec format error'),
+      validate: ended(1),
+    }),
+    /is not built for this node’s architecture/,
+  ],
+  [
     'the proxy’s image is missing',
     statusOf('Pending', { auth: waiting('ErrImagePull', 'not found') }),
     /no image registry.example\/haproxy:3.*--set auth.image=REPOSITORY:TAG/,

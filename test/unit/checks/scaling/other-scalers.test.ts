@@ -54,7 +54,7 @@ describe('XV-422', () => {
   test('its fixes work', async () => {
     const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [other] } };
     const [result] = await runCheck('XV-422', situation);
-    expect(result?.remedies?.[0]?.command).toBe(
+    expect(result?.remedies?.[1]?.command).toBe(
       'kubectl -n xerv delete horizontalpodautoscaler by-hand',
     );
     expect(await statuses(fix(result, hpa), other)).toEqual(['warn']);
@@ -64,9 +64,9 @@ describe('XV-422', () => {
   test('is removed from the Git repository that keeps it', async () => {
     const kept = { ...other, keptBy: 'Argo CD (Application shop)' };
     const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [kept] } };
-    const [remove] = (await runCheck('XV-422', situation))[0]?.remedies ?? [];
+    const [, remove] = (await runCheck('XV-422', situation))[0]?.remedies ?? [];
     expect(remove).toEqual({
-      text: 'Remove the other one from the Git repository of Argo CD (Application shop).',
+      text: 'Or remove the other one from the Git repository of Argo CD (Application shop).',
     });
   });
 

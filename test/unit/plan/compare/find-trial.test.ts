@@ -218,7 +218,10 @@ test('the pod has what a node needs for the pull, and nothing else of the releas
   expect(JSON.stringify(spec)).not.toMatch(
     /priorityClass|topologySpread|initContainers|API_KEY|migrate/,
   );
-  expect(metadata.annotations).toEqual({ 'linkerd.io/inject': 'disabled' });
+  expect(metadata.annotations).toEqual({
+    'linkerd.io/inject': 'disabled',
+    'vault.hashicorp.com/agent-inject': 'false',
+  });
   expect(metadata.labels).toEqual({
     name: 'xerv-trial',
     'create-xerv-deploy/trial-of': 'xerv',

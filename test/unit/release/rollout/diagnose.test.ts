@@ -54,6 +54,11 @@ describe('images', () => {
     ],
     ['ErrImagePull', '401 Unauthorized', 'denies access'],
     [
+      'ErrImagePull',
+      '[rpc error: code = NotFound desc = not found, failed to fetch anonymous token: 401 Unauthorized]',
+      'the registry has no image',
+    ],
+    [
       'InvalidImageName',
       'couldn\'t parse image reference "x:y:z"',
       'is not a valid image reference',
@@ -571,7 +576,8 @@ describe('claims', () => {
       }),
     );
 
-    expect(found.settles).toBe('now');
+    // A free volume of that class may still bind.
+    expect(found.settles).toBe('claim');
     expect(found.diagnosis.evidence).toContain('StorageClasses: standard');
   });
 

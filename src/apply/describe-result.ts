@@ -53,7 +53,11 @@ function describeUpgrade(plan: InstallPlan): readonly string[] {
   const changes = sentences.length > 0 ? sentences : describeValues(plan);
   if (plan.secrets.some(({ isReplaced }) => isReplaced))
     return [...changes, 'Replaced the API key.'];
-  return changes.length > 0 ? changes : ['Applied the current settings again.'];
+  if (changes.length > 0) return changes;
+  const { live, ranBefore } = plan;
+  return live && (live.status === 'failed' || (ranBefore ?? live.revision) !== live.revision)
+    ? [`Finished the change of revision ${live.revision}.`]
+    : ['Applied the current settings again.'];
 }
 
 const versionsOf = ({ running, manifest }: ChangePlan) =>

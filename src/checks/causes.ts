@@ -39,7 +39,7 @@ const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
     ['XV-719', concerns('Ingress')],
     ['XV-703', concerns('ingress.tls')],
   ],
-  [idleKeda, ['XV-413'], ['XV-605'], ['XV-606'], ['XV-607']],
+  [idleKeda, ['XV-605'], ['XV-606'], ['XV-607']],
 ];
 
 /**

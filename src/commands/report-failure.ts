@@ -9,6 +9,7 @@ import { AskCancelled } from '../plain/ask.ts';
 import type { Palette } from '../plain/palette.ts';
 import { formatProblems } from '../plain/problems.ts';
 import type { ReleaseEvent } from '../release/events.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 interface Output {
   /** To standard error. */
@@ -86,13 +87,17 @@ function isBeforeChange(error: unknown): boolean {
  */
 export function reportForcedExit({ showOnStderr, print }: Output, invocation: Invocation): void {
   if (!changesCluster(invocation.command)) return;
-  const target = commandTarget(invocation);
+  const { text, ...parts } = describeForcedExit(commandTarget(invocation));
+  showOnStderr(text);
+  if (wantsOutcome(invocation))
+    print(outcomeLine({ outcome: 'cancelled', problems: [], ...parts }));
+}
+
+export function describeForcedExit(target: CommandTarget) {
   const message = 'Ended at once by a second signal, without waiting for work in progress.';
   const state = `It is not known whether release ${target.release} was changed; helm may still be stopping.`;
   const next = [`See the state: ${ownCommand(target, 'status')}`];
-  showOnStderr(`${[message, state, ...next].join('\n')}\n`);
-  if (wantsOutcome(invocation))
-    print(outcomeLine({ outcome: 'cancelled', message, state, problems: [], next }));
+  return { message, state, next, text: `${[message, state, ...next].join('\n')}\n` };
 }
 
 /** With `-o json`, every command ends with an outcome event, also those that change nothing. */

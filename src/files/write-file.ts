@@ -133,12 +133,18 @@ async function copyMode(from: string, to: string): Promise<void> {
   await chmod(to, mode & 0o777).catch(() => undefined);
 }
 
-async function keepBackup(path: string, mode: number): Promise<string> {
+/** Returns the number that the next backup of a file gets. */
+export async function nextBackupNumber(file: string): Promise<number> {
+  const path = await followLink(file);
   const prefix = `${basename(path)}.`;
   const numbers = (await readdir(dirname(path)))
     .filter((name) => name.startsWith(prefix) && /^[1-9]\d{0,8}$/.test(name.slice(prefix.length)))
     .map((name) => Number(name.slice(prefix.length)));
-  for (let number = Math.max(0, ...numbers) + 1; ; number += 1) {
+  return Math.max(0, ...numbers) + 1;
+}
+
+async function keepBackup(path: string, mode: number): Promise<string> {
+  for (let number = await nextBackupNumber(path); ; number += 1) {
     const backup = `${path}.${number}`;
     try {
       await copyFile(path, backup, constants.COPYFILE_EXCL);

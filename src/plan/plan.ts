@@ -61,6 +61,8 @@ export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState
   readonly action: InstallPlan['action'] | undefined;
   /** Whether the change also writes a values file. */
   readonly writesValuesFile: boolean;
+  /** Whether a first install replaces a values file that was saved for another choice. */
+  readonly replacesSavedFile?: boolean;
   /** Whether to look for values that change no object. This takes up to eight more renderings. */
   readonly findsNoEffect: boolean;
 }
@@ -203,6 +205,7 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
     input.writesValuesFile && !wantsNoFile(context)
       ? planValuesFile(context, target, input.input, values, fileProblems, {
           live: current,
+          replacesSaved: input.replacesSavedFile && !current && !draft.state.unrecorded,
           complete,
           editArguments: skipArguments(input.skips),
         })

@@ -1,3 +1,4 @@
+import { counted } from '../base/text.ts';
 import { hasFeature } from '../base/xerv-features.ts';
 import { replicaRange } from '../values/scale.ts';
 import { anyAutoscaler, hpaScaler, kedaScaler, scalableBackend } from './autoscalers.ts';
@@ -100,7 +101,7 @@ export const scalingQuestions: readonly Question[] = [
   }),
   textQuestion({
     id: 'max-replicas',
-    short: 'at most {}',
+    short: (count) => `at most ${counted(Number(count), 'replica')}`,
     section: 'scaling',
     title: 'What is the maximum number of replicas?',
     placeholder: 'N',

@@ -1,4 +1,5 @@
 import { type ServerName, serverOf, servers } from '../base/backends.ts';
+import { joinWithAnd } from '../base/text.ts';
 import { hasFeature } from '../base/xerv-features.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
@@ -19,6 +20,13 @@ import {
 /** KEDA triggers by their names in answers; `queue` is the queue in Redis or NATS. */
 const names = ['queue', 'pending', 'active', 'cpu', 'memory'] as const;
 type Trigger = (typeof names)[number];
+
+const triggerWords: Readonly<Record<string, string>> = {
+  queue: 'queue length',
+  pending: 'pending runs',
+  active: 'active runs',
+  cpu: 'CPU',
+};
 
 /** Their keys in keda.triggers. */
 const triggerKeys: Readonly<Record<Exclude<Trigger, 'queue'>, keyof Values['keda']['triggers']>> = {
@@ -60,7 +68,8 @@ const triggers = (values: Tree): Tree => ({ keda: { triggers: values } });
 export const triggerQuestions: readonly Question[] = [
   textQuestion({
     id: 'keda-triggers',
-    short: (answer) => `by ${answer.replace('cpu', 'CPU').replaceAll(',', ', ')}`,
+    short: (answer) =>
+      `by ${joinWithAnd(splitList(answer).map((name) => triggerWords[name] ?? name))}`,
     section: 'scaling',
     title: 'What should replicas scale on?',
     placeholder: 'NAME[,NAME]',
@@ -102,7 +111,7 @@ export const triggerQuestions: readonly Question[] = [
   }),
   textQuestion({
     id: 'prometheus-address',
-    short: 'asks {}',
+    short: 'Prometheus at {}',
     section: 'scaling',
     title: 'Which Prometheus should KEDA query?',
     placeholder: 'URL',

@@ -157,6 +157,8 @@ export interface PlannedFile {
   readonly text: string;
   /** Whether a copy of the old content stays; by default yes. */
   readonly keepsOld?: boolean;
+  /** The warning that a saved file is replaced as a whole. */
+  readonly replacement?: string;
   /** Whether it has edits that this change does not apply. */
   readonly hasEdits?: boolean;
   /** The content that `text` was made from. */

@@ -6,6 +6,7 @@ import { byCause } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
+import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
@@ -115,12 +116,26 @@ function otherSteps({ steps }: Plan): string[] {
   return steps.filter(needsOwnRow).map(({ step }) => step);
 }
 
-function podLines({ preview: { disruption, steps } }: Plan): readonly Line[] {
+/** helm removes the old workload at once, without waiting for the pods of the new one. */
+function describeSuccessors({ running, manifest }: Plan): string[] {
+  const [wanted] = workloadsOf(manifest.objects);
+  const current = workloadsOf(running);
+  if (!wanted || current.length === 0) return [];
+  if (current.some(({ kind, name }) => kind === wanted.kind && name === wanted.name)) return [];
+  const { replicas } = wanted.object.spec;
+  if (replicas === 0) return [];
+  const start = replicas === 1 ? '1 new pod starts' : `${replicas ?? 'the'} new pods start`;
+  return [`${start}; the API is down until one is ready`];
+}
+
+function podLines(plan: Plan): readonly Line[] {
+  const { disruption, steps } = plan.preview;
   const names = cut([...new Set(steps.flatMap(({ stops = [] }) => stops))], maxOnScreen).join(', ');
   if (disruption.length > 0)
     return labelled('Pods', [
       ...disruption.map(({ message }) => message),
       ...(names ? [names] : []),
+      ...describeSuccessors(plan),
     ]);
   return [{ label: 'Pods', text: names ? `${names} may restart, one at a time` : 'none stops' }];
 }

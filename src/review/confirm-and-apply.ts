@@ -1,6 +1,7 @@
 import { applyRelease } from '../apply/apply.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
+import { endSession } from '../files/session-files.ts';
 import { createQuietFormatter } from '../plain/event-lines.ts';
 import type { Plan } from '../plan/plan.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
@@ -30,11 +31,10 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
   }
   const confirmedPlan = printValuesToStdout(context, plan);
   const afterSteps = rollBackOnFailure(context, reporter, confirmedPlan);
-  return reportAll(
-    context,
-    reporter,
-    applyRelease(deps, confirmedPlan, context.signal, afterSteps),
-  );
+  const events = applyRelease(deps, confirmedPlan, context.signal, afterSteps);
+  const code = await reportAll(context, reporter, events);
+  if (code === exitCodes.done) await endSession(context, plan.target);
+  return code;
 }
 
 /** Prints a values file that is named `-`, and returns the plan without that file. */

@@ -16,7 +16,6 @@ import {
  * first page. Long lists are cut here, and complete in the details.
  */
 export function installScreen(plan: Plan): readonly Line[] {
-  const warnings = warningLines(plan, maxOnScreen);
   const { choices, preview } = plan;
   // The choices name the volumes, which is enough if all of them are new.
   const isAllNew = choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
@@ -24,11 +23,20 @@ export function installScreen(plan: Plan): readonly Line[] {
     ...effectLines(plan),
     ...countLines(plan),
     ...foldUnused(choiceLines(plan, maxOnScreen)),
-    blank,
-    ...warnings,
-    ...(warnings.length > 0 ? [blank] : []),
-    ...creationLines(isAllNew ? { ...plan, preview: { ...preview, data: [] } } : plan, maxOnScreen),
+    ...warningLines(plan, maxOnScreen),
+    ...objectLines(plan, maxOnScreen),
+    ...(isAllNew ? [] : dataLines(plan)),
+    ...briefStepLines(plan),
   ];
+}
+
+/** Every install runs helm and watches the pods, so one row names the other steps. A take-over lists all. */
+function briefStepLines({ steps, preview, running }: Plan): readonly Line[] {
+  if (running.length > 0) return stepLines(preview.steps);
+  const others = steps.filter(({ kind }) => kind !== 'helm' && kind !== 'watch');
+  return others.length > 0
+    ? [{ label: 'Also', text: others.map(({ step }) => step).join('; ') }]
+    : [];
 }
 
 /** Folds the topics that are turned off into one row. */
@@ -54,7 +62,9 @@ export function installLines(plan: Plan): readonly Line[] {
   return [
     ...choiceLines(plan),
     blank,
-    ...creationLines(plan),
+    ...objectLines(plan),
+    ...dataLines(plan),
+    ...stepLines(plan.preview.steps),
     ...onFailureLines(plan),
     blank,
     ...effectLines(plan),
@@ -94,16 +104,11 @@ function effectLines(plan: Plan): readonly Line[] {
   ];
 }
 
-function creationLines(plan: Plan, max?: number): readonly Line[] {
-  const { data, steps } = plan.preview;
-  return [
-    ...objectLines(plan, max),
-    ...volumeLines(
-      'Data',
-      data.filter(({ fate }) => fate !== 'deleted'),
-    ),
-    ...stepLines(steps),
-  ];
+function dataLines({ preview }: Plan): readonly Line[] {
+  return volumeLines(
+    'Data',
+    preview.data.filter(({ fate }) => fate !== 'deleted'),
+  );
 }
 
 function passedLines(plan: Plan): readonly Line[] {

@@ -62,7 +62,7 @@ export function warningLines(
   ];
   const hiddenCount = warnings.length - max;
   return [
-    ...(limits ? [{ text: limits, sign: 'warning' as const }] : []),
+    ...(limits ? [{ label: 'Limits', text: limits }] : []),
     ...warnings.slice(0, max).flat(),
     ...(hiddenCount > 0
       ? [{ text: `${hiddenCount} more: see the details`, sign: 'warning' as const }]

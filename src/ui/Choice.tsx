@@ -156,7 +156,14 @@ export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps)
       isTyping={takesText}
       hasHelp={!isOnField || text === ''}
       bottom={
-        isFiltered && <Filter text={text} cursor={cursor} isSecret={field?.isSecret === true} />
+        isFiltered && (
+          <Filter
+            text={text}
+            cursor={cursor}
+            isSecret={field?.isSecret === true}
+            isPath={takesPath}
+          />
+        )
       }
     >
       {screen.panel && <Overview panel={screen.panel} optionRows={options.length} />}
@@ -215,11 +222,16 @@ function rowFor(screen: ChoiceScreen, typed: string, from: Option | undefined): 
   return from?.isField ? options.indexOf(from) : options.findIndex(({ isField }) => isField);
 }
 
-function Filter({ text, cursor, isSecret }: Field & { readonly isSecret: boolean }) {
-  if (text === '') return <Text dimColor>Type to filter.</Text>;
+function Filter({
+  text,
+  cursor,
+  isSecret,
+  isPath,
+}: Field & Record<'isSecret' | 'isPath', boolean>) {
+  if (text === '') return <Text dimColor>Type to filter{isPath && ', or type a path'}.</Text>;
   return (
     <Text>
-      Filter: <FieldText text={showTyped(text, isSecret)} cursor={cursor} />
+      {isPath ? 'Path' : 'Filter'}: <FieldText text={showTyped(text, isSecret)} cursor={cursor} />
     </Text>
   );
 }

@@ -26,6 +26,7 @@ export function Review({ screen, onReply }: ReviewProps) {
   const isTyping = refusal === undefined && typed !== undefined;
   const [isWrong, setIsWrong] = useState(false);
   const [isRefused, setIsRefused] = useState(false);
+  const [needsHint, setNeedsHint] = useState(false);
   const [isAtEnd, setIsAtEnd] = useState<boolean>();
   const isRead = !endsWithRisks || isAtEnd === true;
   const isShown = useIsShown();
@@ -43,7 +44,8 @@ export function Review({ screen, onReply }: ReviewProps) {
     act(input, key);
     // Esc and a quick y arrive as Alt+Y.
     const isYes = input === 'y' && !key.ctrl && !key.meta;
-    if (isYes && refusal !== undefined) setIsRefused(true);
+    if (key.return) setNeedsHint(true);
+    if ((isYes || key.return) && refusal !== undefined) setIsRefused(true);
     else if (isYes && mayAgree) onReply({ kind: 'chosen', value: 'y' });
   });
   const submit = (text: string) => {
@@ -78,6 +80,7 @@ export function Review({ screen, onReply }: ReviewProps) {
       lines={lines}
       keys={mayAgree && !isTyping ? [`y ${verb}`] : []}
       actions={actionsBeside(mayAgree ? text : '', actions)}
+      hint={needsHint && mayAgree && !isTyping ? `Press y to ${verb}.` : undefined}
       backLabel="back"
       isTyping={isTyping}
       onEndVisible={setIsAtEnd}

@@ -39,6 +39,8 @@ interface ScreenProps {
   readonly hasHelp?: boolean;
   /** Stays visible below the content. */
   readonly bottom?: ReactNode;
+  /** Takes the empty row above the keys, so that nothing moves. */
+  readonly hint?: string | undefined;
   /** Called once the content is measured, and whenever its end scrolls into or out of view. */
   readonly onEndVisible?: (isVisible: boolean) => void;
   readonly children?: ReactNode;
@@ -198,7 +200,10 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         </Box>
       </Box>
       {bottom && <Box flexShrink={0}>{bottom}</Box>}
-      <Box flexShrink={0} flexWrap="wrap" columnGap={keyGap(shown, columns - 2)} marginTop={1}>
+      <Box flexShrink={0} height={1}>
+        {props.hint && <Text color="yellow">{props.hint}</Text>}
+      </Box>
+      <Box flexShrink={0} flexWrap="wrap" columnGap={keyGap(shown, columns - 2)}>
         {shown.map((key) => (
           <Text key={key} dimColor>
             {key}

@@ -1,5 +1,5 @@
 import { Box } from 'ink';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { completeFilePath, describeFolder, expandHome, type Folders } from '../wizard/paths.ts';
 import { completed, describeCompletions, type Reply, type TextScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
@@ -24,12 +24,14 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
     isPath && !value ? describeFolder(folders) : describeMatches(value ?? ''),
   );
   const [problem, setProblem] = useState(screen.problem);
+  const input = useRef(value ?? '');
   useKeys((_, key) => {
-    if (key.escape) onReply({ kind: 'back' });
+    if (key.escape) onReply({ kind: 'back', input: input.current });
   });
   const completeText = (typed: string) => {
     const path = isPath ? completeFilePath(typed, folders) : undefined;
     const text = path?.text ?? completed(typed, complete?.(typed) ?? []);
+    input.current = text;
     if (text !== typed) setProblem(undefined);
     setMatches(path?.note ?? describeMatches(text));
     return text;
@@ -55,6 +57,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
         isSecret={isSecret}
         onTab={onTab}
         onChange={(text) => {
+          input.current = text;
           setProblem(undefined);
           setMatches(describeMatches(text));
         }}

@@ -25,7 +25,11 @@ type KeyEffect =
 
 /** Returns what a key does on a list, or undefined if it does nothing. */
 export function effectOfKey(list: List, input: string, key: Key): KeyEffect | undefined {
-  if (key.escape && list.typed.text === '') return { kind: 'reply', reply: { kind: 'back' } };
+  if (key.escape && list.typed.text === '')
+    return {
+      kind: 'reply',
+      reply: { kind: 'back', ...(list.ticked && { input: list.ticked.join() }) },
+    };
   if (key.escape) return { kind: 'type', typed: fieldWith('') };
   if (key.tab && list.options.some(({ isPath }) => isPath)) return { kind: 'complete' };
   const option = list.options[list.cursor];

@@ -39,7 +39,7 @@ async function tickOptions({ open, say, read }: Terminal, screen: ChoiceScreen):
     const typed = await read('Numbers to tick or untick, Enter to continue, or b to go back: ');
     if (typed === '') return { kind: 'chosen', value: ticked.join() };
     const reply = replyToLetter(screen, typed, ticked.join());
-    if (reply) return reply;
+    if (reply) return reply.kind === 'back' ? { ...reply, input: ticked.join() } : reply;
     const named = typed.split(/[ ,]+/).map((number) => options[Number(number) - 1]?.value);
     if (named.every((value) => value !== undefined)) ticked = named.reduce(toggle, ticked);
     else say(`Type numbers from 1 to ${options.length}, such as 1 3.\n`);

@@ -2,7 +2,8 @@ import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, withoutOr } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import { overlap, printPath } from '../values/path.ts';
-import { type WizardState, withChoices, writtenPaths } from './state.ts';
+import { replicasOf } from './fitting-replicas.ts';
+import { type WizardState, withAnswers, withChoices, writtenPaths } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 interface Chosen {
@@ -79,7 +80,11 @@ export async function act(
   if (!finding) return undefined;
   if (id === 'keep' || id === 'overwrite') return { ...state, manualChanges: id };
   if (id === 'fix') {
-    const edits = (fixOf(finding)?.changes ?? []).map(({ path, value }) => [
+    const fix = fixOf(finding);
+    const replicas = fix && replicasOf(fix);
+    // Unlike an edit, an answer goes when the user changes the backend.
+    if (replicas) return withAnswers(state, { replicas: String(replicas) });
+    const edits = (fix?.changes ?? []).map(({ path, value }) => [
       printPath(path),
       JSON.stringify(value ?? null),
     ]);

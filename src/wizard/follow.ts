@@ -1,24 +1,35 @@
 import { exitCodes } from '../base/exit-codes.ts';
+import { describeForcedExit } from '../commands/report-failure.ts';
+import { endSession } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
 import { forTour } from '../review/report.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
+import { targetOf } from './state.ts';
 import type { Followed } from './ui.ts';
 
 /** Follows a change to its end. */
 export async function follow(
-  { ui, context, ended }: WizardState,
+  state: WizardState,
   title: string,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
   ranBefore?: number,
 ): Promise<Ending | Failure> {
+  const { ui, context, ended, choices } = state;
   // The exit code of an earlier change no longer holds.
   context.concluded(exitCodes.cancelled);
-  const { outcome, event } = await ui.follow(title, events);
+  const withdraw = context.cleanup.add(() => {
+    if (!context.signal.aborted) return;
+    // Text on the wizard's screen would vanish with it.
+    void ui.close();
+    context.showOnStderr(describeForcedExit(targetOf(state)).text);
+  });
+  const { outcome, event } = await ui.follow(title, events).finally(withdraw);
   ended.push({ outcome, event });
   context.concluded(outcome.exitCode);
+  if (event.outcome === 'done') await endSession(context, choices);
   // After Ctrl+C the wizard asks nothing more.
   if (event.outcome === 'failed' && !context.signal.aborted)
     return {

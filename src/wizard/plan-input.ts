@@ -26,6 +26,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
     newApiKey: replacesApiKey(state),
     startsFromLive: isChange && !choices.resetValues,
     writesValuesFile: await writesMergedFile(state),
+    replacesSavedFile: true,
     findsNoEffect: false,
   };
 }

@@ -2,23 +2,17 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
-import {
-  containerValues,
-  type Diagnosis,
-  nodeArchitecture,
-  rejectedPipeline,
-} from '../release/events.ts';
-import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
-import { buildImage } from './build-image.ts';
-import { changeImage, changeMemory } from './change-container.ts';
+import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
+import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall.ts';
 import { changeSetting } from './questions/settings.ts';
+import { isChangeable, isOutOfMemory, repairs } from './repairs.ts';
 import type { Ending, Failure } from './results.ts';
-import { type WizardState, withChoices } from './state.ts';
+import type { WizardState } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
@@ -40,11 +34,12 @@ export async function recover(
   let failure = firstFailure;
   let selected: string | undefined;
   for (;;) {
+    const options = recoveryOptions(failure);
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
       lines: failureLines(failure),
-      options: recoveryOptions(failure),
-      actions: findChangeable(failure, isAboutImage) ? [imageKey] : [],
+      options,
+      actions: options.some(({ value }) => value === imageKey.id) ? [imageKey] : [],
       backLabel,
       selected,
     });
@@ -78,6 +73,8 @@ async function recoverBy(
   const { event, ranBefore } = failure;
   const attemptWith = (answered: WizardState | undefined): NewAttempt | undefined =>
     answered && { kind: answered.choices === state.choices ? 'retry' : 'edited', state: answered };
+  const repair = repairs.find(({ value }) => value === action);
+  if (repair) return attemptWith(await repair.ask(state, event.diagnoses.find(repair.isFor)));
   switch (action) {
     case 'leave':
       return endingOf(state.context, failure);
@@ -85,18 +82,6 @@ async function recoverBy(
       return ranBefore === undefined ? undefined : rollBack(state, ranBefore);
     case 'logs':
       return showLogs(state);
-    case 'build': {
-      const architecture = event.diagnoses.find(lacksDefaultImage)?.[nodeArchitecture];
-      return attemptWith(await buildImage(state, architecture));
-    }
-    case 'image':
-      return attemptWith(await changeImage(state, findChangeable(failure, isAboutImage)));
-    case 'memory':
-      return attemptWith(await changeMemory(state, findChangeable(failure, isOutOfMemory)));
-    case 'own-volume': {
-      const edits = { ...state.choices.edits, 'volumePermissions.enabled': 'true' };
-      return { kind: 'edited', state: withChoices(state, { edits }) };
-    }
     case 'edit':
       return attemptWith(await changeSetting(state));
     case 'uninstall':
@@ -123,18 +108,12 @@ function failureLines({ event }: Failure): readonly Line[] {
   ];
 }
 
-const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-of-memory';
-
-/** Finds a diagnosis of a container that the values make. */
-const findChangeable = ({ event }: Failure, isAbout: (diagnosis: Diagnosis) => boolean) =>
-  event.diagnoses.find((diagnosis) => isAbout(diagnosis) && diagnosis[containerValues]);
-
 /** The advice that no option of the menu carries out. */
 function manualAdvice(diagnosis: Diagnosis): string[] {
   const definition = diagnosis[rejectedPipeline];
   if (definition) return [`Correct ${definition}, then try again.`];
   const isInjected =
-    (isAboutImage(diagnosis) || isOutOfMemory(diagnosis)) && !diagnosis[containerValues];
+    (isAboutImage(diagnosis) || isOutOfMemory(diagnosis)) && !isChangeable(diagnosis);
   return isInjected ? [adviceForKeys(diagnosis.next)] : [];
 }
 
@@ -150,18 +129,9 @@ function recoveryOptions(failure: Failure): readonly Option[] {
     ...(ranBefore === undefined || !hasTouched
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${ranBefore}` }]),
-    ...(event.diagnoses.some(lacksDefaultImage)
-      ? [{ value: 'build', label: 'Build XERV’s image', hint: 'Shows the commands.' }]
-      : []),
-    ...(findChangeable(failure, isAboutImage)
-      ? [{ value: 'image', label: 'Choose another image' }]
-      : []),
-    ...(findChangeable(failure, isOutOfMemory)
-      ? [{ value: 'memory', label: 'Allow it more memory' }]
-      : []),
-    ...(event.diagnoses.some(({ cause }) => cause === 'unwritable-data')
-      ? [{ value: 'own-volume', label: 'Make XERV the owner of its volume' }]
-      : []),
+    ...repairs
+      .filter(({ isFor }) => event.diagnoses.some(isFor))
+      .map(({ value, label, hint }) => ({ value, label, hint })),
     ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),
     ...(hasTouched
       ? [

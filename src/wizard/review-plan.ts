@@ -15,7 +15,8 @@ import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.t
 import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
 import { reviewOffline } from './first-install/offline.ts';
-import { act, actionsFor, isFixedByKey, whyNotYet } from './fixes.ts';
+import { withFewerReplicasFirst } from './fitting-replicas.ts';
+import { act, actionsFor, fixOf, isFixedByKey, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { planInput } from './plan-input.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
@@ -57,6 +58,7 @@ export async function reviewPlan(start: WizardState): Promise<ReviewResult> {
 
 /** Makes one plan, shows it, and acts on the user's reply. */
 async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
+  await start.remember?.(start);
   const { state, problems } = await withCurrentFiles(start);
   if (problems.length > 0) return showProblems(state, problems);
   const { ui, cluster, choices } = state;
@@ -65,9 +67,9 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   if (planning.kind === 'refused') return showProblems(state, planning.problems);
   const { plan } = planning;
   const madeAt = Date.now();
-  const failed = checksWith('fail', plan);
+  const failed = withFewerReplicasFirst(state, checksWith('fail', plan));
   // After a failure, the same values are worth another try: the plan watches the pods again.
-  const isRetry = state.ended.at(-1)?.event.outcome === 'failed';
+  const isRetry = state.isRetry || state.ended.at(-1)?.event.outcome === 'failed';
   const hasNothingToDo = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
   if (choices.intent === 'change' && hasNothingToDo)
     return { kind: 'up-to-date', lines: describeUpToDate(plan) };
@@ -123,11 +125,33 @@ async function handleKey(
     case checkAgainKey.id:
       await checkAgain(state);
       return replan(state);
-    case editKey.id:
-      return replan((await changeSetting(state, checksWith('warn', plan))) ?? state);
+    case editKey.id: {
+      // Where the key for a fix reduces the replicas, the list has the check's other fix.
+      const others = checksWith('fail', plan).filter((finding) => !failed.includes(finding));
+      return replan(
+        (await changeSetting(state, [...checksWith('warn', plan), ...others])) ?? state,
+      );
+    }
     default:
-      return replan((await act(state, id, failed)) ?? state);
+      return replan((await act(state, id, [...failed, ...idleKeda(plan)])) ?? state);
   }
+}
+
+/** A KEDA that never scales only gets a warning, but its fix deserves a key. */
+const idleKeda = (plan: DraftPlan): readonly Finding[] =>
+  checksWith('warn', plan).filter(
+    (finding) =>
+      finding.check === 'XV-210' && fixOf(finding) && !plan.earlierWarnings?.includes(finding),
+  );
+
+/** Names several files in their order. Files that go into a running release get their folder, too. */
+function fileLines(
+  { choices: { files }, context }: WizardState,
+  { merge }: DraftPlan,
+): DraftPlan['choices'] {
+  const order =
+    files.length > 1 ? [{ label: merge ? 'Order' : 'Files', text: files.join(', then ') }] : [];
+  return merge ? [{ label: 'Folder', text: context.workingDirectory }, ...order] : order;
 }
 
 /** Saving asks for a merged file, also where applying the plan would write none. */
@@ -151,13 +175,17 @@ async function showPlan(
 ) {
   const { ui, context, manualChanges: choice } = state;
   const { findings, preview, target, action } = plan;
-  const fixes = actionsFor(failed, { choice });
+  const fixes =
+    failed.length > 0
+      ? actionsFor(failed, { choice })
+      : actionsFor(idleKeda(plan)).filter(({ id }) => id === 'fix');
+  const choices = [...fileLines(state, plan), ...plan.choices];
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
   const screen = {
     title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen(plan, { hasKey: isFixedByKey(failed[0], fixes) }),
+    lines: reviewScreen({ ...plan, choices }, { hasKey: isFixedByKey(failed[0], fixes) }),
     endsWithRisks: action !== 'install',
     verb: action,
     refusal: whyNotYet(failed, keys),

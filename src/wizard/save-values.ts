@@ -1,7 +1,9 @@
 import { writeValuesFile } from '../apply/steps/write-values.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { UsedSecret } from '../cluster/objects/secret-references.ts';
+import { endSession } from '../files/session-files.ts';
 import type { Line } from '../plain/line.ts';
+import { formatLines } from '../plain/line.ts';
 import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
 import type { DraftPlan } from '../plan/plan.ts';
 import { isStream } from '../plan/values-file/edit-files.ts';
@@ -52,10 +54,12 @@ export async function savePlannedValues(
     if (reply.kind !== 'chosen' || !file) return undefined;
     const saved = await ui.follow(savingTitle, saveValues(state, file, release, secrets));
     if (saved.event.outcome === 'done') {
+      await endSession(context, target);
       // `completeEnding` reports all changes but the last, so this ending must report the last.
       const lastChange = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
       const { exitCode, lines } = endingOf(context, saved);
-      return { kind: 'ended', exitCode, lines: [...lastChange, ...lines] };
+      const reminder = formatLines(failedLines(plan), context.palette);
+      return { kind: 'ended', exitCode, lines: [...lastChange, ...lines, ...reminder] };
     }
     problems = saved.event.problems.flatMap(problemLines);
   }
@@ -68,16 +72,24 @@ function fileToSave({ valuesFile: file, target, action }: DraftPlan): PlannedFil
   return { ...file, text: updateHeader(file.text, headerFor(target, file.shown)) };
 }
 
-function describeSaving({ valuesFile, findings }: DraftPlan): Line[] {
-  const failed = findings.filter(({ status }) => status === 'fail').map(({ check }) => check);
-  const lines: Line[] = [
+function describeSaving(plan: DraftPlan): Line[] {
+  const { valuesFile } = plan;
+  return [
     { label: 'Values file', text: valuesFile?.shown ?? '' },
     { label: 'Cluster', text: 'stays as it is' },
     { label: 'Afterwards', text: 'the wizard ends, and prints how to apply the file' },
+    ...(valuesFile?.replacement
+      ? [{ text: valuesFile.replacement, sign: 'warning' as const }]
+      : []),
+    ...failedLines(plan),
   ];
-  if (failed.length === 0) return lines;
+}
+
+function failedLines({ findings }: DraftPlan): Line[] {
+  const failed = findings.filter(({ status }) => status === 'fail').map(({ check }) => check);
+  if (failed.length === 0) return [];
   const text = `These values fail ${[...new Set(failed)].join(', ')} on this cluster.`;
-  return [...lines, { text: '' }, { text, sign: 'warning' }];
+  return [{ text: '' }, { text, sign: 'warning' }];
 }
 
 const whyNoFile = ({ editFiles = [] }: DraftPlan) =>

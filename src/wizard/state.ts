@@ -82,11 +82,24 @@ export interface WizardState {
   readonly isResumed?: boolean;
   /** The user has asked for the review, so only questions that still need an answer are asked. */
   readonly skipsToReview?: boolean;
+  /** The user has reached the review of a first install, and has not gone back. */
+  readonly isAtReview?: boolean;
+  /** Saves the session of a first install. */
+  readonly remember?: (state: WizardState) => Promise<void>;
+  /** The user wants to try a failed change again, even with the same values. */
+  readonly isRetry?: boolean;
   /** The choice about manual changes. It is not saved, because there may be new ones later. */
   readonly manualChanges?: ManualChoice;
   /** The user wants a new API key. This is not saved, or a resumed session would replace it again. */
   readonly newApiKey?: true;
 }
+
+/**
+ * Whether the answers come from a pipe. A script cannot read the screens, so their order, numbers and
+ * defaults must stay as released, and new rows come last.
+ */
+export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =>
+  !context.stdin.isTTY;
 
 export function withChoices(state: WizardState, changes: Partial<Choices>): WizardState {
   return { ...state, choices: { ...state.choices, ...changes } };

@@ -34,8 +34,8 @@ export interface Option {
 const maxPlainOptions = 15;
 
 /** Whether typing filters the list. Without a filter or a field, letters and digits are keys. */
-export function hasFilter({ listsNames, options }: ChoiceScreen): boolean {
-  return listsNames || options.length > maxPlainOptions;
+export function hasFilter({ listsNames, options, panel }: ChoiceScreen): boolean {
+  return listsNames || (options.length > maxPlainOptions && !panel);
 }
 
 /** The options that fit what was typed. */
@@ -186,7 +186,8 @@ export type Reply =
       /** The text for the option that is a field. */
       readonly typed?: string;
     }
-  | { readonly kind: 'back' }
+  /** `input` is the unfinished text, or the ticked values. */
+  | { readonly kind: 'back'; readonly input?: string }
   /** `value` is the highlighted option. */
   | { readonly kind: 'action'; readonly id: string; readonly value: string };
 

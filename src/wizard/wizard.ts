@@ -5,6 +5,7 @@ import { hasPassword } from '../base/url-credentials.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
+import { readSessions } from '../files/session-files.ts';
 import { readPresets, unknownPreset } from '../plan/input/preset-files.ts';
 import { readSets } from '../plan/input/sets.ts';
 import { readSkips } from '../plan/input/skips.ts';
@@ -23,11 +24,12 @@ import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
 import { runHome } from './home/home.ts';
 import { uninstallFlow } from './home/uninstall.ts';
+import { keepingInput } from './keep-input.ts';
 import { readGivenPipeline } from './pipeline.ts';
 import { recover } from './recover.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
-import { offerSession, resumeAsFlagged } from './sessions/resume.ts';
-import { liveOf, type WizardState } from './state.ts';
+import { resumeAsFlagged } from './sessions/resume.ts';
+import { isScripted, liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
 import { readFiles } from './values-files.ts';
 import { answerLayer } from './values-of.ts';
@@ -42,7 +44,8 @@ export async function wizard(
 ): Promise<ExitCode> {
   const start = await resumeAsFlagged(await readStart(context));
   const ui = await openUi();
-  let state: WizardState = { ...start, ui };
+  const openedAt = Date.now();
+  let state: WizardState = { ...start, ui: isScripted(start) ? ui : keepingInput(ui) };
   let ending: Ending | Quit;
   try {
     const connected = await connect(state);
@@ -60,6 +63,9 @@ export async function wizard(
   } finally {
     await ui.close();
     await state.cluster?.session.close();
+    const [saved] = state.ended.length === 0 ? await readSessions(context) : [];
+    if (saved && saved.savedAt >= openedAt)
+      context.showOnStderr('Your answers are saved. To continue, start again with --resume.\n');
   }
   // Without a cluster the wizard has not asked about HELM_NAMESPACE, so it warns instead.
   const { helmNamespace } = context.invocation;
@@ -82,8 +88,7 @@ async function guide(state: WizardState): Promise<ReleaseResult> {
   if (state.choices.intent === 'uninstall') return guideUninstall(state);
   // A resumed session continues its take-over.
   if (liveOf(state) || (state.cluster?.unrecorded && !state.isResumed)) return runHome(state);
-  const offered = await offerSession(state);
-  return offered ? installFlow(offered) : quit;
+  return installFlow(state);
 }
 
 async function guideUninstall(state: WizardState): Promise<Ending | Quit> {

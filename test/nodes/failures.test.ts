@@ -3,6 +3,7 @@ import { describeCluster } from '../support/cluster.ts';
 import { outcomeOf } from '../support/on-cluster.ts';
 import { runWizard } from '../support/wizard.ts';
 import { xervImages } from './support/image.ts';
+import { pushXerv, registries } from './support/registry.ts';
 import { openPlace, postPipeline } from './support/xerv.ts';
 
 const oneMember = ['--preset', 'production-raft', '--replicas', '1', '--storage-class'];
@@ -52,6 +53,27 @@ describeCluster('an install with real containers', (cluster) => {
       expect(failed).toMatchObject({ diagnoses: [{ cause, evidence }] });
     },
   );
+
+  it.concurrent('fails on its image, and runs from the home’s first row after a push', async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const place = await openPlace(cluster, { onTestFinished });
+    const image = `${registries.open}/${place.namespace}:0.1.0`;
+    const first = runWizard(place, ['--preset', 'evaluation', '--image', image]);
+    await first.on(/\by install/, 'y');
+    await first.until(/❯ Choose another image/, 120_000);
+    await first.on(/esc quit/, 'escape');
+    expect(await first.exit).toMatchObject({ code: 4 });
+
+    // The node pulls again by itself, so the image comes only once the home shows the failure.
+    const second = runWizard(place);
+    await second.on(/❯ Choose another image\s+Try again/, 'down', 'enter');
+    await second.on(/\by upgrade/);
+    await pushXerv(cluster, image);
+    second.write('y');
+    await second.until(/XERV is running: 1 of 1 ready/, 180_000);
+  });
 
   it.concurrent('fails if XERV cannot write its data, and the wizard repairs it', async ({
     expect,

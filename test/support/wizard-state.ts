@@ -45,7 +45,7 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
     env: {},
     homeDirectory: home,
     workingDirectory: home,
-    stdin: Readable.from([]),
+    stdin: Object.assign(Readable.from([]), { isTTY: true }),
     cleanup: createCleanup(),
     signal: new AbortController().signal,
   };

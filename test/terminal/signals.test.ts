@@ -89,7 +89,7 @@ describeCluster('a signal', (cluster) => {
     child.kill('SIGINT');
     expect(await exit).toBe(130);
 
-    const finish = 'Finish it: create-xerv-deploy upgrade';
+    const finish = 'Finish the stopped change: create-xerv-deploy upgrade';
     expect(output()).toContain(finish);
     expect((await run(['status'])).stdout).toContain(finish);
     expect(await run(['upgrade', '--yes'])).toMatchObject({ code: 0 });

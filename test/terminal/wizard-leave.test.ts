@@ -1,7 +1,8 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
+import { podManifest } from '../support/pods.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
@@ -33,6 +34,21 @@ describeCluster('leaving the wizard', (cluster) => {
     await wizard.on(/0 of 1 pods are ready/, 'ctrl-c');
     const seen = await wizard.untilLeft(130);
     expect(seen).toMatch(/the rollout continues in the cluster/);
+    expect(wizard.modes()).toEqual(restored);
+  });
+
+  it('with two Ctrl+C during helm says how to see the state', async () => {
+    const place = await newPlace(cluster);
+    // helm waits for the end of this pod, which never comes.
+    const hook = podManifest('wait', { annotations: { 'helm.sh/hook': 'pre-install' } });
+    await writeFile(join(place.directory, 'hook.yaml'), JSON.stringify({ extraObjects: [hook] }));
+    const wizard = runWizard(place, ['-f', 'hook.yaml'], { inShell: true });
+    await wizard.on(/\by install/, 'y');
+    await expect
+      .poll(async () => (await place.kubectl('get', 'pod', 'wait')).code, { timeout: 60_000 })
+      .toBe(0);
+    wizard.write('\u0003\u0003');
+    expect(await wizard.untilLeft(130)).toMatch(/second signal[\s\S]*create-xerv-deploy status/);
     expect(wizard.modes()).toEqual(restored);
   });
 

@@ -33,7 +33,13 @@ export const reachesPods = isOneOf(...guidedKinds, 'restart-pods', 'delete-broke
 export const leadsToNewPods = isOneOf(...guidedKinds, 'create-secrets', 'helm');
 
 /** Whether the review of a change must list a step, because no other row explains what it writes. */
-export const needsOwnRow = isOneOf('trial', 'create-secrets', 'supporting', 'delete-broken-pods');
+export const needsOwnRow = isOneOf(
+  'trial',
+  'create-secrets',
+  'supporting',
+  'replace-stateful-set',
+  'delete-broken-pods',
+);
 
 /** Whether a step besides helm changes a Secret, a volume or a pod of the release. */
 export const changesCluster = isOneOf(

@@ -160,21 +160,27 @@ export const backendChecks: readonly Check[] = [
     fix: 'Give all pods the same pipeline with --pipeline, or run one replica. With KEDA, scale on CPU usage: --keda-triggers cpu.',
     reads: 'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA',
     applies: (input) => backendOf(input) !== 'memory',
-    run: ({ values }) =>
+    run: ({ values, given }) =>
       hasFeature('sharedQueue', values.image)
         ? pass(`They share it over ${values.dispatch.backend}.`)
-        : describeSeparatePods(values),
+        : describeSeparatePods(values, given),
   },
 ];
 
 /** What the user gets until XERV shares work between replicas. */
-function describeSeparatePods(values: CheckInput['values']): CheckResult {
+function describeSeparatePods(
+  values: CheckInput['values'],
+  given: CheckInput['given'],
+): CheckResult {
   const { dispatch, keda } = values;
   const server = serverOf(dispatch.backend);
   const place = server ? servers[server].product : dispatch.backend;
   const { min, max } = replicaRange(values);
   const evidence = [`dispatch.backend: ${dispatch.backend}`];
   const version = unknownVersion(values.image);
+  // KEDA has no fallback for CPU usage, so XV-411 would refuse one.
+  const fallback = ['keda', 'fallback', 'enabled'];
+  const hasFallback = getNode(given, fallback) === true;
   if (scalerOf(values) === 'keda' && readsOnlyXerv(keda))
     return warn(
       `${version ? `As far as we know, XERV ${version}` : `XERV ${bundledServerVersion}`} reports no work to KEDA, so ${min === 1 ? 'one replica stays' : `${min} replicas stay`}.`,
@@ -184,8 +190,9 @@ function describeSeparatePods(values: CheckInput['values']): CheckResult {
         remedies: [
           {
             text: 'Scale on CPU usage instead.',
-            flags: '--keda-triggers cpu',
+            flags: `--keda-triggers cpu${hasFallback ? ' --set keda.fallback.enabled=false' : ''}`,
             changes: [
+              ...(hasFallback ? [{ path: fallback, value: false }] : []),
               { path: ['keda', 'triggers', 'cpu', 'enabled'], value: true },
               ...['pendingTraces', 'activeTraces', 'redisStreams', 'natsJetstream'].map((key) => ({
                 path: ['keda', 'triggers', key, 'enabled'],

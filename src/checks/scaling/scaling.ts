@@ -179,7 +179,7 @@ function judgeUnsupportedFallback(given: Tree): CheckResult {
     evidence: ['keda.fallback.enabled: true', 'triggers: cpu and memory only'],
     remedies: [
       {
-        text: 'Turn it off.',
+        text: 'Turn the fallback off.',
         changes: [{ path: ['keda', 'fallback', 'enabled'], value: false }],
       },
     ],

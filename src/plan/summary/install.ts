@@ -3,16 +3,21 @@ import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
+import { defaultImage } from '../../release/rollout/causes/image.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
 
-/** Returns the choices of a first install, topic by topic. Only the bundled chart has such rows. */
+/**
+ * Returns the choices of a first install, topic by topic. Only the bundled chart has such rows.
+ * @param hasImage whether the cluster is known to run the default image, which may not be published
+ */
 export async function describeInstall(
   draft: Pick<Draft, 'chart' | 'effective' | 'running' | 'recorded'>,
   { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
   { data }: Pick<Preview, 'data'>,
   cluster: Cluster,
+  hasImage = false,
 ): Promise<ReturnType<typeof reviewRows>> {
   const { chart, effective } = draft;
   if (!chart.bundled) return [];
@@ -21,6 +26,8 @@ export async function describeInstall(
   const text = usesDefault && (await describeDefaultClass(cluster));
   return reviewRows(values, {
     ...texts,
+    ...(!hasImage &&
+      texts?.image === defaultImage && { image: `${defaultImage} (may need building)` }),
     replicas: workloadOf(objects).replicas?.toString(),
     ...(text && { 'storage-class': text, 'persistence-class': text }),
   });

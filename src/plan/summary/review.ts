@@ -96,7 +96,13 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
   const change = await describeChange(draft, plan, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
   const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
-  const { choices, ...installNotes } = await describeFirstInstall(draft, plan, preview, report);
+  const { choices, ...installNotes } = await describeFirstInstall(
+    context,
+    draft,
+    plan,
+    preview,
+    report,
+  );
   return {
     preview: {
       ...preview,
@@ -118,6 +124,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
     ...installNotes,
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [
+      ...(plan.valuesFile?.replacement ? [plan.valuesFile.replacement] : []),
       ...risks,
       ...describeIgnoredChoices(context, { ...draft, layers: input.layers ?? [], findings }),
       ...planned.undone,
@@ -139,6 +146,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
 
 /** Returns the parts of the review that only a first install has. */
 async function describeFirstInstall(
+  { env }: CommandContext,
   draft: Draft,
   plan: InstallPlan,
   preview: Preview,
@@ -147,7 +155,13 @@ async function describeFirstInstall(
   const { live, chart, effective } = draft;
   if (live) return { choices: [] };
   return {
-    choices: await describeInstall(draft, plan, preview, cluster),
+    choices: await describeInstall(
+      draft,
+      plan,
+      preview,
+      cluster,
+      Boolean(env.XERV_PLAYGROUND || plan.unrecorded),
+    ),
     ...(plan.unrecorded && {
       takenSettings: compareTakenSettings(plan.unrecorded, plan.manifest.objects),
     }),

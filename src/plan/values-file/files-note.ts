@@ -146,9 +146,10 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
       !isDecidedBy(draft.live && !isNoted(oldNote, change) ? ofFiles : withPresets, change.path),
   );
   // A command that starts from the live values still builds on the earlier files.
-  const files = new Set([...(startsFromLive ? (oldNote?.files ?? []) : []), ...given]);
+  const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
+  const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
   return {
-    files: [...files].slice(-maxNotedFiles),
+    files: files.slice(-maxNotedFiles),
     changed: [...new Set([...stillChanged, ...newlyChanged.map(nameOf)])],
   };
 }

@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
+import { nextBackupNumber } from '../../files/write-file.ts';
 import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
@@ -23,7 +24,7 @@ import {
   type GivenValues,
 } from './unwritten.ts';
 import { choosePath, describeOtherOwner, namedPath } from './values-path.ts';
-import { parseWritten, readWritten, type WrittenFile } from './written-file.ts';
+import { isOnlySaved, parseWritten, readWritten, type WrittenFile } from './written-file.ts';
 
 /** The values file to write, with notices for the user. */
 export interface PlannedValuesFile {
@@ -45,6 +46,8 @@ interface FileOptions {
   readonly complete?: readonly string[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
+  /** Whether other values replace a file that was saved but never applied, instead of joining it. */
+  readonly replacesSaved?: boolean | undefined;
 }
 
 /**
@@ -57,7 +60,7 @@ export async function planValuesFile(
   input: GivenValues,
   values: Tree,
   problems: Problem[],
-  { live, name, complete = [], editArguments = [] }: FileOptions = {},
+  { live, name, complete = [], editArguments = [], replacesSaved }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
   const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
   const isExact = namedPath(context, name) !== undefined;
@@ -93,7 +96,10 @@ export async function planValuesFile(
   const { topmostFile } = input;
   const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
   const change = { target, shown, live, values, isExact, isGiven };
-  const planned = await planText(context, old, topmostFile, change);
+  const isReplaced = replacesSaved && isOnlySaved(old) && !isGiven && !areEqual(inFile, values);
+  const planned = isReplaced
+    ? await planReplacement(path, topmostFile, change)
+    : await planText(context, old, topmostFile, change);
   const staysComplete = complete.length > 0 && (!isAmongGiven || areEqual(inFile, values));
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
@@ -105,6 +111,23 @@ export async function planValuesFile(
     ],
     editFiles: staysComplete ? complete : [shown].filter(() => !isStream(path)),
   };
+}
+
+/** Edits that the user saves during the review end up in the copy, too. */
+async function planReplacement(
+  path: string,
+  topmostFile: ValuesInput['topmostFile'],
+  wanted: Omit<FileChange, 'checksums'>,
+) {
+  const { target, shown, values } = wanted;
+  const checksums = checksumsOf(values, undefined);
+  const file = {
+    text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
+    replacement: `This replaces ${shown}. A copy stays in ${shown}.${await nextBackupNumber(path)}.`,
+    markAsRunning: (text: string, revision: number) =>
+      markAsRunning(text, { ...wanted, checksums }, revision),
+  };
+  return { values, notices: [], file };
 }
 
 /** An existing file is edited in place. A new file starts from the topmost given file. */

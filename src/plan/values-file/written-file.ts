@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
-import { type FileTarget, parseHeader } from '../../values/file/header.ts';
+import { type FileTarget, parseChecksums, parseHeader } from '../../values/file/header.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
 import { isStream } from './edit-files.ts';
 import { choosePath, describeOtherOwner, type FileOwner } from './values-path.ts';
@@ -24,6 +24,10 @@ export async function readWritten(context: CommandContext, path: string): Promis
   const document = parseWritten(context, text);
   return { exists: found !== undefined, text, owner: parseHeader(text), document };
 }
+
+/** Whether this program saved the file, and has never applied it. */
+export const isOnlySaved = ({ owner, text }: WrittenFile): boolean =>
+  owner !== undefined && !parseChecksums(text);
 
 /** Returns undefined for invalid YAML, a template, and a file that is only partly this chart's values. */
 export function parseWritten({ flags }: CommandContext, text: string): ValuesDocument | undefined {

@@ -54,7 +54,9 @@ export function recoveryCommands(
     return [advise('Finish the uninstall', ownCommand(target, 'uninstall'))];
   return [
     // The record has the values of the change, so nothing needs to be typed again.
-    ...(wasStopped(newest) ? [advise('Finish it', ownCommand(target, 'upgrade'))] : []),
+    ...(wasStopped(newest)
+      ? [advise('Finish the stopped change', ownCommand(target, 'upgrade'))]
+      : []),
     ...(ran === undefined || ran === newest.revision ? [] : [rollBackTo(target, ran)]),
   ];
 }

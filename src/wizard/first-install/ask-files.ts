@@ -8,7 +8,7 @@ import { defaultName } from '../../plan/values-file/values-path.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import type { Tree } from '../../values/tree.ts';
 import { expandHome } from '../paths.ts';
-import { type WizardState, withChoices } from '../state.ts';
+import { isScripted, type WizardState, withChoices } from '../state.ts';
 import { type Option, type Reply, takeOrAsk } from '../ui.ts';
 import { existingFiles, readValues } from '../values-files.ts';
 
@@ -31,6 +31,16 @@ export async function askFiles(state: WizardState): Promise<WizardState | undefi
   const typedPath = found.has(only) ? '' : only;
   let selected = typedPath === '' ? only : otherFile;
   if (former.length > 1) selected = severalFiles;
+  // Esc leads back through the files that the user has added.
+  for (
+    let count = former.length > 1 && !isScripted(state) ? former.length : 0;
+    count > 0;
+    count -= 1
+  ) {
+    const chosen = former.slice(0, count).map((path) => [path, state.files[path] ?? {}] as const);
+    const files = await askInOrder(state, found, new Map(chosen));
+    if (files) return startFrom(state, files);
+  }
   for (;;) {
     const reply = await state.ui.choose({
       title: 'Which values file?',

@@ -1,13 +1,12 @@
-import { exitCodes } from '../../base/exit-codes.ts';
 import { askDecision, isOpen, isWorthAsking } from '../questions/ask.ts';
 import { keyQuestion, lacksProtection } from '../questions/ask-callers.ts';
 import { askObservability, observabilityIds } from '../questions/ask-observability.ts';
-import { decisionFor, findQuestion, idsOf, lacksAddress } from '../questions/path.ts';
+import { decisionFor, findQuestion, idsOf, lacksAddress, lacksServer } from '../questions/path.ts';
 import { summarise, type Topic, topics } from '../questions/topics.ts';
 import { type Stop, walk } from '../questions/walk.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { forgetSession, saveSession } from '../sessions/saved-session.ts';
+import { withSaving } from '../sessions/saved-session.ts';
 import { currentValues, type WizardState } from '../state.ts';
 import type { Ui } from '../ui.ts';
 import { reinstallStops } from './reinstall.ts';
@@ -39,21 +38,14 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       })),
     ),
   ];
-  const savingStops = stops.map((stop) => ({
-    ...stop,
-    ask: async (state: WizardState) => {
-      const answered = await stop.ask(state);
-      if (answered) await saveSession(answered.context, answered.choices);
-      return answered;
-    },
-  }));
-  const ending = await walk<Ending | Quit>(start, savingStops, async (state) => {
-    const result = await reviewPlan(state);
-    if (result.kind === 'back') return { back: result.state };
+  // On its way back to the review, a resumed session asks only for the password that it lacks.
+  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
+  const first = withSaving(asksOnlyPassword ? { ...start, skipsToReview: true } : start);
+  const ending = await walk<Ending | Quit>(first, stops, async (state) => {
+    const result = await reviewPlan({ ...state, isAtReview: true });
+    if (result.kind === 'back') return { back: { ...result.state, isAtReview: false } };
     return { end: result.kind === 'ended' ? result : quit };
   });
-  if (ending?.kind === 'ended' && ending.exitCode === exitCodes.done)
-    await forgetSession(start.context);
   if (moved) return { kind: 'switched', state: moved };
   return ending ?? quit;
 }
@@ -99,7 +91,9 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
 }
 
 /** Whether the user had already passed this question when the resumed session was saved. */
-function wasPassed({ isResumed, choices }: WizardState, id: string): boolean {
+function wasPassed({ isResumed, isAtReview, choices }: WizardState, id: string): boolean {
+  // An edit in the review may have exposed the API just before the user quit.
+  if (isAtReview && id !== keyQuestion.id) return true;
   const ids = topics.flatMap((topic) => topic.ids);
   // Earlier releases took the backend from the preset, and an unchanged list to tick saves no answer.
   // For these questions, an answer to any later question also shows that the user passed them.

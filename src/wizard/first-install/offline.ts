@@ -21,6 +21,7 @@ import { currentValues, targetOf, type WizardState } from '../state.ts';
 /** Reviews an install without a cluster. It ends with a values file and the commands to run later. */
 export async function reviewOffline(state: WizardState): Promise<Ending | Back> {
   const { context, choices, ui } = state;
+  await state.remember?.(state);
   const { values, layers: layersWithSecrets } = currentValues(state);
   const { layers, pending } = extractSecrets(
     layersWithSecrets,

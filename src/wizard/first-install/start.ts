@@ -1,27 +1,20 @@
-import { resolve } from 'node:path';
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { Choices } from '../choices.ts';
 import { askName, chooseRelease, switchRelease, withoutChoices } from '../choose-release.ts';
 import { connect } from '../connect.ts';
 import { describeOtherData, findOwnData, type OwnData } from '../kept-data.ts';
+import { lacksServer } from '../questions/path.ts';
 import { summarise, topics } from '../questions/topics.ts';
-import {
-  currentValues,
-  forgetAnswers,
-  liveOf,
-  type WizardState,
-  withAnswers,
-  withChoices,
-} from '../state.ts';
+import { currentValues, isScripted, liveOf, type WizardState } from '../state.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
-import { readValues } from '../values-files.ts';
-import { askFiles, startFrom } from './ask-files.ts';
+import { askFiles } from './ask-files.ts';
+import { findLeftBehind, type LeftBehind } from './left-behind.ts';
 import { askMorePresets } from './more-presets.ts';
+import { withFittingAnswers, withPresets } from './starting-points.ts';
 
 const custom = '(custom)';
 const valuesFile = '(file)';
 const morePresets = '(more)';
-const reinstall = '(reinstall)';
 
 const namespaceKey: KeyAction = { id: 'namespace', key: 'n', label: 'namespace' };
 const releasesKey: KeyAction = { id: 'releases', key: 'o', label: 'other release' };
@@ -35,30 +28,71 @@ export function isComplete({ presets, files }: Choices): boolean {
 }
 
 /**
- * How the user left the first screen. After `moved`, the state is about a release that may be
- * installed.
+ * How the user left the first screen. After `moved`, the wizard starts again: with a resumed
+ * session, or with another release, which may be installed.
  */
 type StartResult =
   | { readonly kind: 'chosen' | 'moved'; readonly state: WizardState }
   | { readonly kind: 'quit' };
 
-/** What the first screen offers about the data that an uninstall of this release has left. */
-interface ReinstallOffer extends OwnData {
-  /** The state that installs on that data, or undefined if no fitting settings are known. */
-  readonly state: WizardState | undefined;
-}
+const isSession = ({ option }: LeftBehind) => option.value === '(resume)';
 
-/** Asks how to run XERV: a preset, each setting, or a values file. */
+/** Asks how to run XERV: from what the user left behind, a preset, each setting, or a values file. */
 export async function askStart(state: WizardState): Promise<StartResult> {
   const ownData = await findOwnData(state);
-  const offer = ownData && { ...ownData, state: await startOnKeptData(state, ownData) };
-  const screen = startScreen(state, offer);
-  let selected = currentStart(state);
+  const found = await findLeftBehind(state, ownData);
+  // A take-over must start from the settings of the XERV that runs.
+  const left = state.cluster?.unrecorded ? found.filter((row) => !isSession(row)) : found;
+  const session = (isScripted(state) ? left : left.slice(0, 1)).find(isSession);
+  if (!session) return chooseStart(state, ownData, left, currentStart(state, left));
+  const others = left.filter((row) => row !== session);
+  const reply = await state.ui.choose(resumeScreen(session, others));
+  if (reply.kind !== 'chosen') return { kind: 'quit' };
+  const row = left.find(({ option }) => option.value === reply.value);
+  if (row) return continueFrom(row);
+  return chooseStart(
+    state,
+    ownData,
+    others,
+    isScripted(state) ? undefined : state.presets[0]?.name,
+  );
+}
+
+const continueFrom = (row: LeftBehind): StartResult => ({
+  kind: isSession(row) ? 'moved' : 'chosen',
+  state: row.state,
+});
+
+function resumeScreen({ state, option }: LeftBehind, others: readonly LeftBehind[]): ChoiceScreen {
+  const chosen = currentValues(state);
+  const { pipeline } = state.choices;
+  const startOver = { value: 'fresh', label: 'Start over' };
+  const more = others.map((row) => row.option);
+  return {
+    title: 'Resume your last session?',
+    backLabel: 'quit',
+    lines: [
+      ...summarise(chosen).map(({ label, answer }) => ({ label, text: answer })),
+      ...(pipeline ? [{ label: 'Pipeline', text: pipeline }] : []),
+      ...(lacksServer(chosen) ? [{ text: '' }, { text: 'Passwords were not saved.' }] : []),
+    ],
+    options: isScripted(state) ? [option, startOver, ...more] : [option, ...more, startOver],
+  };
+}
+
+async function chooseStart(
+  state: WizardState,
+  ownData: OwnData | undefined,
+  left: readonly LeftBehind[],
+  current: string | undefined,
+): Promise<StartResult> {
+  const screen = startScreen(state, ownData, left);
   // A preset would replace the settings of the XERV that runs, so a take-over starts from its file.
-  if (selected === undefined && state.cluster?.unrecorded) {
-    const chosen = await askFileAndRelease(state);
+  let selected = current ?? (state.cluster?.unrecorded && valuesFile);
+  // Esc returns to the last screen of an option that has its own screens.
+  if ((selected === valuesFile || selected === morePresets) && (!isScripted(state) || !current)) {
+    const chosen = await completeStart(state, left, { kind: 'chosen', value: selected });
     if (chosen) return { kind: 'chosen', state: chosen };
-    selected = valuesFile;
   }
   for (;;) {
     const reply = await state.ui.choose({ ...screen, selected });
@@ -69,37 +103,40 @@ export async function askStart(state: WizardState): Promise<StartResult> {
       if (moved) return { kind: 'moved', state: moved };
       continue;
     }
-    const chosen = await completeStart(state, offer, reply);
+    const session = left.find((row) => isSession(row) && row.option.value === selected);
+    if (session) return continueFrom(session);
+    const chosen = await completeStart(state, left, reply);
     if (chosen) return { kind: 'chosen', state: chosen };
   }
 }
 
-function startScreen(state: WizardState, offer: ReinstallOffer | undefined): ChoiceScreen {
+function startScreen(
+  state: WizardState,
+  ownData: OwnData | undefined,
+  left: readonly LeftBehind[],
+): ChoiceScreen {
   const { cluster } = state;
   const otherData = describeOtherData(state, { allNamespaces: true });
-  const text = offer?.text ?? otherData;
+  const text = ownData?.text ?? otherData;
   // Both keys would not fit in one row, and the list of releases leads to a new namespace, too.
   const switchKey = otherData || state.isSwitched ? releasesKey : namespaceKey;
-  // A returning user has seen XERV's limits, and the Reinstall option needs their rows.
-  const limits = offer ? undefined : limitsNote();
+  // A returning user has seen XERV's limits, and the additional options need their rows.
+  const limits = ownData || left.length > 0 ? undefined : limitsNote();
   return {
     title: 'How do you want to run XERV?',
     lines: text ? [{ text }] : [],
     backLabel: cluster?.unrecorded && !state.isResumed ? 'back' : 'quit',
     offersReview: true,
     actions: cluster ? [switchKey] : [],
-    preview: (value) => previewOf(state, offer, value),
+    preview: (value) => previewOf(state, left, value),
     footer: limits ? [{ text: limits, sign: 'warning' }] : [],
-    options: startOptions(state, offer),
+    options: startOptions(state, left),
   };
 }
 
-function startOptions(
-  { presets }: WizardState,
-  offer: ReinstallOffer | undefined,
-): readonly Option[] {
+function startOptions(state: WizardState, left: readonly LeftBehind[]): readonly Option[] {
   const options = [
-    ...presets
+    ...state.presets
       .filter(({ isAddition }) => !isAddition)
       .map(({ name, title, summary }) => ({ value: name, label: title, hint: summary })),
     {
@@ -110,20 +147,20 @@ function startOptions(
     { value: custom, label: 'Custom', hint: 'Walk through every choice, from the defaults.' },
     { value: valuesFile, label: 'Values file', hint: 'Start from one or several of your own.' },
   ];
-  if (!offer?.state) return options;
-  const hint = `Use that data, with ${offer.path ?? 'settings that fit it'}.`;
-  return [{ value: reinstall, label: 'Reinstall', hint }, ...options];
+  const rows = left.map(({ option }) => option);
+  const last = isScripted(state) ? rows.filter(({ value }) => value !== '(reinstall)') : [];
+  return [...rows.filter((row) => !last.includes(row)), ...options, ...last];
 }
 
 function previewOf(
   state: WizardState,
-  offer: ReinstallOffer | undefined,
+  left: readonly LeftBehind[],
   value: string,
 ): readonly TopicRow[] {
   const everyTopic = (answer: string) => topics.map(({ label }) => ({ label, answer }));
   if (value === valuesFile) return everyTopic('from your file');
   if (value === morePresets) return everyTopic('from the presets');
-  return summarise(currentValues(startWith(state, offer, value)));
+  return summarise(currentValues(startWith(state, left, value)));
 }
 
 /**
@@ -132,27 +169,27 @@ function previewOf(
  */
 async function completeStart(
   state: WizardState,
-  offer: ReinstallOffer | undefined,
+  left: readonly LeftBehind[],
   { value, skipsToReview }: Extract<Reply, { kind: 'chosen' }>,
 ): Promise<WizardState | undefined> {
   if (value === valuesFile) return askFileAndRelease(state);
   if (value === morePresets) return askMorePresets(state, (names) => withPresets(state, names));
-  return { ...startWith(state, offer, value), skipsToReview: skipsToReview === true };
+  return { ...startWith(state, left, value), skipsToReview: skipsToReview === true };
 }
 
-/** Returns the state for an option that needs no further screen: Reinstall, Custom or a preset. */
-function startWith(
-  state: WizardState,
-  offer: ReinstallOffer | undefined,
-  value: string,
-): WizardState {
-  if (value === reinstall && offer?.state) return offer.state;
-  return withPresets(state, value === custom ? [] : [value]);
+/** Returns the state for an option that needs no further screen. */
+function startWith(state: WizardState, left: readonly LeftBehind[], value: string): WizardState {
+  const row = left.find(({ option }) => option.value === value);
+  return row?.state ?? withPresets(state, value === custom ? [] : [value]);
 }
 
-function currentStart({ isReinstall, isCustom, choices }: WizardState): string | undefined {
-  if (isReinstall) return reinstall;
+function currentStart(state: WizardState, left: readonly LeftBehind[]): string | undefined {
+  const { isReinstall, isCustom, choices } = state;
+  if (isReinstall) return '(reinstall)';
   if (isCustom) return custom;
+  const saved = left.find(({ option }) => option.value === '(saved)');
+  if (saved?.state.choices.files.join() === choices.files.join() && !isScripted(state))
+    return '(saved)';
   if (choices.files.length > 0) return valuesFile;
   return choices.presets.length > 1 ? morePresets : choices.presets[0];
 }
@@ -171,46 +208,6 @@ async function changeNamespace(state: WizardState): Promise<WizardState | undefi
   if (!connected) return undefined;
   if (liveOf(connected)) return withoutChoices(connected);
   return { ...withPresets(connected, []), isCustom: false, isResumed: false };
-}
-
-function withPresets(state: WizardState, presets: readonly string[]): WizardState {
-  return withFittingAnswers(state, {
-    ...withChoices(state, { presets, files: [] }),
-    isCustom: presets.length === 0,
-    isReinstall: false,
-  });
-}
-
-/** Forgets the answers that were given for another preset or file. */
-function withFittingAnswers(state: WizardState, chosen: WizardState): WizardState {
-  const nameOf = ({ choices: { presets, files }, isReinstall = false }: WizardState) =>
-    [...presets, ...files, isReinstall].join();
-  if (nameOf(chosen) === nameOf(state)) return chosen;
-  const cleared = forgetAnswers(
-    chosen,
-    Object.keys({ ...chosen.choices.answers, ...chosen.secrets }),
-  );
-  // The user accepted or declined the saved pipeline for the previous preset or file, so that answer goes too.
-  return state.hasSavedPipeline
-    ? { ...withChoices(cleared, { pipeline: undefined }), pipeline: [], hasSavedPipeline: false }
-    : cleared;
-}
-
-/** Starts from the values file of the kept data, and from the answers that lead to its volumes. */
-async function startOnKeptData(
-  state: WizardState,
-  { path, answers }: OwnData,
-): Promise<WizardState | undefined> {
-  if (state.isReinstall) return state;
-  let start = withPresets(state, []);
-  if (path !== undefined) {
-    const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
-    if (typeof values === 'string') return undefined;
-    start = startFrom(state, new Map([[path, values]]));
-  }
-  const fitting = Object.entries(answers ?? {}).filter(([id]) => !state.given.answers.includes(id));
-  const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
-  return answers && withAnswers(cleared, Object.fromEntries(fitting));
 }
 
 /** Asks for values files, and for the release if a file names another one. */

@@ -6,7 +6,10 @@ const unknown = '? unknown';
 const stateTexts = { ran: '✓ ran', failed: '✗ failed', 'step 1 of 2': 'step 1 of 2', unknown };
 
 /** Asks for the revision to roll back to. @returns undefined if the user goes back */
-export async function chooseRevision(state: WizardState): Promise<number | undefined> {
+export async function chooseRevision(
+  state: WizardState,
+  former?: number,
+): Promise<number | undefined> {
   const { ui, cluster, context } = state;
   const { history, session } = cluster ?? {};
   if (!history || !session || history.revisions.length < 2) {
@@ -43,7 +46,7 @@ export async function chooseRevision(state: WizardState): Promise<number | undef
         .join('  '),
       onOneLine: true,
     })),
-    selected: lastThatRan === undefined ? undefined : String(lastThatRan),
+    selected: (former ?? lastThatRan)?.toString(),
   });
   return reply.kind === 'chosen' ? Number(reply.value) : undefined;
 }

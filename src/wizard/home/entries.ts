@@ -3,15 +3,17 @@ import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { switchRelease } from '../choose-release.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
 import { changeSetting } from '../questions/settings.ts';
+import { repairs } from '../repairs.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
+import { isScripted } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
 import { changePipeline } from './change-pipeline.ts';
 import { chooseRevision } from './choose-revision.ts';
 import { showHistory, showLogs } from './inspect.ts';
-import { mergeFiles } from './merge-files.ts';
+import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
 import type { ConnectedState, ReleaseOverview } from './overview.ts';
 import { restartFlow } from './restart.ts';
@@ -25,6 +27,9 @@ import { upgradeFlow } from './upgrade.ts';
 export interface Situation extends ReleaseOverview {
   /** Whether flags or an abandoned review have left changes that do not run yet. */
   readonly hasDraft: boolean;
+  /** The name of the working directory. */
+  readonly folder: string;
+  readonly isScripted: boolean;
 }
 
 /** How an entry ends. It is undefined if the user goes back and leaves nothing to keep. */
@@ -69,9 +74,38 @@ export function suggestedRepair({ status }: ReleaseOverview): string | undefined
   return rollout?.state === 'failed' && rollout.ranBefore !== undefined ? rollBackLabel : undefined;
 }
 
+const draftLabel = 'Review my changes';
+const mergeLabel = 'Merge my files';
+
+const needsRepair = ({ status }: Situation): boolean =>
+  status.health === 'failing' && !status.managedBy;
+
+const repairEntries: readonly Entry[] = [
+  ...repairs.map(
+    ({ label, hint = '', isFor, ask }): Entry => ({
+      label,
+      hint,
+      isOffered: (situation) => needsRepair(situation) && situation.status.diagnoses.some(isFor),
+      blocked: whyNoChange,
+      keepsDraft: true,
+      run: async (state, { status }) => {
+        const answered = await ask(state, status.diagnoses.find(isFor));
+        return answered && reviewPlan({ ...answered, isRetry: true });
+      },
+    }),
+  ),
+  {
+    label: 'Try again',
+    hint: 'once you have removed the cause',
+    isOffered: needsRepair,
+    blocked: whyNoChange,
+    run: (state) => reviewPlan({ ...state, isRetry: true }),
+  },
+];
+
 export const entries: readonly Entry[] = [
   {
-    label: 'Review my changes',
+    label: draftLabel,
     hint: 'not applied yet',
     isOffered: ({ hasDraft }) => hasDraft,
     blocked: whyNoChange,
@@ -89,10 +123,14 @@ export const entries: readonly Entry[] = [
     run: applyEdits,
   },
   {
-    label: 'Merge my files',
-    hint: ({ history }) => history?.newest.filesNote?.files.join(', ') ?? '',
+    label: mergeLabel,
+    hint: ({ history, folder }) =>
+      `in ${folder}: ${history?.newest.filesNote?.files.join(', then ')}`,
     isOffered: ({ unmergedFiles }) => unmergedFiles !== undefined,
-    blocked: whyNoChange,
+    blocked: (situation) =>
+      hasUnnamedFile(situation.history)
+        ? 'not here: the last deploy also read an unnamed file'
+        : whyNoChange(situation),
     run: mergeFiles,
   },
   {
@@ -162,8 +200,13 @@ export const entries: readonly Entry[] = [
     blocked: ({ history }) =>
       history?.revisions.length === 1 ? 'not yet: there is no earlier revision' : undefined,
     run: async (state) => {
-      const revision = await chooseRevision(state);
-      return revision === undefined ? undefined : rollBack(state, revision);
+      let revision = await chooseRevision(state);
+      while (revision !== undefined) {
+        const result = await rollBack(state, revision);
+        if (result || isScripted(state)) return result;
+        revision = await chooseRevision(state, revision);
+      }
+      return undefined;
     },
   },
   {
@@ -190,10 +233,30 @@ export const entries: readonly Entry[] = [
     },
   },
   { label: 'Uninstall', hint: 'you decide about the data', run: uninstallFlow },
+  ...repairEntries,
 ];
 
+/** Returns the label of the entry on which the cursor starts, or undefined for the first one. */
+export function firstChoice(situation: Situation): string | undefined {
+  // The user's own changes may be the repair, so the menu suggests no other while there are some.
+  if (situation.hasDraft) return undefined;
+  if (situation.isScripted) return suggestedRepair(situation);
+  // The files of this folder may belong to another environment.
+  return menuOptions(situation).find(({ label }) => label !== mergeLabel)?.label;
+}
+
+/** Puts the user's changes first, and then what the failure screen offered. */
+function inOrder(situation: Situation): readonly Entry[] {
+  if (situation.isScripted) return entries;
+  const labels = [draftLabel, suggestedRepair(situation)];
+  const first = entries.filter(
+    (entry) => labels.includes(entry.label) || repairEntries.includes(entry),
+  );
+  return [...new Set([...first, ...entries])];
+}
+
 export function menuOptions(situation: Situation): readonly Option[] {
-  return entries
+  return inOrder(situation)
     .filter(({ needsNoRelease }) => needsNoRelease || situation.status.health !== 'absent')
     .filter(({ needsNoRecord }) => needsNoRecord || !situation.unrecorded)
     .filter(({ isOffered }) => isOffered?.(situation) ?? true)

@@ -159,7 +159,7 @@ function withoutKnownNotices(lines: readonly Line[], overview: ReleaseOverview):
 
 /** The next review asks about manual changes again, because there may be new ones by then. */
 function withDraft(home: Home, { manualChanges: _, ...draft }: WizardState): Home {
-  return { ...home, draft };
+  return { ...home, draft: { ...draft, isRetry: false } };
 }
 
 /** Drops the changes of the user and of the invocation. Skipped checks of the base stay skipped. */

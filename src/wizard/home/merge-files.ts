@@ -1,6 +1,7 @@
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { joinWithAnd } from '../../base/text.ts';
+import type { ReleaseHistory } from '../../cluster/types.ts';
 import { makeDraft } from '../../plan/draft.ts';
 import { changesOf } from '../../plan/values-file/files-note.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
@@ -16,9 +17,26 @@ import { type WizardState, withChoices } from '../state.ts';
 import { deployedFiles, existingFiles, withCurrentFiles } from '../values-files.ts';
 
 /** Reviews the files of the last deploy on top of the release's values, as `upgrade -f` does. */
-export function mergeFiles(state: WizardState): Promise<ReviewResult> {
-  return reviewPlan(withDeployedFiles(state));
+export async function mergeFiles(state: WizardState): Promise<ReviewResult | undefined> {
+  if (!hasUnnamedFile(state.cluster?.history)) return reviewPlan(withDeployedFiles(state));
+  await state.ui.review({
+    title: 'Merge your files?',
+    lines: [
+      {
+        text: 'The last deploy also read a file from a pipe or from another folder.',
+        sign: 'failed',
+      },
+      { text: 'Without that file, the merge could undo its settings.' },
+      { text: 'Run your usual deploy command, with all of its files.' },
+    ],
+    verb: 'merge',
+    refusal: 'This merge is not possible.',
+  });
+  return undefined;
 }
+
+export const hasUnnamedFile = (history: ReleaseHistory | undefined): boolean =>
+  Boolean(history?.newest.filesNote?.unnamed);
 
 function withDeployedFiles(state: WizardState): WizardState {
   const { skips } = state.choices;

@@ -12,6 +12,7 @@ import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../evidence.ts';
 import type { Panel, PodRow } from '../ui.ts';
+import { hasUnnamedFile } from './merge-files.ts';
 import type { ReleaseOverview } from './overview.ts';
 
 export const healthSigns: Readonly<Record<Health, Sign>> = {
@@ -84,10 +85,11 @@ export function noticesOf({
   unmergedFiles,
   status,
   keptData,
+  history,
 }: ReleaseOverview): readonly string[] {
-  return [edits, unmergedFiles, ...status.notices, keptData].filter(
-    (notice) => notice !== undefined,
-  );
+  // The unnamed file may explain every difference.
+  const differences = hasUnnamedFile(history) ? undefined : unmergedFiles;
+  return [edits, differences, ...status.notices, keptData].filter((notice) => notice !== undefined);
 }
 
 /** Causes come before the summary: a small screen has room for only a few lines. */

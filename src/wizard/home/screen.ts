@@ -1,7 +1,9 @@
+import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
 import { isAnyChosen } from '../sessions/resume.ts';
+import { isScripted } from '../state.ts';
 import type { ChoiceScreen, KeyAction, Reply } from '../ui.ts';
-import { menuOptions, suggestedRepair } from './entries.ts';
+import { firstChoice, menuOptions } from './entries.ts';
 import {
   type ConnectedState,
   type ReleaseOverview,
@@ -36,13 +38,17 @@ export async function showHome(
 ): Promise<{ readonly reply: Reply; readonly shown: Shown }> {
   const { ui, context, choices, secrets } = state;
   const hasDraft = isAnyChosen(choices) || choices.resetValues || Object.keys(secrets).length > 0;
-  // The user's own changes may be the repair, so the menu suggests no other while there are some.
-  const selected = opening.selected ?? (hasDraft ? undefined : suggestedRepair(opening.overview));
+  const local = {
+    hasDraft,
+    folder: basename(context.workingDirectory),
+    isScripted: isScripted(state),
+  };
+  const selected = opening.selected ?? firstChoice({ ...opening.overview, ...local });
   const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
     panel: panelOf(overview, news),
-    options: menuOptions({ ...overview, hasDraft }),
+    options: menuOptions({ ...overview, ...local }),
     actions: [
       detailsKey,
       // Only numbered lines need this key, because a drawn screen refreshes itself.

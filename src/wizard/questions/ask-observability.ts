@@ -110,10 +110,13 @@ async function optionFor(state: WizardState, { id, label, hint, on }: Item) {
 
 /** Answers only what differs from the preset, so that the values and the command stay short. */
 function withTicks(state: WizardState, ticked: readonly Item[]): WizardState {
+  const current = tickedItems(currentValues(state).values);
+  const changed = items.filter((item) => current.includes(item) !== ticked.includes(item));
   const unticked = items.filter((item) => !ticked.includes(item));
+  // An untouched item keeps its answer, which may be one that no tick gives, such as pretty logs.
   const base = forgetAnswers(state, [
-    ...Object.keys(answersOf(items)),
-    ...unticked.map(({ id }) => id),
+    ...Object.keys(answersOf(changed)),
+    ...changed.map(({ id }) => id),
   ]);
   const before = tickedItems(currentValues(base).values);
   const removed = unticked.filter((item) => before.includes(item));

@@ -41,6 +41,7 @@ export async function askOption(
     const option = options[Number(reply.value)];
     if (reply.kind === 'action') {
       state = await runAction(state, reply.id, option, failed);
+      await state.remember?.(state);
       continue;
     }
     const answered = await (option

@@ -1,4 +1,4 @@
-import { type ServerName, serverNames, servers } from '../../base/backends.ts';
+import { type ServerName, serverNames, serverOf, servers } from '../../base/backends.ts';
 import type { Category } from '../../checks/types.ts';
 import type { ClusterFacts, FactName } from '../../facts/facts.ts';
 import { questions } from '../../questions/catalogue.ts';
@@ -82,6 +82,12 @@ export function lacksAddress(server: ServerName, { values, layers, given }: Chos
   const path = ['dispatch', server, 'url'];
   // The address in a preset is an example.
   return originOf(layers, path)?.kind === 'preset' || !getNode(given, path);
+}
+
+/** Whether the backend needs a server, and has no address for it. */
+export function lacksServer(chosen: ChosenValues): boolean {
+  const server = serverOf(chosen.values.dispatch.backend);
+  return server !== undefined && lacksAddress(server, chosen);
 }
 
 const serverDecisions = serverNames.map(decisionOnServer);

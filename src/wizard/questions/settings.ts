@@ -81,7 +81,7 @@ export async function changeSetting(
           value: 'value',
           label: 'Any value',
           note: markIf(hasEditedValues(state)),
-          hint: 'of the chart, by its path',
+          hint: 'set a chart value by its path',
         },
         ...warnings.flatMap((warning) => {
           const fix = fixOf(warning);

@@ -5,9 +5,11 @@ import type { Question } from '../../questions/question.ts';
 import { findingLines } from '../../review/warning-lines.ts';
 import { originOf } from '../../values/layers.ts';
 import { checkAgainKey } from '../connect.ts';
+import { originOfReplicas, replicasOf } from '../fitting-replicas.ts';
 import { actionsFor, isFixedByKey } from '../fixes.ts';
 import {
   currentValues,
+  isScripted,
   type WizardState,
   withAnswers,
   withoutAnswers,
@@ -49,13 +51,17 @@ export async function showOptions(
   const { rows, preselected } = listOptions(state, question, options);
   const keysAndFooter = await offerCheckAgain(state, decision, options);
   const findFailures = checkOptions(state, sectionCategories[decision.section]);
+  const fitting =
+    question.id === 'replicas' && originOfReplicas(state) === 'preset'
+      ? fittingRow(options, await findFailures(state, state.context.signal))
+      : undefined;
   let failed: readonly Finding[] = [];
   const reply = await state.ui.choose({
     title: decision.title,
     listsNames: listsNames(decision),
     listsNumbers: takesText(question) && options.every(({ label }) => /^\d+$/.test(label)),
     options: rows,
-    selected: highlighted ?? preselected,
+    selected: highlighted ?? fitting ?? preselected,
     ...keysAndFooter,
     advise: async (value, signal) => {
       const option = options[Number(value)];
@@ -69,6 +75,16 @@ export async function showOptions(
     },
   });
   return { reply, failed };
+}
+
+/** Returns the row with the most replicas that fit, if a check asks for fewer. */
+function fittingRow(
+  options: readonly ListedOption[],
+  failed: readonly Finding[],
+): string | undefined {
+  const most = failed.flatMap(({ remedies = [] }) => remedies.map(replicasOf)).find(Boolean) ?? 0;
+  const index = options.findLastIndex(({ label, blocked }) => !blocked && Number(label) <= most);
+  return index === -1 ? undefined : String(index);
 }
 
 /** Returns the rows of the list, and the value of the row on which the cursor starts. */
@@ -147,5 +163,6 @@ function noteOf(
   if (state.choices.intent === 'change') return origin === 'flag' ? undefined : 'current';
   if (origin === 'preset') return 'preset';
   if (origin === 'file') return 'values file';
+  if (origin === 'set' && !isScripted(state)) return undefined;
   return saysDefault ? undefined : 'default';
 }

@@ -44,6 +44,7 @@ export async function walk<T>(
       asked.push(stop);
       ahead = laterStops;
       state = answered;
+      if (!isResuming) await state.remember?.(state);
       continue;
     }
     if (!stop) {

@@ -1,13 +1,15 @@
-import { serverOf } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
+import {
+  endAllSessions,
+  isSessionOf,
+  readSessions,
+  type SessionFile,
+} from '../../files/session-files.ts';
 import type { Choices } from '../choices.ts';
 import { readSavedPipeline } from '../pipeline.ts';
-import { lacksAddress } from '../questions/path.ts';
-import { summarise } from '../questions/topics.ts';
-import { currentValues, type WizardState } from '../state.ts';
+import { isScripted, type WizardState } from '../state.ts';
 import { readFiles } from '../values-files.ts';
-import { forgetSession, readSession } from './saved-session.ts';
 
 type Start = Omit<WizardState, 'ui'>;
 
@@ -18,26 +20,27 @@ type Start = Omit<WizardState, 'ui'>;
 export async function resumeAsFlagged(start: Start): Promise<Start> {
   const { context, choices: given } = start;
   const { flags, invocation } = context;
-  if (flags.isOn('fresh')) await forgetSession(context);
+  if (flags.isOn('fresh')) await endAllSessions(context);
   if (!flags.isOn('resume')) return start;
-  const saved = await readSession(context, (choices) => {
+  const session = (await sessionsFor(start)).find(({ draft: choices }) => {
     if (invocation.command === 'uninstall' && choices.intent !== 'uninstall') return false;
     return (['context', 'namespace', 'release'] as const).every((name) => {
       const named = invocation.fromEnvironment.has(name) ? undefined : flags.text(name);
       return named === undefined || choices[name] === undefined || choices[name] === named;
     });
   });
-  if (!saved) {
+  if (!session) {
     context.showOnStderr('There is no session to resume: starting over.\n');
     return start;
   }
+  const saved = session.draft;
   const flagsNameStart = given.presets.length > 0 || given.files.length > 0 || given.resetValues;
   const { presets, files, resetValues } = flagsNameStart ? given : saved;
   const read = await readFiles(context, files);
   const problems = [...read.problems];
   const pipeline = start.pipeline?.length
     ? start.pipeline
-    : await readSavedPipeline(context, saved, problems);
+    : await readSavedPipeline(context, { context: undefined, ...saved }, problems);
   refuseProblems(exitCodes.usage, problems);
   const choices: Choices = {
     ...saved,
@@ -50,72 +53,43 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
     edits: { ...saved.edits, ...given.edits },
     skips: { ...saved.skips, ...given.skips },
   };
-  return {
-    ...start,
-    choices,
-    pipeline,
-    files: read.files,
-    isResumed: true,
-    isCustom: isCustom(choices),
-  };
+  return resumed({ ...start, choices, pipeline, files: read.files }, session);
 }
 
-/**
- * Offers to resume the saved session, if it is about the same release and the user chose something in it.
- * @returns undefined if the user quits
- */
-export async function offerSession(state: WizardState): Promise<WizardState | undefined> {
-  const { context, choices, ui } = state;
-  if (context.flags.isOn('resume') || context.flags.isOn('fresh') || isAnyChosen(choices))
-    return state;
-  const saved = await readSession(context, (session) => canResume(session, choices));
-  if (!saved) return state;
-  const { files, problems: unread } = await readFiles(context, saved.files);
-  const problems = [...unread];
+/** Finds the session to offer: one of this release, unless the user has chosen something else already. */
+export async function findSession(
+  state: WizardState,
+): Promise<{ readonly state: WizardState; readonly savedAt: number } | undefined> {
+  const { context, choices, isCustom, isResumed } = state;
+  if (context.flags.isOn('resume') || isAnyChosen(choices) || isCustom || isResumed)
+    return undefined;
+  const session = (await sessionsFor(state)).find((candidate) => isSessionOf(candidate, choices));
+  if (!session || session.draft.intent === 'uninstall' || !isAnyChosen(session.draft))
+    return undefined;
+  const saved: Choices = { ...session.draft, intent: 'install', context: choices.context };
+  const { files, problems } = await readFiles(context, saved.files);
   const pipeline = await readSavedPipeline(context, saved, problems);
-  if (problems.length > 0) return state;
-  const resumedChoices: Choices = { ...saved, intent: 'install', context: choices.context };
-  const resumed = {
-    ...state,
-    choices: resumedChoices,
-    files,
-    pipeline,
-    isResumed: true,
-    isCustom: isCustom(resumedChoices),
+  if (problems.length > 0) return undefined;
+  return {
+    state: resumed({ ...state, choices: saved, files, pipeline }, session),
+    savedAt: session.savedAt,
   };
-  const chosen = currentValues(resumed);
-  const server = serverOf(chosen.values.dispatch.backend);
-  const reply = await ui.choose({
-    title: 'Resume your last session?',
-    backLabel: 'quit',
-    lines: [
-      ...summarise(chosen).map(({ label, answer }) => ({ label, text: answer })),
-      ...(saved.pipeline ? [{ label: 'Pipeline', text: saved.pipeline }] : []),
-      ...(server && lacksAddress(server, chosen)
-        ? [{ text: '' }, { text: 'Passwords were not saved.' }]
-        : []),
-    ],
-    options: [
-      { value: 'resume', label: 'Resume' },
-      { value: 'fresh', label: 'Start over' },
-    ],
-  });
-  if (reply.kind !== 'chosen') return undefined;
-  return reply.value === 'fresh' ? state : resumed;
 }
 
-const isCustom = ({ presets, files, answers }: Choices): boolean =>
-  presets.length === 0 && files.length === 0 && Object.keys(answers).length > 0;
-
-function canResume(saved: Choices, { context, namespace, release }: Choices): boolean {
-  const isSame =
-    saved.namespace === namespace &&
-    saved.release === release &&
-    (saved.context === undefined || saved.context === context);
-  return isSame && saved.intent !== 'uninstall' && isAnyChosen(saved);
+async function sessionsFor(start: Start): Promise<readonly SessionFile[]> {
+  const sessions = await readSessions(start.context);
+  return sessions.filter(({ isSetAside }) => !isSetAside || !isScripted(start));
 }
 
-export function isAnyChosen(choices: Choices): boolean {
+function resumed<State extends Start>(state: State, session: SessionFile): State {
+  const { presets, files, answers } = state.choices;
+  const { isAtReview = false, skipsToReview = false } = isScripted(state) ? {} : session;
+  const hasBegun = isAtReview || Object.keys(answers).length > 0;
+  const isCustom = presets.length === 0 && files.length === 0 && hasBegun;
+  return { ...state, isResumed: true, isCustom, isAtReview, skipsToReview };
+}
+
+export function isAnyChosen(choices: Omit<Choices, 'context'>): boolean {
   const { presets, files, answers, edits, pipeline } = choices;
   if (pipeline !== undefined) return true;
   return [presets, files, Object.keys(answers), Object.keys(edits)].flat().length > 0;

@@ -1,99 +1,44 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import * as z from 'zod/mini';
 import { hasPassword } from '../../base/url-credentials.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { stateDirectory } from '../../files/state-directory.ts';
-import { writeFileAtomically } from '../../files/write-file.ts';
+import { endSession, writeSession } from '../../files/session-files.ts';
 import { findCredentials } from '../../values/credentials.ts';
 import { isSecretName } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
 import { setNode, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
+import type { WizardState } from '../state.ts';
 
-/** All wizards share one file, so the wizard that saves last wins. */
-const fileName = 'session.json';
-/** Releases 0.1.0 and 0.2.0 wrote a file for each process, such as session-4711-mxskjr0k.json. */
-const anyFileName = /^session(-[\w-]+)?\.json$/;
+type Progress = Pick<WizardState, 'context' | 'choices' | 'isAtReview' | 'skipsToReview'>;
 
-/** After a month the cluster has changed too much to continue. */
-const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
-
-const texts = z.record(z.string(), z.string());
-
-const fileSchema = z.object({
-  /** Milliseconds since the epoch. */
-  savedAt: z.number(),
-  session: z.object({
-    /** The version changes when this program can no longer read older sessions. */
-    version: z.literal(1),
-    /**
-     * The user's choices. The key is named `draft` because release 0.1.0 saved them under that
-     * name.
-     */
-    draft: z.object({
-      intent: z._default(z.enum(['install', 'change', 'uninstall']), 'install'),
-      context: z.optional(z.string()),
-      namespace: z.string(),
-      release: z.string(),
-      presets: z.array(z.string()),
-      files: z.array(z.string()),
-      pipeline: z.optional(z.union([z.string(), z.literal(false)])),
-      resetValues: z.boolean(),
-      answers: texts,
-      edits: texts,
-      skips: texts,
-    }),
-  }),
-});
-
-/** Returns the newest saved session that fits, and ignores expired and unreadable sessions. */
-export async function readSession(
-  context: CommandContext,
-  fits: (choices: Choices) => boolean,
-): Promise<Choices | undefined> {
-  const files = await Promise.all((await listFiles(context)).map(readFileIfValid));
-  return files
-    .flatMap((file) => (file && file.savedAt > Date.now() - lifetimeMilliseconds ? file : []))
-    .sort((a, b) => b.savedAt - a.savedAt)
-    .map(({ session }) => ({ context: undefined, ...session.draft }))
-    .find(fits);
+/** Saves a session without its secrets. */
+export function saveSession({
+  context,
+  choices,
+  isAtReview,
+  skipsToReview,
+}: Progress): Promise<void> {
+  return writeSession(context, {
+    version: 1,
+    draft: withoutSecrets(choices),
+    isAtReview,
+    skipsToReview,
+  });
 }
 
-/** Saves a session without its secrets. If that fails, the wizard continues without a saved session. */
-export async function saveSession(context: CommandContext, choices: Choices): Promise<void> {
-  const directory = directoryOf(context);
-  const session = { version: 1, draft: withoutSecrets(choices) };
-  const text = `${JSON.stringify({ savedAt: Date.now(), session })}\n`;
-  const options = { mode: 0o600, backup: false, cleanup: context.cleanup };
-  try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    await writeFileAtomically(join(directory, fileName), text, options);
-  } catch {}
-}
-
-/** Deletes the saved session. If that fails, the next wizard offers it again, which is harmless. */
-export async function forgetSession(context: CommandContext): Promise<void> {
-  const paths = await listFiles(context);
-  await Promise.all(paths.map((path) => rm(path, { force: true }).catch(() => {})));
-}
-
-function directoryOf(context: CommandContext): string {
-  return stateDirectory({ ...context, platform: process.platform });
-}
-
-async function listFiles(context: CommandContext): Promise<string[]> {
-  const directory = directoryOf(context);
-  const names = await readdir(directory).catch(() => []);
-  return names.filter((name) => anyFileName.test(name)).map((name) => join(directory, name));
-}
-
-async function readFileIfValid(path: string) {
-  try {
-    return z.parse(fileSchema, JSON.parse(await readFile(path, 'utf8')));
-  } catch {
-    return undefined;
-  }
+/** Returns a state that saves each later choice. Flags alone make no session. */
+export function withSaving(start: WizardState): WizardState {
+  let saved = start.isResumed ? start.choices : undefined;
+  const remember = async (state: WizardState) => {
+    const { context, choices } = state;
+    if (choices === start.choices && !saved) return;
+    // The session follows an install that the user moves to another target.
+    const hasMoved = (['context', 'namespace', 'release'] as const).some(
+      (key) => saved?.[key] !== choices[key],
+    );
+    if (saved && hasMoved) await endSession(context, saved);
+    saved = choices;
+    await saveSession(state);
+  };
+  return { ...start, remember };
 }
 
 function withoutSecrets(choices: Choices): Choices {

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { runOrThrow } from '../../../scripts/run.mjs';
+import type { SharedCluster } from '../../support/cluster.ts';
 import { eventually } from '../../support/cluster.ts';
 import { ensureDebianProgram } from '../../support/debian-programs.ts';
 import { proxyImage, xervImages } from './image.ts';
@@ -37,11 +38,14 @@ export async function startRegistries(namespaces: Namespaces): Promise<void> {
     await writeFile(file, JSON.stringify(settings));
     start(`${name}-registry`, path, ['serve', file]);
   }
-  const [enter = '', ...target] = inNetwork;
-  const push = [...target, 'ctr', ...ctrOptions(directory, 1), 'images', 'push', '--plain-http'];
+  const push = [...inNetwork, 'ctr', ...ctrOptions(directory, 1), 'images', 'push', '--plain-http'];
+  const script = join(directory, 'push');
+  await writeFile(script, `#!/bin/sh\nexec ${push.join(' ')} "$@"\n`, { mode: 0o755 });
   for (const [name, source] of Object.entries(published))
-    await eventually(
-      () => runOrThrow(enter, [...push, `${registries.open}/${name}`, source]),
-      60_000,
-    );
+    await eventually(() => runOrThrow(script, [`${registries.open}/${name}`, source]), 60_000);
+}
+
+/** Pushes XERV's image under this name, with the script beside the cluster's kubectl. */
+export async function pushXerv({ tools }: SharedCluster, image: string): Promise<void> {
+  await runOrThrow(join(dirname(tools.kubectl), 'push'), [image, xervImages.crate[0]]);
 }

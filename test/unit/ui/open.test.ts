@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
+import { keepingInput } from '../../../src/wizard/keep-input.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
 import { foldersWith, noFolders } from '../../support/folders.ts';
 
@@ -242,4 +243,46 @@ test('Tab completes a path on a list, and a whole name selects its file', async 
   await untilDrawn('Second?');
   stdin.write('~/\t\r');
   expect(await other).toMatchObject({ typed: `${folders.homeDirectory}/mine.yaml` });
+});
+
+test.each([
+  {
+    what: 'ticks',
+    keys: ' ',
+    drawn: '[x]',
+    value: '1Gi',
+    ask: (ui: Ui) => ui.choose({ title: 'Which?', options: sizes, ticked: [] }),
+  },
+  {
+    what: 'text',
+    keys: 'mine',
+    drawn: 'mine',
+    value: 'mine',
+    ask: (ui: Ui) => ui.type({ title: 'Which?', check: () => undefined }),
+  },
+])('Esc keeps the $what for the next visit', async ({ keys, drawn, value, ask }) => {
+  const { ui: screens, stdin, untilDrawn } = openScreens();
+  const ui = keepingInput(screens);
+  const left = ask(ui);
+  await untilDrawn('Which?');
+  stdin.write(keys);
+  await untilDrawn(drawn);
+  stdin.write('\u001b');
+  await left;
+
+  ui.setPlace('second visit');
+  const reply = ask(ui);
+  await untilDrawn('second visit');
+  stdin.write('\r');
+  expect(await reply).toEqual({ kind: 'chosen', value });
+});
+
+test('Enter on a review names the key that agrees', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.review({ title: 'Install?', verb: 'install' });
+  await untilDrawn('y install');
+  stdin.write('\r');
+  await untilDrawn('Press y to install.');
+  stdin.write('\u001b');
+  expect(await reply).toEqual({ kind: 'back' });
 });

@@ -4,13 +4,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { CommandContext } from '../../../src/command-context.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
+import { endAllSessions, readSessions } from '../../../src/files/session-files.ts';
 import { stateDirectory } from '../../../src/files/state-directory.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import {
-  forgetSession,
-  readSession,
-  saveSession,
-} from '../../../src/wizard/sessions/saved-session.ts';
+import { saveSession } from '../../../src/wizard/sessions/saved-session.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const choices: Choices = {
@@ -36,7 +33,7 @@ async function newUser() {
   return { context, directory };
 }
 
-const any = () => true;
+const readSession = async (context: CommandContext) => (await readSessions(context))[0]?.draft;
 
 test('opens a session of release 0.2.0 until a newer one is saved', async () => {
   const { context, directory } = await newUser();
@@ -44,27 +41,30 @@ test('opens a session of release 0.2.0 until a newer one is saved', async () => 
   const session = { version: 1, step: 'start', draft: { ...choices, data: 'keep' } };
   const saved = { pid: 4711, host: 'laptop', savedAt: Date.now() - 1000, session };
   await writeFile(join(directory, 'session-4711-mxskjr0k.json'), JSON.stringify(saved));
-  expect(await readSession(context, any)).toEqual(choices);
+  expect(await readSession(context)).toEqual(choices);
 
-  await saveSession(context, { ...choices, release: 'newer' });
-  expect(await readSession(context, any)).toMatchObject({ release: 'newer' });
+  await saveSession({ context, choices: { ...choices, release: 'newer' } });
+  expect(await readSession(context)).toMatchObject({ release: 'newer' });
 
-  await forgetSession(context);
+  await endAllSessions(context);
   expect(await readdir(directory)).toEqual([]);
 });
 
-test('keeps only the last session, and no secret in it', async () => {
+test('keeps one session of a release, and no secret in it', async () => {
   const { context, directory } = await newUser();
-  await saveSession(context, { ...choices, release: 'first' });
-  await saveSession(context, {
-    ...choices,
-    answers: { replicas: '5', 'redis-url': 'redis://user:s3cret@redis:6379' },
-    edits: { 'api.password': '"s3cret"', 'monitoring.logging.level': '"warn"' },
+  await saveSession({ context, choices: { ...choices, presets: [] } });
+  await saveSession({
+    context,
+    choices: {
+      ...choices,
+      answers: { replicas: '5', 'redis-url': 'redis://user:s3cret@redis:6379' },
+      edits: { 'api.password': '"s3cret"', 'monitoring.logging.level': '"warn"' },
+    },
   });
 
   expect(await readdir(directory)).toEqual(['session.json']);
   expectNoSecret(await readFile(join(directory, 'session.json'), 'utf8'), 's3cret');
-  expect(await readSession(context, any)).toEqual({
+  expect(await readSession(context)).toEqual({
     ...choices,
     edits: { 'monitoring.logging.level': '"warn"' },
   });
@@ -81,17 +81,17 @@ test.each<Record<string, string>>([
     'initContainers[0].env[0].name': '"A"',
     'initContainers[0].env[0].value': '"b"',
   };
-  await saveSession(context, { ...choices, edits: { ...edits, ...harmless } });
-  expect((await readSession(context, any))?.edits).toEqual(harmless);
+  await saveSession({ context, choices: { ...choices, edits: { ...edits, ...harmless } } });
+  expect((await readSession(context))?.edits).toEqual(harmless);
 });
 
 test('ignores a session that cannot be read, or is older than a month', async () => {
   const { context, directory } = await newUser();
-  await saveSession(context, choices);
+  await saveSession({ context, choices });
   const path = join(directory, 'session.json');
   const saved = JSON.parse(await readFile(path, 'utf8'));
   for (const text of ['{', JSON.stringify({ ...saved, savedAt: Date.now() - 31 * 86_400_000 })]) {
     await writeFile(path, text);
-    expect(await readSession(context, any)).toBeUndefined();
+    expect(await readSession(context)).toBeUndefined();
   }
 });

@@ -60,7 +60,7 @@ const certificateNotYetValid = /x509: .*current time \S+ is before/;
 const badCertificate = /x509: |failed to verify certificate/;
 const plainHttp = /server gave HTTP response to HTTPS client/;
 
-const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
+export const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 
 /** On AKS, a node that finds no image tries again without its login, and reports both answers. */
 const isRefused = (said: string): boolean =>

@@ -1,0 +1,120 @@
+import { createHash } from 'node:crypto';
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import * as z from 'zod/mini';
+import { stateDirectory } from './state-directory.ts';
+import { type WriteOptions, writeFileAtomically } from './write-file.ts';
+
+// The wizard's unfinished sessions, one for each release. No error here stops a command, because a lost
+// or left session is harmless.
+
+/** The last session. When the wizard of another release saves, this one gets a name with the prefix. */
+const fileName = 'session.json';
+const setAsidePrefix = 'session-earlier-';
+/** Releases 0.1.0 and 0.2.0 wrote a file for each process, such as session-4711-mxskjr0k.json. */
+const anyFileName = /^session(-[\w-]+)?\.json$/;
+/** After a month the cluster has changed too much to continue. */
+const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
+
+const texts = z.record(z.string(), z.string());
+
+const fileSchema = z.object({
+  /** Milliseconds since the epoch. */
+  savedAt: z.number(),
+  session: z.object({
+    /** The version changes when this program can no longer read older sessions. */
+    version: z.literal(1),
+    /** The user's choices. */
+    draft: z.object({
+      intent: z._default(z.enum(['install', 'change', 'uninstall']), 'install'),
+      context: z.optional(z.string()),
+      namespace: z.string(),
+      release: z.string(),
+      presets: z.readonly(z.array(z.string())),
+      files: z.readonly(z.array(z.string())),
+      pipeline: z.optional(z.union([z.string(), z.literal(false)])),
+      resetValues: z.boolean(),
+      answers: texts,
+      edits: texts,
+      skips: texts,
+    }),
+    isAtReview: z.optional(z.boolean()),
+    skipsToReview: z.optional(z.boolean()),
+  }),
+});
+
+type Content = z.infer<typeof fileSchema>['session'];
+type Owner = Pick<Content['draft'], 'context' | 'namespace' | 'release'>;
+type Home = Omit<Parameters<typeof stateDirectory>[0], 'platform'>;
+
+export interface SessionFile extends Content {
+  readonly path: string;
+  readonly savedAt: number;
+  /** Whether the wizard has saved another release's session since. */
+  readonly isSetAside: boolean;
+}
+
+/** A session that began without a cluster fits every context. */
+export const isSessionOf = ({ draft }: Content, { context, namespace, release }: Owner): boolean =>
+  draft.namespace === namespace &&
+  draft.release === release &&
+  (draft.context ?? context) === context;
+
+/** Returns the sessions, the newest first. Ignores expired and unreadable ones. */
+export async function readSessions(home: Home): Promise<SessionFile[]> {
+  const files = await Promise.all((await listFiles(home)).map(readIfValid));
+  return files
+    .flat()
+    .filter(({ savedAt }) => savedAt > Date.now() - lifetimeMilliseconds)
+    .sort((a, b) => b.savedAt - a.savedAt);
+}
+
+export async function writeSession(
+  home: Home & Pick<WriteOptions, 'cleanup'>,
+  session: Content,
+): Promise<void> {
+  const directory = directoryOf(home);
+  const path = join(directory, fileName);
+  const text = `${JSON.stringify({ savedAt: Date.now(), session })}\n`;
+  try {
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const [last] = await readIfValid(path);
+    if (last && !isSessionOf(last, session.draft))
+      await rename(path, join(directory, setAsideName(last.draft)));
+    await writeFileAtomically(path, text, { mode: 0o600, backup: false, cleanup: home.cleanup });
+  } catch {}
+}
+
+/** Deletes the session of a release, because a change or a values file has taken its place. */
+export async function endSession(home: Home, owner: Owner): Promise<void> {
+  const own = (await readSessions(home)).filter((session) => isSessionOf(session, owner));
+  await remove(own.map(({ path }) => path));
+}
+
+export async function endAllSessions(home: Home): Promise<void> {
+  await remove(await listFiles(home));
+}
+
+const remove = (paths: readonly string[]) => Promise.allSettled(paths.map((path) => rm(path)));
+
+const directoryOf = (home: Home): string => stateDirectory({ ...home, platform: process.platform });
+
+function setAsideName({ context, namespace, release }: Owner): string {
+  const id = createHash('sha256').update([context, namespace, release].join()).digest('hex');
+  return `${setAsidePrefix}${id.slice(0, 12)}.json`;
+}
+
+async function listFiles(home: Home): Promise<string[]> {
+  const directory = directoryOf(home);
+  const names = await readdir(directory).catch(() => []);
+  return names.filter((name) => anyFileName.test(name)).map((name) => join(directory, name));
+}
+
+async function readIfValid(path: string): Promise<SessionFile[]> {
+  try {
+    const { savedAt, session } = z.parse(fileSchema, JSON.parse(await readFile(path, 'utf8')));
+    return [{ ...session, path, savedAt, isSetAside: basename(path).startsWith(setAsidePrefix) }];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,76 @@
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { describeDuration } from '../../base/text.ts';
+import { isOnlySaved, readOwnFile } from '../../plan/values-file/written-file.ts';
+import type { OwnData } from '../kept-data.ts';
+import { findSession } from '../sessions/resume.ts';
+import { type WizardState, withAnswers } from '../state.ts';
+import type { Option } from '../ui.ts';
+import { readValues } from '../values-files.ts';
+import { startFrom } from './ask-files.ts';
+import { withFittingAnswers, withPresets } from './starting-points.ts';
+
+/** A row that continues from something that the user has left behind. */
+export interface LeftBehind {
+  readonly option: Option & { readonly value: '(reinstall)' | '(resume)' | '(saved)' };
+  readonly state: WizardState;
+}
+
+interface Dated extends LeftBehind {
+  readonly savedAt: number;
+}
+
+/** Returns the first rows of an install: kept data, then the newer of a session and a saved file. */
+export async function findLeftBehind(
+  state: WizardState,
+  data: OwnData | undefined,
+): Promise<readonly LeftBehind[]> {
+  const [kept, ...dated] = await Promise.all([
+    data ? keptDataRow(state, data) : [],
+    sessionRow(state),
+    savedFileRow(state),
+  ]);
+  return [...kept, ...dated.flat().sort((a, b) => b.savedAt - a.savedAt)];
+}
+
+const ago = (time: number): string => `${describeDuration(Date.now() - time)} ago`;
+
+/** Starts from the values file of the kept data, and from the answers that lead to its volumes. */
+async function keptDataRow(state: WizardState, { path, answers }: OwnData): Promise<LeftBehind[]> {
+  const hint = `Use that data, with ${path ?? 'settings that fit it'}.`;
+  const option = { value: '(reinstall)', label: 'Reinstall', hint } as const;
+  if (state.isReinstall) return [{ option, state }];
+  const start = path === undefined ? withPresets(state, []) : await startFromFile(state, path);
+  if (!start || !answers) return [];
+  const fitting = Object.entries(answers).filter(([id]) => !state.given.answers.includes(id));
+  const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
+  return [{ option, state: withAnswers(cleared, Object.fromEntries(fitting)) }];
+}
+
+async function sessionRow(state: WizardState): Promise<Dated[]> {
+  const session = await findSession(state);
+  if (!session) return [];
+  const hint = `Continue where you quit ${ago(session.savedAt)}.`;
+  return [{ ...session, option: { value: '(resume)', label: 'Resume', hint } }];
+}
+
+async function savedFileRow(state: WizardState): Promise<Dated[]> {
+  const { context, cluster } = state;
+  const file =
+    cluster && !cluster.unrecorded && (await readOwnFile(context, cluster.session.target));
+  if (!file || !isOnlySaved(file)) return [];
+  const { mtimeMs: savedAt } = await stat(resolve(context.workingDirectory, file.shown));
+  const option = {
+    value: '(saved)',
+    label: `Install ${file.shown}`,
+    hint: `You saved it ${ago(savedAt)}.`,
+  } as const;
+  // The review reads the file again, and reports an error that an edit has put into it.
+  const start = startFrom(state, new Map([[file.shown, file.document?.toTree() ?? {}]]));
+  return [{ option, savedAt, state: withFittingAnswers(state, start) }];
+}
+
+async function startFromFile(state: WizardState, path: string): Promise<WizardState | undefined> {
+  const values = await readValues(state.context, resolve(state.context.workingDirectory, path));
+  return typeof values === 'string' ? undefined : startFrom(state, new Map([[path, values]]));
+}

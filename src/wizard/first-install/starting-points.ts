@@ -1,0 +1,29 @@
+import { originOf } from '../../values/layers.ts';
+import { parsePath } from '../../values/path.ts';
+import { forgetAnswers, type WizardState, withChoices } from '../state.ts';
+
+export function withPresets(state: WizardState, presets: readonly string[]): WizardState {
+  return withFittingAnswers(state, {
+    ...withChoices(state, { presets, files: [] }),
+    isCustom: presets.length === 0,
+    isReinstall: false,
+  });
+}
+
+/** Forgets the answers and edits that were made for another preset or file. Those of flags stay. */
+export function withFittingAnswers(state: WizardState, chosen: WizardState): WizardState {
+  const nameOf = ({ choices: { presets, files }, isReinstall = false }: WizardState) =>
+    [...presets, ...files, isReinstall].join();
+  if (nameOf(chosen) === nameOf(state)) return chosen;
+  const edits = Object.entries(chosen.choices.edits).filter(
+    ([path]) => originOf(state.given.layers ?? [], parsePath(path) ?? [])?.kind === 'set',
+  );
+  const cleared = forgetAnswers(
+    withChoices(chosen, { edits: Object.fromEntries(edits) }),
+    Object.keys({ ...chosen.choices.answers, ...chosen.secrets }),
+  );
+  // The user accepted or declined the saved pipeline for the previous preset or file, so that answer goes too.
+  return state.hasSavedPipeline
+    ? { ...withChoices(cleared, { pipeline: undefined }), pipeline: [], hasSavedPipeline: false }
+    : cleared;
+}

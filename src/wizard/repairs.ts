@@ -1,0 +1,56 @@
+import { containerValues, type Diagnosis, nodeArchitecture } from '../release/events.ts';
+import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
+import { buildImage } from './build-image.ts';
+import { changeImage, changeMemory } from './change-container.ts';
+import { type WizardState, withChoices } from './state.ts';
+
+/** A change of the values that removes the cause of a failed rollout. */
+export interface Repair {
+  readonly value: string;
+  readonly label: string;
+  readonly hint?: string;
+  readonly isFor: (diagnosis: Diagnosis) => boolean;
+  /** @returns undefined if the user goes back */
+  readonly ask: (
+    state: WizardState,
+    diagnosis: Diagnosis | undefined,
+  ) => Promise<WizardState | undefined>;
+}
+
+export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-of-memory';
+
+/** Whether the values make the container, unlike an injected sidecar. */
+export const isChangeable = (diagnosis: Diagnosis): boolean =>
+  diagnosis[containerValues] !== undefined;
+
+/** The failure screen and the home of a failed release offer these, in this order. */
+export const repairs: readonly Repair[] = [
+  {
+    value: 'build',
+    label: 'Build XERV’s image',
+    hint: 'Shows the commands.',
+    isFor: lacksDefaultImage,
+    ask: (state, diagnosis) => buildImage(state, diagnosis?.[nodeArchitecture]),
+  },
+  {
+    value: 'image',
+    label: 'Choose another image',
+    isFor: (diagnosis) => isAboutImage(diagnosis) && isChangeable(diagnosis),
+    ask: changeImage,
+  },
+  {
+    value: 'memory',
+    label: 'Allow it more memory',
+    isFor: (diagnosis) => isOutOfMemory(diagnosis) && isChangeable(diagnosis),
+    ask: changeMemory,
+  },
+  {
+    value: 'own-volume',
+    label: 'Make XERV the owner of its volume',
+    isFor: ({ cause }) => cause === 'unwritable-data',
+    ask: async (state) =>
+      withChoices(state, {
+        edits: { ...state.choices.edits, 'volumePermissions.enabled': 'true' },
+      }),
+  },
+];

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { describeCluster } from '../support/cluster.ts';
+import { newPlace, runWizard } from '../support/wizard.ts';
+
+describeCluster('at 80×24', (cluster) => {
+  it.each([
+    'evaluation',
+    'production-raft --replicas 3',
+    'redis --redis-bundled',
+    'nats --nats-bundled',
+  ])('the review of %s needs no scrolling', async (flags) => {
+    const size = { columns: 80, rows: 24 };
+    const wizard = runWizard(await newPlace(cluster), ['--preset', ...flags.split(' ')], size);
+    if (flags !== 'evaluation') await wizard.on(/tab review/, 'tab');
+    await wizard.on(/\by install/, 'enter');
+    const screen = await wizard.on(/Press y to install/, 'ctrl-c');
+    expect(screen).toMatch(/✓ \d+ checks passed[\s\S]*Limits[\s\S]*write the values/);
+    expect(screen).not.toContain('↓ more');
+    await wizard.exit;
+  });
+});

@@ -63,6 +63,8 @@ export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState
   readonly writesValuesFile: boolean;
   /** Whether a first install replaces a values file that was saved for another choice. */
   readonly replacesSavedFile?: boolean;
+  /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
+  readonly isRetry?: boolean;
   /** Whether to look for values that change no object. This takes up to eight more renderings. */
   readonly findsNoEffect: boolean;
 }
@@ -135,6 +137,7 @@ export async function makePlan(
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: changes.length > 0,
+        isRetry: input.isRetry,
       },
       signal,
     ),

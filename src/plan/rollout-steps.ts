@@ -11,6 +11,7 @@ import {
   startFirstPods,
 } from '../apply/steps/hand-over-replicas.ts';
 import { applyTakenObjects, removeCopiedRecord } from '../apply/steps/prepare.ts';
+import { pullAgainSteps } from '../apply/steps/pull-again.ts';
 import { brokenMembers, replaceBrokenPods } from '../apply/steps/replace-broken-pods.ts';
 import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
@@ -223,6 +224,7 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
       writes: true,
       run: startFirstPods,
     };
+  yield* pullAgainSteps(input.retriedPods ?? []);
   yield watchStep(plan.timeoutSeconds);
   if (smallClaims.length > 0)
     yield {

@@ -10,6 +10,8 @@ import type { ObjectDryRun } from './dry-run/dry-run.ts';
 
 /** Everything that decides which steps a change takes. */
 export interface StepsInput {
+  /** The pods that stay, if the user tries a failed change again. */
+  readonly retriedPods?: readonly Pod[];
   readonly plan: InstallPlan | RollbackPlan;
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;

@@ -4,7 +4,7 @@ import type { ValuesInput } from '../plan/input/values-input.ts';
 import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
-import { currentValues, replacesApiKey, type WizardState } from './state.ts';
+import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
 import { writesMergedFile } from './values-files.ts';
 
 /** The choices as input for the plan, in the form that `install` and `upgrade` use. */
@@ -26,6 +26,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
     newApiKey: replacesApiKey(state),
     startsFromLive: isChange && !choices.resetValues,
     writesValuesFile: await writesMergedFile(state),
+    isRetry: isRetrying(state),
     replacesSavedFile: true,
     findsNoEffect: false,
   };

@@ -25,6 +25,7 @@ import { recover } from './recover.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
 import type { WizardState } from './state.ts';
+import { isRetrying } from './state.ts';
 import type { KeyAction } from './ui.ts';
 import { withCurrentFiles, writesMergedFile } from './values-files.ts';
 
@@ -69,7 +70,7 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   const madeAt = Date.now();
   const failed = withFewerReplicasFirst(state, checksWith('fail', plan));
   // After a failure, the same values are worth another try: the plan watches the pods again.
-  const isRetry = state.isRetry || state.ended.at(-1)?.event.outcome === 'failed';
+  const isRetry = isRetrying(state);
   const hasNothingToDo = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
   if (choices.intent === 'change' && hasNothingToDo)
     return { kind: 'up-to-date', lines: describeUpToDate(plan) };

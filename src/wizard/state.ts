@@ -101,6 +101,9 @@ export interface WizardState {
 export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =>
   !context.stdin.isTTY;
 
+export const isRetrying = ({ isRetry, ended }: WizardState): boolean =>
+  isRetry || ended.at(-1)?.event.outcome === 'failed';
+
 export function withChoices(state: WizardState, changes: Partial<Choices>): WizardState {
   return { ...state, choices: { ...state.choices, ...changes } };
 }

@@ -43,6 +43,7 @@ export interface CompareInput {
   readonly serverSide: boolean;
   /** Whether the release's values change. */
   readonly changesValues: boolean;
+  readonly isRetry?: boolean | undefined;
 }
 
 /**
@@ -129,6 +130,9 @@ export async function compareWithLive(
     superseded,
     isChange,
     stops,
+    retriedPods: input.isRetry
+      ? workloads.flatMap(({ pods = [] }) => pods).filter((pod) => !stopping.includes(pod))
+      : [],
     leftovers: stallingPods(workloads, stopping),
     trials,
     endedTrials,

@@ -157,9 +157,20 @@ describe('the home of a failed release', () => {
     expect(code).toBe(0);
   });
 
-  test('can try the same values again', async () => {
-    const { wizard } = await openLab(failed);
-    expect((await wizard(['Try again'], here)).last?.verb).toBe('upgrade');
+  test.each([
+    { pod: 'still waits', state: { waiting: { reason: 'ImagePullBackOff' } }, deletions: 1 },
+    { pod: 'has started XERV during the review', state: { running: {} }, deletions: 0 },
+  ])('tries again with $deletions deleted pods if the pod $pod', async ({ state, deletions }) => {
+    const { wizard, api } = await openLab(failed);
+    const keys = ['Try again', 'y'];
+    const proxy = { name: 'auth', state: { waiting: { reason: 'InvalidImageName' } } };
+    const status = { containerStatuses: [{ name: 'xerv', state }, proxy] };
+    const { writes, screens } = await wizard(({ verb }) => {
+      if (verb) api.patch('Pod', api.names('Pod')[0] ?? '', { status });
+      return keys.shift();
+    }, `${here} --timeout 5s`);
+    expect(screens[1]?.text).toContain('pull the image again');
+    expect(writes.filter((write) => write.startsWith('DELETE pods'))).toHaveLength(deletions);
   });
 
   test('lists the new rows last for piped answers', async () => {

@@ -29,7 +29,7 @@ import {
 } from './possible-cause.ts';
 
 /** The kubelet's waiting reasons for image problems (pkg/kubelet/images/types.go). */
-const imageReasons = new Set([
+export const imageReasons = new Set([
   'ErrImagePull',
   'ImagePullBackOff',
   'ErrImageNeverPull',

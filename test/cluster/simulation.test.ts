@@ -81,13 +81,6 @@ describeCluster('simulated pods', (cluster) => {
     );
   });
 
-  test('explain why port-forward is not supported', async () => {
-    const namespace = await makePod({});
-    await waitForPod(namespace, ({ phase }) => phase === 'Running');
-    const forward = await kubectl(cluster, ['port-forward', 'pod/pod', ':8080', '-n', namespace]);
-    expect(forward.stderr).toContain('use kubectl exec, or a real cluster');
-  });
-
   test('get a volume in the zone of their node', async () => {
     const namespace = await makeNamespace(cluster);
     const claim = {

@@ -213,8 +213,8 @@ const states: Readonly<Record<string, State>> = {
   },
   'a field manager alone': {
     make: handedOver(applyAs('argocd-controller')),
-    usually: [3, /managed by Argo CD/],
-    answers: { ...reading, ...takeOver, status: [0, /managed by Argo CD/], 'hand-over': [0] },
+    usually: [3, /Argo CD .*may have gone/],
+    answers: { ...reading, ...takeOver, status: [0, /Argo CD .*may have gone/], 'hand-over': [0] },
     never: misleads,
   },
   'Argo CD': underTool(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../src/checks/catalogue.ts';
 import type { CheckId, Finding, Status } from '../../../src/checks/types.ts';
-import { typedNameFor } from '../../../src/plan/typed-name.ts';
+import { typedNameFor, uninstallEffects } from '../../../src/plan/typed-name.ts';
 import type { PlannedObject } from '../../../src/release/preview.ts';
 import type { Target } from '../../../src/release/target.ts';
 
@@ -96,4 +96,52 @@ test('one typed name covers all reasons', () => {
 test('the checks that require a typed name', () => {
   const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
   expect(typed.sort()).toEqual(['XV-206', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+});
+
+test.each([
+  { pipeline: 'cannot be read', isWithheld: false, why: expect.stringContaining('orders') },
+  { pipeline: 'is withheld by XERV', isWithheld: true, why: undefined },
+])('an uninstall whose pipeline $pipeline', ({ isWithheld, why }) => {
+  const atRisk = { unsaved: [{ pipeline: 'orders', isWithheld }] } as never;
+  expect(typedNameFor([], target, uninstallEffects({ atRisk }, false))?.why).toEqual(why);
+});
+
+const { changes: ofLabels } = object('', 'metadata.labels.a');
+const route = object('Ingress/xerv', 'spec.rules');
+
+test.each<{ what: string; effects: object; needsName: boolean }>([
+  {
+    what: 'a take-over leaves a route',
+    effects: { action: 'install', staysBehind: ['Ingress/xerv'] },
+    needsName: true,
+  },
+  {
+    what: 'a route was left earlier',
+    effects: { action: 'upgrade', staysBehind: ['Ingress/xerv'] },
+    needsName: false,
+  },
+  {
+    what: 'an install creates a route',
+    effects: { ...opening, action: 'install' },
+    needsName: true,
+  },
+  {
+    what: 'helm keeps a route',
+    effects: { objects: [{ ...route, action: 'kept' }] },
+    needsName: false,
+  },
+  {
+    what: 'a route changes with its labels',
+    effects: { objects: [{ ...route, changes: [...ofLabels, ...route.changes] }] },
+    needsName: true,
+  },
+])('with an open API, needsName is $needsName if $what', ({ effects, needsName }) => {
+  for (const status of ['warn', 'fail'] as const) {
+    const typed = typedNameFor([finding('XV-701', status)], target, {
+      data: [],
+      objects: [],
+      ...effects,
+    });
+    expect(typed !== undefined).toBe(needsName);
+  }
 });

@@ -144,7 +144,8 @@ describe('while the data is being deleted', () => {
     'the late PVC $late with $newSet and $refused stays: $stays',
     async ({ late, newSet, refused, stays }) => {
       const { api, run } = await openLab(raft);
-      const set = api.find('StatefulSet', 'xerv');
+      const set = structuredClone(api.find('StatefulSet', 'xerv'));
+      set?.spec.volumeClaimTemplates.push({ metadata: { name: 'log' }, spec: {} });
       api.remove(claim, late);
       api.before(/^DELETE .*data-xerv-0/, () => {
         addClaim(api, late);
@@ -272,6 +273,11 @@ test.each([
     ]);
   },
 );
+
+test('an uninstall patches no StatefulSet that keeps its PVCs anyway', async () => {
+  const { writes } = await (await openLab(raft)).run('uninstall --yes');
+  expect(writes).toEqual(['helm uninstall xerv']);
+});
 
 describe('a posted pipeline', () => {
   test('returns after an upgrade', async () => {

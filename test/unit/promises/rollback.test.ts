@@ -1,4 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import * as typedName from '../../../src/plan/typed-name.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -180,6 +183,29 @@ describe('--rollback-on-failure', () => {
       result: 'skipped',
     },
     {
+      when: 'a colleague upgrades during the trial',
+      after: [raft, good],
+      arrange: ({ api }) => api.before(/^DELETE pods/, () => upgradeAsColleague(api)),
+      result: 'skipped',
+    },
+    {
+      when: 'the uninstall would need a typed name',
+      after: [],
+      line: install,
+      arrange: () => {
+        const effects = typedName.uninstallEffects({ atRisk: undefined }, true);
+        vi.spyOn(typedName, 'uninstallEffects').mockReturnValue(effects);
+      },
+      result: 'skipped',
+    },
+    {
+      when: 'a first install without a values file fails on production',
+      after: [],
+      line: `${install} --values-out /dev/null --context prod`,
+      undo: 'uninstall xerv',
+      result: 'removed',
+    },
+    {
       when: 'the uninstall cannot read the PVCs',
       after: [],
       line: install,
@@ -200,6 +226,20 @@ describe('--rollback-on-failure', () => {
     },
   );
 
+  test('shows the rollback, and restores the values file', async () => {
+    const { run, directory } = await openLab();
+    await run('install --log-level warn --yes');
+    const { stdout } = await run(`${bad} --rollback-on-failure --yes -o json`);
+    expect(stdout.match(/"type":"plan"/g)).toHaveLength(2);
+    expect(await readFile(join(directory, 'xerv-values.yaml'), 'utf8')).not.toContain('unpullable');
+  });
+
+  test('names the earlier revision if a failing release stays after a failed trial', async () => {
+    const { api, run } = await openLab(raft, good);
+    breakPod(api);
+    expect((await run(`${bad} --rollback-on-failure --yes`)).text).toContain('rollback 1');
+  });
+
   test('removes only what the failed install has made, and its advice works', async () => {
     const { api, run } = await openLab('install --persistence', 'uninstall');
     const labels = {
@@ -214,6 +254,8 @@ describe('--rollback-on-failure', () => {
       'earlier',
       'xerv-data',
     ]);
+
+    expect(text).not.toContain('Deletes');
 
     const [, advice = ''] = /exists: create-xerv-deploy (.*)/.exec(text) ?? [];
     expect(advice).toContain('--require-api-key');

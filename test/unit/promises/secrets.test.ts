@@ -1,9 +1,10 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
+import { pipeline } from '../../support/pipeline.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const url = (password: string) =>
@@ -142,4 +143,17 @@ test('no rollback brings a replaced API key back', async () => {
   expect(await run('rollback --yes')).toMatchObject({ code: 0 });
   expect(second).not.toEqual(first);
   expect(key()).toEqual(second);
+});
+
+test('each Secret holds only its own keys, and the same content makes no new one', async () => {
+  const { api, run, directory } = await openLab();
+  await writeFile(join(directory, 'hello.yaml'), pipeline);
+  const line =
+    'XERV_DEPLOY_REDIS_URL=redis://:hunter22@redis.example.com install --backend redis --require-api-key --pipeline hello.yaml --yes';
+  expect((await run(line)).code).toBe(0);
+  const keysOf = (part: string) =>
+    Object.keys(api.all('Secret').find(({ metadata }) => metadata.name.includes(part))?.data);
+  expect(['api-key', 'pipeline'].map((part) => keysOf(part).length)).toEqual([1, 1]);
+  expect(keysOf('redis')).toEqual(expect.arrayContaining(['url', 'password']));
+  expect((await run(line)).writes).toEqual([]);
 });

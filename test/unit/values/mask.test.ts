@@ -4,6 +4,7 @@ import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
 import { redactLine } from '../../../src/release/rollout/diagnose.ts';
 import { formatChanges } from '../../../src/values/diff.ts';
 import { maskExpression, maskNode, maskTyped, redact } from '../../../src/values/mask.ts';
+import { SecretMaterial } from '../../../src/values/secret-material.ts';
 
 describe('a password in a URL', () => {
   it.each([
@@ -214,4 +215,28 @@ it.each(urlsWith)('no piece of a random password is shown: %s', (urlWith) => {
     }),
     { seed: 20, numRuns: 100 },
   );
+});
+
+it.each([
+  'extraObjects[0]=env:\n- name: API_TOKEN\n  value: hunter2',
+  'extraObjects[0]=env: [{name:  TOKEN, value: "hunter2"}]',
+  'extraObjects[0]=env: [{"name":"TOKEN","value":hunter2}]',
+  'extraObjects[0].stringData= ["a","hunter2"]',
+  'extraEnv[0].name=API_TOKEN,extraEnv[0].value=hunter2',
+  'values[0].name=API_TOKEN,values[0].value=hunter2',
+  'password=a\\ hunter2',
+  'login={"password":"a\\"\\ hunter2"}',
+])('%j shows no password', (expression) => {
+  expect(maskExpression(expression)).not.toContain('hunter2');
+});
+
+it('redacts a password of four letters, given as text or as material', () => {
+  for (const secret of ['s3cr', new SecretMaterial('s3cr')])
+    expect(redact('login s3cr', [secret])).toBe('login [secret]');
+});
+
+it('does not pretend that an empty password is set', () => {
+  const values = { password: '', env: [{ name: 'TOKEN', value: '' }] };
+  expect(maskNode(values)).toEqual(values);
+  expect(maskExpression('password=')).toBe('password=');
 });

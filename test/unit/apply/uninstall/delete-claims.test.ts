@@ -75,3 +75,22 @@ test.each([
   ]);
   expect(server.names('PersistentVolumeClaim')).toEqual(left);
 });
+
+test('a PVC that goes within the time limit counts as gone', async () => {
+  const server = new MemoryApi();
+  const metadata = { name: 'data-xerv-0', uid: 'u', finalizers: ['kubernetes.io/pvc-protection'] };
+  server.put({ kind: 'PersistentVolumeClaim', metadata });
+  let time = 0;
+  const sleep = async () => {
+    time += 1_000;
+    if (time === 5_000) server.remove('PersistentVolumeClaim', metadata.name);
+  };
+  const deps = { api: createApi(server, 1_000), now: () => time, sleep };
+  const deletions = await deleteClaims(
+    deps,
+    { namespace: 'xerv' } as never,
+    [metadata as never],
+    10,
+  );
+  expect(deletions).toMatchObject([{ fate: 'gone' }]);
+});

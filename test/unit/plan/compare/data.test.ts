@@ -134,3 +134,50 @@ test.each([
     made,
   ]);
 });
+
+/** Plans the removal of a StatefulSet with two PVC templates, beside other workloads that keep their PVCs. */
+function planRemoval(claim: object, claimsToKeep: string[] = []) {
+  const set = (name: string, policy: string) => `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: ${name} }
+spec:
+  ${policy}
+  volumeClaimTemplates: [{ metadata: { name: log }, spec: {} }, { metadata: { name: data }, spec: {} }]
+`;
+  const running = parseManifest(
+    [
+      '{ apiVersion: apps/v1, kind: Deployment, metadata: { name: canary }, spec: {} }',
+      set('other', ''),
+      set('xerv-2', 'persistentVolumeClaimRetentionPolicy: { whenDeleted: Delete }'),
+    ].join('\n---\n'),
+  );
+  const workloads = [
+    { object: 'StatefulSet/other', after: running[1] as Tree },
+    { object: 'StatefulSet/xerv-2', after: undefined },
+  ];
+  const claims = releaseClaims
+    .slice(0, 1)
+    .map((one) => ({ ...one, name: 'data-xerv-2-10', ...claim }));
+  return planData({ running, workloads, wanted: [], claims, claimsToKeep })[0];
+}
+
+test.each([
+  { what: 'of its eleventh pod', claim: {}, fate: 'deleted' },
+  { what: 'of another StatefulSet', claim: { name: 'data-other-0' }, fate: 'kept' },
+  { what: 'of no StatefulSet', claim: { name: 'data-gone-0' }, fate: 'kept' },
+  { what: 'of the user', claim: { owner: 'user' }, fate: 'untouched' },
+  { what: 'of the chart', claim: { owner: 'chart' }, fate: 'kept' },
+  { what: 'that a step protects', claim: {}, kept: ['data-xerv-2-10'], fate: 'kept' },
+])('under a policy that deletes, a PVC $what is $fate', ({ claim, kept, fate }) => {
+  expect(planRemoval(claim, kept)?.fate).toBe(fate);
+});
+
+test.each([
+  { volume: { kind: 'known', reclaimPolicy: 'Delete' }, says: 'lost' },
+  { volume: { kind: 'known', reclaimPolicy: 'Retain' }, says: 'retained' },
+  { volume: { kind: 'unknown' }, says: 'cannot be read' },
+  { volume: { kind: 'none' }, says: 'none' },
+])('the plan tells what happens to the volume of a deleted PVC: $says', ({ volume, says }) => {
+  expect(planRemoval({ volume })?.message).toContain(says);
+});

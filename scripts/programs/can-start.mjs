@@ -6,8 +6,11 @@ import { run } from '../run.mjs';
 /** @type {Readonly<Record<string, readonly string[]>>} */
 const VERSION_ARGUMENTS = { go: ['version'], helm: ['version'], kubectl: ['version', '--client'] };
 
-/** Every test file asks for its tools, so a program that has started is not tried again. */
-const started = new Set();
+/**
+ * Hundreds of renderings in a test ask for their helm at once, so they share one try.
+ * @type {Map<string, Promise<boolean>>}
+ */
+const tries = new Map();
 
 /**
  * Whether a program exists and prints its version. A package can hold a program for another
@@ -19,11 +22,17 @@ export async function canStart(file) {
   const stats = await stat(file).catch(() => undefined);
   if (!stats) return false;
   const state = `${file} ${stats.size} ${stats.ctimeMs}`;
-  if (started.has(state)) return true;
+  const starts = tries.get(state) ?? printsVersion(file);
+  tries.set(state, starts);
+  if (!(await starts)) tries.delete(state);
+  return starts;
+}
+
+/** @param {string} file */
+async function printsVersion(file) {
   const args = VERSION_ARGUMENTS[basename(file, '.exe')] ?? ['--version'];
   // No setting of the user, such as GOROOT or ETCD_VERSION, may make a sound program fail.
   const { code, stdout } = await run(file, args, { cwd: tmpdir(), env: {}, capture: true });
   // An empty file runs as an empty shell script.
-  if (code === 0 && stdout !== '') started.add(state);
-  return started.has(state);
+  return code === 0 && stdout !== '';
 }

@@ -24,8 +24,7 @@ import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
-import type { WizardState } from './state.ts';
-import { isRetrying } from './state.ts';
+import { isRetrying, type WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
 import { withCurrentFiles, writesMergedFile } from './values-files.ts';
 

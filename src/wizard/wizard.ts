@@ -65,7 +65,7 @@ export async function wizard(
     await state.cluster?.session.close();
     const [saved] = state.ended.length === 0 ? await readSessions(context) : [];
     if (saved && saved.savedAt >= openedAt)
-      context.showOnStderr('Your answers are saved. To continue, start again with --resume.\n');
+      context.show('Your answers are saved. To continue, start again with --resume.\n');
   }
   // Without a cluster the wizard has not asked about HELM_NAMESPACE, so it warns instead.
   const { helmNamespace } = context.invocation;

@@ -45,12 +45,13 @@ describeCluster('a release that an earlier version installed', (cluster) => {
         stringData: { ...notes, release: gzipSync(JSON.stringify(revision)).toString('base64') },
       };
     });
-    const annotations = {
+    const owner = {
       'meta.helm.sh/release-name': 'xerv',
       'meta.helm.sh/release-namespace': namespace,
     };
     const objects = parseAllDocuments(record.manifest).flatMap((document) => {
       const object = document.toJS();
+      const annotations = { ...object?.metadata.annotations, ...owner };
       return object ? [{ ...object, metadata: { ...object.metadata, annotations } }] : [];
     });
     const list = { apiVersion: 'v1', kind: 'List', items: [...secrets, ...objects] };

@@ -31,7 +31,7 @@ describeCluster('the review of an install', (cluster) => {
     const { run } = await open();
     expect(idsIn((await run(['install', ...keda, '--yes'])).stderr)).toEqual(['XV-405']);
     const { stdout } = await run(['check', ...keda]);
-    expect(idsIn(stdout)).toEqual(['XV-405', 'XV-210']);
+    expect(idsIn(stdout)).toEqual(['XV-405', 'XV-210', 'XV-413']);
     expect(stdout).toContain('--keda-triggers cpu');
     const json = await run(['install', ...keda, '--yes', '-o', 'json']);
     expect(idsIn(json.stdout)).toEqual(['XV-102', 'XV-405']);

@@ -89,6 +89,7 @@ describeCluster('the wizard installs', (cluster) => {
     const args = ['--preset', 'production-raft', '--set', oneZone];
     const wizard = runWizard(place, args, { env: { KUBECONFIG } });
     await wizard.on(/Where should XERV keep/, 'enter');
+    await wizard.on(/❯ 1[\s\S]*5 +\(preset\) too many/, 'down', 'down');
     await wizard.on(/Only 2 of 5 replicas/);
     const first = countReads();
     await wizard.on(/❯ 5/, 'down');

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
+import { startUnreliableServer } from '../support/unreliable-server.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('at 80×24', (cluster) => {
@@ -9,8 +10,12 @@ describeCluster('at 80×24', (cluster) => {
     'redis --redis-bundled',
     'nats --nats-bundled',
   ])('the review of %s needs no scrolling', async (flags) => {
-    const size = { columns: 80, rows: 24 };
-    const wizard = runWizard(await newPlace(cluster), ['--preset', ...flags.split(' ')], size);
+    // The releases of other tests would add a warning.
+    const KUBECONFIG = await startUnreliableServer(cluster.kubeconfigs.admin, ({ path }) =>
+      /^\/apis\/apps\/v1\/(deployments|statefulsets)\?.*xerv/.test(path) ? { status: 403 } : {},
+    );
+    const options = { columns: 80, rows: 24, env: { KUBECONFIG } };
+    const wizard = runWizard(await newPlace(cluster), ['--preset', ...flags.split(' ')], options);
     if (flags !== 'evaluation') await wizard.on(/tab review/, 'tab');
     await wizard.on(/\by install/, 'enter');
     const screen = await wizard.on(/Press y to install/, 'ctrl-c');

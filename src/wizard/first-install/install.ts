@@ -18,6 +18,11 @@ import { askStart, isComplete } from './start.ts';
  */
 export async function installFlow(start: WizardState): Promise<ReleaseResult> {
   let moved: WizardState | undefined;
+  const first = withSaving(start);
+  // On its way back to the review, a resumed session asks only for the password that it lacks.
+  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
+  const resumed = (state: WizardState) =>
+    asksOnlyPassword && state === first ? { ...state, skipsToReview: true } : state;
   const stops: readonly Stop[] = [
     {
       isAsked: () => !start.given.start,
@@ -34,13 +39,10 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
     ...topics.flatMap((topic) =>
       stopsOf(topic, start).map((stop, index) => ({
         ...stop,
-        ask: (state: WizardState) => askOnTrail(state, topic, stop, index > 0),
+        ask: (state: WizardState) => askOnTrail(resumed(state), topic, stop, index > 0),
       })),
     ),
   ];
-  // On its way back to the review, a resumed session asks only for the password that it lacks.
-  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
-  const first = withSaving(asksOnlyPassword ? { ...start, skipsToReview: true } : start);
   const ending = await walk<Ending | Quit>(first, stops, async (state) => {
     const result = await reviewPlan({ ...state, isAtReview: true });
     if (result.kind === 'back') return { back: { ...result.state, isAtReview: false } };

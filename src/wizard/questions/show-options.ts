@@ -60,7 +60,9 @@ export async function showOptions(
     title: decision.title,
     listsNames: listsNames(decision),
     listsNumbers: takesText(question) && options.every(({ label }) => /^\d+$/.test(label)),
-    options: rows,
+    options: rows.map((row) =>
+      fitting && row.value === preselected ? { ...row, hint: 'too many for this cluster' } : row,
+    ),
     selected: highlighted ?? fitting ?? preselected,
     ...keysAndFooter,
     advise: async (value, signal) => {

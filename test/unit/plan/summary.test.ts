@@ -123,7 +123,7 @@ test('a default that null removes is not named', async () => {
     values: { ...bundled.values, autoscaling: { enabled: true, maxReplicas } },
   });
   const [row] = await describe(scaled(7), scaled(null));
-  expect(row).toBe('Autoscaling: removed: at most 7');
+  expect(row).toBe('Autoscaling: removed: at most 7 replicas');
 });
 
 test('a row leaves out the choices that stay', () => {

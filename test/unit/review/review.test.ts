@@ -19,7 +19,11 @@ const plan = {
     finding('XV-7', 'fail', { evidence: lines, remedies: [{ text: 'Do it.' }] }),
     finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
   ],
-  steps: [{ writes: true }],
+  steps: [
+    { kind: 'write-values', step: 'write the values' },
+    { kind: 'helm', writes: true },
+  ],
+  running: [],
   createNamespace: false,
   preview: {
     action: 'install',
@@ -44,7 +48,7 @@ test('the wizard’s review shows failures, then the choices, then the warnings,
     '2 more: see the details',
     '',
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more',
-    '1. helm upgrade',
+    'write the values',
   ]);
   expect(reviewScreen(plan, { hasKey: true }).map(({ text }) => text)).not.toContain('Do it.');
 });

@@ -243,6 +243,26 @@ const further: readonly Change[] = [
     },
   },
   {
+    what: 'a volume made by hand',
+    values: { persistence: { enabled: true } },
+    facts: { storageClasses: [] },
+    answers: {
+      '/api/v1/persistentvolumes': {
+        metadata: {},
+        items: [
+          {
+            metadata: { name: 'disk' },
+            spec: {
+              storageClassName: 'manual',
+              accessModes: ['ReadWriteOnce'],
+              capacity: { storage: '100Gi' },
+            },
+          },
+        ],
+      },
+    },
+  },
+  {
     what: 'a load balancer on EKS',
     values: {
       ...raft(),

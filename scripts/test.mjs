@@ -13,17 +13,39 @@ import { root, say, setUp } from './setup.mjs';
 
 const args = process.argv.slice(2);
 
+/**
+ * The projects of `test:full`, in the groups that run together. vitest keeps every project's cluster
+ * up for a whole run: the idle ones cost an eighth of the time, and busy ones starve real containers.
+ */
+const stages = [
+  ['chart', 'cluster'],
+  ['histories', 'terminal'],
+  ['nodes', 'unit'],
+];
+
 await setUp({ forTests: true });
 // Not a static import: it needs the npm packages.
 const { ensureTools } = await import('./tools.mjs');
 await ensureTools({ log: say });
-process.exitCode =
-  args.length > 0 ? await runTests(args) : (await runChecks()) || (await runTests(['--mode=core']));
+if (args.length === 0) process.exitCode = (await runChecks()) || (await runTests(['--mode=core']));
+else if (args.join() === '--mode=full') process.exitCode = await runStages();
+else process.exitCode = await runTests(args);
 
 /** @returns {Promise<number>} an exit code, as below */
 async function runChecks() {
   say('Checking types, lint and format, dead code and what would be published');
   return (await run('npm', ['run', '--silent', 'check'], { cwd: root })).code;
+}
+
+async function runStages() {
+  let code = 0;
+  for (const projects of stages) {
+    code = (await runTests([...args, ...projects.map((name) => `--project=${name}`)])) || code;
+    // Failed tests end with 1. Anything else, such as Ctrl+C, ends all stages.
+    if (code > 1) break;
+  }
+  if (code === 1) say('Some tests failed. The summary of each stage above names them.');
+  return code;
 }
 
 /**

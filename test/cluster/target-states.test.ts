@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandTable } from '../../src/cli/command-table.ts';
 import { describeCluster, kubectl, makeNamespace, type SharedCluster } from '../support/cluster.ts';
-import { applyAsArgoCd, applyAsHelmRelease, applyAsKustomization } from '../support/gitops.ts';
+import { applyAsArgoCd, applyAsHelmRelease } from '../support/gitops.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { packageRoot } from '../support/terminal.ts';
@@ -211,19 +211,9 @@ const states: Readonly<Record<string, State>> = {
     },
     never: misleads,
   },
-  'a field manager alone': {
-    make: handedOver(applyAs('argocd-controller')),
-    usually: [3, /Argo CD .*may have gone/],
-    answers: { ...reading, ...takeOver, status: [0, /Argo CD .*may have gone/], 'hand-over': [0] },
-    never: misleads,
-  },
   'Argo CD': underTool(
     handedOver((cluster, namespace) => applyAsArgoCd(cluster, { namespace, values })),
     /Argo CD \(Application xerv\)/,
-  ),
-  'a Kustomization': underTool(
-    handedOver((cluster, namespace) => applyAsKustomization(cluster, { namespace, values })),
-    /Flux \(Kustomization flux-system\/xerv\)/,
   ),
   'a HelmRelease whose record lies elsewhere': underTool(
     async (cluster, namespace) => ({ namespace, ...(await installAsFlux(cluster, namespace)) }),

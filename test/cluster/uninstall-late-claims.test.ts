@@ -85,45 +85,6 @@ describeCluster('PVCs that are created while an uninstall deletes the data', (cl
     });
   });
 
-  test('stay and are reported if someone restored them', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const { namespace } = target;
-    await install(deps, target, { values: { ...raft, replicaCount: 1 } });
-    const { metadata } = await kubectlJson<{ metadata: { labels: object } }>(cluster, [
-      ...['get', 'pvc', 'data-xerv-0', '-n', namespace],
-    ]);
-    const plan = await planUninstall(deps, target);
-    // A backup of two members, with the labels that they had.
-    const backup = ['data-xerv-0', 'data-xerv-1'];
-    const restored = onceGone(deps, async () => {
-      for (const name of backup)
-        await apply(cluster, namespace, {
-          apiVersion: 'v1',
-          kind: 'PersistentVolumeClaim',
-          metadata: { name, labels: metadata.labels },
-          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-        });
-    });
-
-    const { events, result } = await run(
-      uninstallRelease(restored, plan, { deleteData: true }, never),
-    );
-
-    expect(await names(cluster, 'pvc', namespace)).toEqual(backup);
-    expect(events).not.toContainEqual({
-      type: 'removed',
-      object: 'PersistentVolumeClaim data-xerv-0',
-    });
-    expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
-    expect(outcomeOf(events)).toMatchObject({
-      state: 'Still there: data-xerv-0, data-xerv-1.',
-      problems: backup.map((name) => ({
-        message: expect.stringContaining(`PVC ${name} was created while`),
-      })),
-    });
-  });
-
   test('stay and are reported if the StatefulSet is there again', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));

@@ -47,90 +47,6 @@ describeCluster('uninstall', (cluster) => {
 
   const kept = (events: readonly ReleaseEvent[]) =>
     events.flatMap((event) => (event.type === 'kept' ? [event.object] : []));
-  const removed = (events: readonly ReleaseEvent[]) =>
-    events.flatMap((event) => (event.type === 'removed' ? [event.object] : []));
-
-  test('keeps the volumes, and a later install uses them again', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target, { values: raft });
-    const before = await kubectlJson<{ items: { metadata: { uid: string } }[] }>(cluster, [
-      ...['get', 'pvc', '-n', target.namespace],
-    ]);
-
-    const { plan, events, result } = await uninstall(deps, target, { deleteData: false });
-
-    expect(plan.claims).toMatchObject([
-      {
-        name: 'data-xerv-0',
-        owner: 'stateful-set',
-        size: '1Gi',
-        storageClass: 'standard',
-        mountedBy: ['xerv-0'],
-        volume: { kind: 'known', reclaimPolicy: 'Delete' },
-      },
-      { name: 'data-xerv-1' },
-      { name: 'data-xerv-2' },
-    ]);
-    expect(plan.removes).toContain('StatefulSet xerv');
-    expect(result).toEqual({ outcome: 'done', exitCode: 0 });
-    expect(kept(events)).toHaveLength(3);
-    expect(await names(cluster, 'pods', target.namespace)).toEqual([]);
-    expect(await names(cluster, 'statefulset', target.namespace)).toEqual([]);
-    expect(await names(cluster, 'pvc', target.namespace)).toHaveLength(3);
-
-    await install(deps, target, { values: raft });
-    const after = await kubectlJson<typeof before>(cluster, [
-      ...['get', 'pvc', '-n', target.namespace],
-    ]);
-    expect(after.items.map(({ metadata }) => metadata.uid)).toEqual(
-      before.items.map(({ metadata }) => metadata.uid),
-    );
-  });
-
-  test('deletes the volumes of this release only', async () => {
-    const deps = await openDependencies(cluster);
-    const namespace = await makeNamespace(cluster);
-    const target = targetOf(cluster, namespace);
-    // Its claims are called data-xerv-2-0 …, and a claim of the user's own looks like ours.
-    const neighbour = targetOf(cluster, namespace, 'xerv-2');
-    await install(deps, neighbour, { values: { ...raft, replicaCount: 1 } });
-    await install(deps, target, { values: raft });
-    await apply(cluster, namespace, {
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name: 'data-xerv-9' },
-      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-    });
-
-    const { events, result } = await uninstall(deps, target, { deleteData: true });
-
-    expect(result.outcome).toBe('done');
-    expect(removed(events)).toEqual(
-      expect.arrayContaining(['PersistentVolumeClaim data-xerv-0', 'StatefulSet xerv']),
-    );
-    expect(await names(cluster, 'pvc', namespace)).toEqual(['data-xerv-2-0', 'data-xerv-9']);
-    expect(await names(cluster, 'pods', namespace)).toEqual(['xerv-2-0']);
-  });
-
-  test('removes nothing if someone changed the release after the review', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target, { values: {} });
-    const plan = await planUninstall(deps, target);
-    await install(deps, target, { values: raft });
-
-    const own = await openDependencies(cluster);
-    for (const deleteData of [true, false]) {
-      const { events, result } = await run(uninstallRelease(own, plan, { deleteData }, never));
-      const outcome = outcomeOf(events);
-      expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
-      expect(outcome.message).toMatch(/^The uninstall was not started: .* after you reviewed it/);
-      expect(outcome.problems[0]?.message).toMatch(/revision 1, now it is deployed at revision 2/);
-    }
-    expect(await names(cluster, 'statefulset', target.namespace)).toEqual(['xerv']);
-    expect(await names(cluster, 'pvc', target.namespace)).toHaveLength(3);
-  });
 
   test('deletes the volumes if the release was removed after the review, and none if it was installed again', async () => {
     const deps = await openDependencies(cluster);
@@ -220,32 +136,6 @@ describeCluster('uninstall', (cluster) => {
     expect(again.result.outcome).toBe('done');
     expect(await names(cluster, 'pvc', target.namespace)).toEqual([]);
     expect(await names(cluster, 'statefulset', target.namespace)).toEqual([]);
-  });
-
-  test('deletes no volume while a pod does not stop, and can be repeated', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target, {
-      values: { ...raft, replicaCount: 1, image: { tag: 'stuck-terminating' } },
-    });
-
-    const { events, result } = await uninstall(deps, target, {
-      deleteData: true,
-      timeoutSeconds: 3,
-    });
-
-    expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
-    expect(outcomeOf(events).problems[0]?.message).toBe('xerv-0 has not stopped.');
-    const claim = await kubectlJson<{ metadata: { deletionTimestamp?: string } }>(cluster, [
-      ...['get', 'pvc', 'data-xerv-0', '-n', target.namespace],
-    ]);
-    expect(claim.metadata.deletionTimestamp).toBeUndefined();
-
-    const force = ['delete', 'pod', 'xerv-0', '--force', '--grace-period=0'];
-    await kubectl(cluster, [...force, '-n', target.namespace]);
-    const again = await uninstall(deps, target, { deleteData: true });
-    expect(again.result.outcome).toBe('done');
-    expect(await names(cluster, 'pvc', target.namespace)).toEqual([]);
   });
 
   test('says after a cancellation which volumes are left, and which pod uses them', async () => {

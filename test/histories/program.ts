@@ -107,7 +107,7 @@ export async function startProgram(
   const valuesBefore = await readValuesFile(world);
   const program = join(settings.checkout, 'bin/create-xerv-deploy.js');
   const preload = join(import.meta.dirname, 'preload.mjs');
-  const child = spawn(process.execPath, ['--import', preload, program, ...args], {
+  const child = spawn(process.execPath, ['--no-opt', '--import', preload, program, ...args], {
     cwd: directory,
     timeout: 1_200_000,
     env: {

@@ -12,5 +12,6 @@ export function runProgram(
   args: readonly string[],
   { env = {}, cwd, input = '', node = process.execPath, program = ours }: ProgramOptions = {},
 ): Promise<CommandResult> {
-  return runCommand(node, [program, ...args], { env, cwd, input });
+  // V8's optimiser takes a tenth of a short command's CPU time, and does not make it faster.
+  return runCommand(node, ['--no-opt', program, ...args], { env, cwd, input });
 }

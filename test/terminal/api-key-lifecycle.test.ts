@@ -2,7 +2,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 describeCluster('the API key', (cluster) => {
@@ -127,18 +127,7 @@ describeCluster('the API key', (cluster) => {
     await end(0, 'upgrade --require-api-key --yes');
     const key = await storedKey();
 
-    await writeFile(join(directory, 'off.yaml'), 'auth: {enabled: false}');
-    for (const line of [
-      'upgrade --no-require-api-key',
-      'upgrade -f off.yaml',
-      'upgrade --reset-values -f open.yaml',
-      'upgrade xerv xerv/xerv -f open.yaml',
-      'install -f open.yaml',
-      'rollback',
-    ])
-      expect(await end(2, `${line} --yes`)).toMatch(/turns off the API key.*--confirm=xerv/s);
-    expect(outcomeOf(await run(['plan', '-f', 'open.yaml', '-o', 'json'])).opensApi).toBe(true);
-
+    expect(await end(2, 'rollback --yes')).toMatch(/turns off the API key.*--confirm=xerv/s);
     await end(0, 'rollback --confirm=xerv');
     expect(await end(0, 'rollback 2 --yes')).toContain('already holds an API key');
     expect(await storedKey()).toBe(key);

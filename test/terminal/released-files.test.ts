@@ -37,22 +37,23 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     'facts of %s: the checks run on them without the cluster',
     async (version) => {
       const { run } = await open(version);
-      /** What a check says about some flags. */
-      const judge = async (check: string, ...flags: string[]) => {
+      /** What the checks say about some flags. */
+      const judge = async (...flags: string[]) => {
         const args = ['check', '--facts', 'facts.json', '-o', 'json', '--verbose', ...flags];
         const { stdout, stderr } = await run(args);
         expect(stdout, stderr).not.toBe('');
         const report = JSON.parse(stdout);
         expect(report).toMatchObject({ target: { context: 'production', namespace: 'flows' } });
         const findings: readonly { check: string; status: string }[] = report.findings;
-        return findings.filter((finding) => finding.check === check).map(({ status }) => status);
+        return findings.map(({ check, status }) => `${check} ${status}`);
       };
-      const raft = ['--backend', 'raft', '--replicas', '3'];
-      expect(await judge('XV-205', ...raft, '--replicas', '2')).toContain('fail');
       // The cluster has nodes with 4 CPUs each, and no Linkerd.
-      expect(await judge('XV-801', ...raft, '--cpu', '3')).toContain('pass');
-      expect(await judge('XV-801', ...raft, '--cpu', '5')).toContain('fail');
-      expect(await judge('XV-520', ...raft, '--mesh', 'linkerd')).toContain('fail');
+      expect(await judge('--backend=raft', '--replicas=2', '--cpu=3')).toEqual(
+        expect.arrayContaining(['XV-205 fail', 'XV-801 pass']),
+      );
+      expect(await judge('--backend=raft', '--replicas=3', '--cpu=5', '--mesh=linkerd')).toEqual(
+        expect.arrayContaining(['XV-801 fail', 'XV-520 fail']),
+      );
     },
   );
 

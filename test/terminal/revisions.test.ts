@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
-import { expectNoSecret } from '../support/secrets.ts';
 
 const image = (tag: string) => `registry.example/xerv:${tag}`;
 
@@ -87,16 +86,5 @@ describeCluster('revisions', (cluster) => {
     await interfere('0.1.5-never-ready', 'uninstalled release xerv', () =>
       plainHelm(cluster, { namespace }, ['uninstall', 'xerv']),
     );
-  });
-
-  test('a rollback says that it returns to the previous password', async () => {
-    const env = (word: string) => ({
-      XERV_DEPLOY_REDIS_URL: `redis://:${word}@redis.example:6379`,
-    });
-    const { run } = await installed(['--backend', 'redis'], env('first-word'));
-    await run(['upgrade', '--yes'], { env: env('second-word') });
-    const { stdout } = await run(['rollback', '--dry-run']);
-    expect(stdout).toContain('This returns to the previous Redis password');
-    expectNoSecret(stdout, 'first-word', 'second-word');
   });
 });

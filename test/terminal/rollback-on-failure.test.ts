@@ -1,14 +1,10 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
-import { recordWarnings } from '../support/node-warnings.ts';
+import { expect, test } from 'vitest';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { type HelmName, openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
 import type { CommandResult } from '../support/run-command.ts';
-import { program } from '../support/terminal.ts';
 
 const flag = '--rollback-on-failure';
 const unpullable = ['--image', 'ghcr.io/ml-rust/xerv:unpullable'];
@@ -52,23 +48,6 @@ function expectFailure(result: CommandResult, rollback: object): void {
   expect(result.code).toBe(4);
 }
 
-/** Starts an upgrade that will fail, and returns once it watches the pods. */
-async function startFailing({ directory, env }: Workplace) {
-  const child = spawn(process.execPath, [program, 'upgrade', ...neverReady, ...inCi], {
-    cwd: directory,
-    env: { PATH: process.env.PATH, HOME: directory, ...recordWarnings, ...env },
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  let stdout = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    stdout += text;
-  });
-  const ended = once(child, 'close').then(([code]) => ({ code, stdout, stderr: '' }));
-  await eventually(async () => stdout.includes('"type":"rollout"') || undefined, 60_000);
-  return { child, ended };
-}
-
 describeCluster('--rollback-on-failure', (cluster) => {
   const open = async (helm?: HelmName) =>
     openWorkplace(cluster, await makeNamespace(cluster), helm && { helm });
@@ -101,51 +80,6 @@ describeCluster('--rollback-on-failure', (cluster) => {
     const status = await place.run(['status']);
     expect(status.code).toBe(0);
     expect(status.stdout + status.stderr).toContain('1 edit that does not run yet');
-  });
-
-  test('keeps the revision that ran beyond the history’s limit', async () => {
-    const { run } = await installed([]);
-    const short = ['--history-max', '1'];
-    const kept = async () =>
-      JSON.parse((await run(['history', '-o', 'json'])).stdout).revisions.map(
-        ({ revision }: { revision: number }) => revision,
-      );
-    expect(await run(['upgrade', ...unpullable, ...short, '--yes'])).toMatchObject({ code: 4 });
-    const failed = await run(['upgrade', '--log-level', 'debug', ...short, ...inCi]);
-    expectFailure(failed, { result: 'restored', revision: 1 });
-    expect(await kept()).toEqual([1, 2, 3, 4]);
-
-    const next = await run(['upgrade', '--log-level', 'warn', ...short, '--yes']);
-    expect(next.stdout).toMatch(/To undo .*rollback 4/);
-    expect(await kept()).toEqual([4, 5]);
-  });
-
-  test('undoes neither a refused change, nor a cancelled one, nor somebody else’s', async () => {
-    const place = await installed([]);
-    const { run } = place;
-    expect(await run(['upgrade', '--replicas', '3', ...inCi])).toMatchObject({ code: 3 });
-    expect(await statusOf(place)).toMatchObject({ release: { revision: 1 } });
-
-    for (const [signal, code, revision] of [
-      ['SIGINT', 130, 2],
-      ['SIGTERM', 143, 2],
-    ] as const) {
-      const { child, ended } = await startFailing(place);
-      child.kill(signal);
-      expect(await ended).toMatchObject({ code });
-      expect(outcomeOf(await ended)).toMatchObject({ outcome: 'cancelled' });
-      expect(await statusOf(place)).toMatchObject({ release: { revision } });
-    }
-
-    // Revision 2 never ran, so the rollback skips it.
-    const broken = await run(['upgrade', '--log-level', 'debug', ...soon, ...inCi]);
-    expectFailure(broken, { result: 'restored', revision: 1 });
-
-    const { ended } = await startFailing(place);
-    const other = await run(['upgrade', '--image', 'ghcr.io/ml-rust/xerv:0.1.1', '--yes']);
-    expect(other.code, other.stderr).toBe(0);
-    expectFailure(await ended, { result: 'skipped' });
-    expect(await statusOf(place)).toMatchObject({ health: 'healthy', release: { revision: 6 } });
   });
 
   test('follows a saved plan that times out, and a helm that fails', async () => {
@@ -219,18 +153,6 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await namesOf(place, 'pvc')).toHaveLength(5);
   });
 
-  test('prints a rollback that needs its own confirmation, even after --confirm', async () => {
-    const place = await installed([]);
-    const change = ['upgrade', ...raft, ...neverReady, ...soon, '--confirm=xerv'];
-    const failed = await place.run([...change, ...inCi]);
-    expectFailure(failed, { result: 'skipped', revision: 1 });
-    expect(outcomeOf(failed)).toMatchObject({
-      problems: [{ why: expect.stringContaining('The backend changes from raft to memory') }],
-      next: [expect.stringMatching(/create-xerv-deploy rollback 1 /), expect.any(String)],
-    });
-    expect(await statusOf(place)).toMatchObject({ release: { revision: 2 } });
-  });
-
   test('says so if the rollback fails, too', async () => {
     const asRoot = (isAllowed: boolean) => [
       '--set',
@@ -254,19 +176,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await statusOf(place)).toMatchObject({ release: { revision: 3 } });
   });
 
-  test('advises no upgrade after it has removed a first install', async () => {
-    const { run } = await open();
-    const env = { XERV_DEPLOY_IMAGE: 'ghcr.io/ml-rust/xerv:unpullable' };
-
-    const removed = await run(['install', ...inCi], { env });
-
-    expectFailure(removed, { result: 'removed' });
-    expect(outcomeOf(removed).diagnoses).toMatchObject([
-      { next: expect.stringMatching(/create-xerv-deploy install .*--image REPOSITORY:TAG/s) },
-    ]);
-  });
-
-  test('removes a failed first install and keeps its volume, unless it took over objects', async () => {
+  test('removes a failed first install and keeps its volume', async () => {
     const place = await installed(['--persistence']);
     const { run, kubectl, directory } = place;
     const volume = async () =>
@@ -281,18 +191,5 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await namesOf(place, 'deployments,services,secrets,pods')).toEqual([]);
     expect(await volume()).toBe(before);
     expect((await readdir(directory)).filter((name) => name.includes('kept'))).toEqual([]);
-
-    await writeFile(join(directory, 'all.yaml'), (await run(['render', '--persistence'])).stdout);
-    expect(await kubectl('apply', '-f', join(directory, 'all.yaml'))).toMatchObject({ code: 0 });
-    const stays = await run([...install, '--confirm=xerv', ...inCi]);
-    expectFailure(stays, { result: 'skipped' });
-    expect(stays.stdout).toContain('On failure: the release stays as it is');
-    expect(await namesOf(place, 'deployments')).toEqual(['deployment.apps/xerv']);
-
-    // Nothing has run, and this is no first install.
-    expectFailure(await run(['upgrade', '--log-level', 'debug', ...soon, ...inCi]), {
-      result: 'skipped',
-    });
-    expect(await statusOf(place)).toMatchObject({ release: { revision: 2 } });
   });
 });

@@ -54,24 +54,6 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     });
   });
 
-  test('lists the revisions if there is none to roll back to', async () => {
-    const { run } = await open();
-    const refused = async (args: readonly string[], code: number, words: RegExp) => {
-      const { stderr, ...result } = await run(['rollback', ...args, '--yes']);
-      expect(result.code, stderr).toBe(code);
-      expect(stderr).toMatch(words);
-    };
-    await refused([], 3, /Nothing is installed as release xerv/);
-    expect(await run(['install', '--preset', 'evaluation', '--yes'])).toMatchObject({ code: 0 });
-    await refused([], 3, /No earlier revision of release xerv is known to have run/);
-    await refused(['1'], 3, /at revision 1 already/);
-    expect(await run(['upgrade', '--log-level', 'debug', '--yes'])).toMatchObject({ code: 0 });
-    await refused(['7'], 3, /keeps no revision 7[\s\S]*earlier revisions: 1 \(ran\)/);
-    await refused(['xerv', 'last'], 2, /"last" is not a revision/);
-    await refused(['0'], 2, /"0" is not a revision/);
-    await refused(['1', '2'], 2, /rollback takes no argument "2"/);
-  });
-
   test('needs the release’s name if the backend changes, and keeps the volumes', async () => {
     const { run, kubectl } = await open();
     const raft = ['--backend', 'raft', '--replicas', '3', '--storage-size', '1Gi'];

@@ -192,3 +192,32 @@ describe('in the wizard', () => {
     expect(last?.cursor).toBe(repairs ? 'Keep 3 volumes' : undefined);
   });
 });
+
+const exposed = '--set service.type=LoadBalancer,service.loadBalancerSourceRanges[0]=10.0.0.0/8';
+
+test.each([
+  'upgrade --no-require-api-key',
+  'upgrade --set auth.enabled=false',
+  `upgrade --reset-values ${exposed}`,
+  `upgrade xerv xerv/xerv ${exposed}`,
+  `install ${exposed}`,
+  'rollback',
+])('%s needs the typed name to turn off the key of an exposed API', async (line) => {
+  const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');
+  const refused = await run(`${line} --yes`);
+  expect(refused).toMatchObject({ code: 2, writes: [] });
+  expect(refused.text).toMatch(/turns off the API key.*--confirm=xerv/s);
+});
+
+test('a plan says that it opens the API', async () => {
+  const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');
+  expect(JSON.parse((await run(`plan ${exposed} -o json`)).stdout).opensApi).toBe(true);
+});
+
+test.each([
+  { line: harmless, code: 0 },
+  { line: 'upgrade --ingress-host b.example.com', code: 2 },
+])('behind an open Ingress, $line --yes exits with $code', async ({ line, code }) => {
+  const { run } = await openLab('install --ingress-host a.example.com');
+  expect(await run(`${line} --yes`)).toMatchObject({ code });
+});

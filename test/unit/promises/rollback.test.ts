@@ -55,6 +55,8 @@ test.each<{
   { says: 'keeps no earlier revision', after: ['install'] },
   { says: 'rollback 1', arrange: removeMarks },
   { says: 'already', line: 'rollback 2' },
+  { says: '"last" is not a revision', line: 'rollback xerv last', code: 2 },
+  { says: '"0" is not a revision', line: 'rollback 0', code: 2 },
   { says: 'revisions: 1 (ran).', line: 'rollback 7' },
   { says: 'is refused', arrange: (api) => api.refuse(/v1$/) },
   {
@@ -261,4 +263,15 @@ describe('--rollback-on-failure', () => {
     expect(advice).toContain('--require-api-key');
     expect(await run(advice.replace('REPOSITORY:TAG', 'xerv:1'))).toMatchObject({ code: 0 });
   });
+});
+
+test('a rollback says that it returns to the previous password', async () => {
+  const url = (word: string) => `XERV_DEPLOY_REDIS_URL=redis://:${word}@redis.example:6379`;
+  const { run } = await openLab(
+    `install --backend redis ${url('old-word')}`,
+    `upgrade ${url('new-word')}`,
+  );
+  const { text } = await run('rollback --dry-run');
+  expect(text).toContain('This returns to the previous Redis password');
+  expect(text).not.toContain('-word');
 });

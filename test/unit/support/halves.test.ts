@@ -27,6 +27,9 @@ test('npm test and test:full run every test file, and share only those with a jo
   expect([...new Set([...core, ...full])].sort()).toEqual(all.sort());
   for (const file of core.filter((one) => full.includes(one)))
     expect(await readFile(join(root, file), 'utf8'), file).toContain("'journey'");
+  const script = await readFile(join(root, 'scripts/test.mjs'), 'utf8');
+  for (const project of new Set(full.map((file) => file.split('/')[1])))
+    expect(script, 'a stage of test:full').toContain(`'${project}'`);
   // `npm test` needs no root and no Rust.
   expect(core.filter((file) => file.startsWith('test/nodes/'))).toEqual([]);
 });

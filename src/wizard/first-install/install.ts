@@ -18,11 +18,6 @@ import { askStart, isComplete } from './start.ts';
  */
 export async function installFlow(start: WizardState): Promise<ReleaseResult> {
   let moved: WizardState | undefined;
-  const first = withSaving(start);
-  // On its way back to the review, a resumed session asks only for the password that it lacks.
-  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
-  const resumed = (state: WizardState) =>
-    asksOnlyPassword && state === first ? { ...state, skipsToReview: true } : state;
   const stops: readonly Stop[] = [
     {
       isAsked: () => !start.given.start,
@@ -39,10 +34,13 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
     ...topics.flatMap((topic) =>
       stopsOf(topic, start).map((stop, index) => ({
         ...stop,
-        ask: (state: WizardState) => askOnTrail(resumed(state), topic, stop, index > 0),
+        ask: (state: WizardState) => askOnTrail(state, topic, stop, index > 0),
       })),
     ),
   ];
+  // On its way back to the review, a resumed session asks only for the password that it lacks.
+  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
+  const first = withSaving(asksOnlyPassword ? { ...start, skipsToReview: true } : start);
   const ending = await walk<Ending | Quit>(first, stops, async (state) => {
     const result = await reviewPlan({ ...state, isAtReview: true });
     if (result.kind === 'back') return { back: { ...result.state, isAtReview: false } };
@@ -93,9 +91,10 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
 }
 
 /** Whether the user had already passed this question when the resumed session was saved. */
-function wasPassed({ isResumed, isAtReview, choices }: WizardState, id: string): boolean {
+function wasPassed(start: WizardState, id: string): boolean {
+  const { isResumed, isAtReview, skipsToReview, choices } = start;
   // An edit in the review may have exposed the API just before the user quit.
-  if (isAtReview && id !== keyQuestion.id) return true;
+  if (isAtReview && !skipsToReview && id !== keyQuestion.id) return true;
   const ids = topics.flatMap((topic) => topic.ids);
   // Earlier releases took the backend from the preset, and an unchanged list to tick saves no answer.
   // For these questions, an answer to any later question also shows that the user passed them.

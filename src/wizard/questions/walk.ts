@@ -34,7 +34,9 @@ export async function walk<T>(
   let isResuming = true;
   for (;;) {
     const [stop, ...laterStops] = ahead;
-    if (stop && !(await stop.isAsked(state))) {
+    // Esc also leads to the screens that the user answered before skipping to the review.
+    const unskipped = isResuming && stop?.isBehind ? { ...state, skipsToReview: false } : state;
+    if (stop && !(await stop.isAsked(unskipped))) {
       ahead = laterStops;
       continue;
     }

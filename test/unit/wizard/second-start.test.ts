@@ -96,6 +96,12 @@ describe('a session', () => {
     expect((await firstScreen(lab, `${here} --release xerv`))?.cursor).toBe('Resume');
   });
 
+  test('lets Esc return to the question at which the user skipped to the review', async () => {
+    const { wizard } = await openLab();
+    await wizard(['Production Raft cluster', 'enter', 'tab'], here);
+    expect((await wizard(['enter', 'esc'], here)).last?.title).toBe('How many replicas?');
+  });
+
   test('returns to the review, with its edits and fixes', async () => {
     const { wizard } = await withThreeNodes();
     const left = await wizard([...toReview, 'f', ...ownImage], here);

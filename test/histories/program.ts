@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { recordWarnings } from '../support/node-warnings.ts';
+import { frugalFlags } from '../support/run.ts';
 import type { Write } from './audited-cluster.ts';
 import { hasCondition, list, waitsForUnreadyPod } from './observe.ts';
 import { readSavedFiles, sourceFile } from './pipelines.ts';
@@ -107,7 +108,7 @@ export async function startProgram(
   const valuesBefore = await readValuesFile(world);
   const program = join(settings.checkout, 'bin/create-xerv-deploy.js');
   const preload = join(import.meta.dirname, 'preload.mjs');
-  const child = spawn(process.execPath, ['--no-opt', '--import', preload, program, ...args], {
+  const child = spawn(process.execPath, [...frugalFlags, '--import', preload, program, ...args], {
     cwd: directory,
     timeout: 1_200_000,
     env: {

@@ -7,11 +7,13 @@ export interface ProgramOptions extends CommandOptions {
   readonly program?: string;
 }
 
+/** Without V8's optimiser and with fewer garbage collections, a short command takes a tenth less CPU time. */
+export const frugalFlags = ['--no-opt', '--min-semi-space-size=32', '--max-semi-space-size=32'];
+
 /** Runs the built program without a terminal, with nothing of this process's environment but PATH. */
 export function runProgram(
   args: readonly string[],
   { env = {}, cwd, input = '', node = process.execPath, program = ours }: ProgramOptions = {},
 ): Promise<CommandResult> {
-  // V8's optimiser takes a tenth of a short command's CPU time, and does not make it faster.
-  return runCommand(node, ['--no-opt', program, ...args], { env, cwd, input });
+  return runCommand(node, [...frugalFlags, program, ...args], { env, cwd, input });
 }

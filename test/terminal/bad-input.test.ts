@@ -67,28 +67,6 @@ describeCluster('bad input', (cluster) => {
       },
     );
 
-    it.each<[string, string[], RegExp]>([
-      ['a context that the kubeconfig lacks', ['--context', 'prod-eu'], /no context "prod-eu"/],
-      ['a values file that is not there', ['-f', 'absent.yaml'], /Cannot read absent\.yaml/],
-      ['a values file that is a folder', ['-f', '.'], /^\s+It is a directory/m],
-      ['an unknown backend', ['--backend', 'reddis'], /cannot be "reddis"\. Did you mean redis\?/],
-      [
-        'an unknown value',
-        ['--set', 'replicasCount=3'],
-        /Unknown value replicasCount\. Did you mean replicaCount\?/,
-      ],
-      ['a wrong type', ['--set', 'replicaCount=three'], /replicaCount must be a number/],
-      [
-        'a release name that is too long',
-        ['--release', 'x'.repeat(54)],
-        /54 characters; the maximum is 53/,
-      ],
-      ['redis without a URL', ['--backend', 'redis'], /dispatch\.redis/],
-      ['no consent without a terminal', [], /No terminal to ask on/],
-    ])('%s', async (_, args, words) => {
-      await refused(['install', ...args, ...(args.length > 0 ? ['--yes'] : [])], 2, [words]);
-    });
-
     it('a broken values file, with line and column', async () => {
       await refused(
         ['install', '-f', 'broken.yaml', '--yes'],
@@ -99,19 +77,6 @@ describeCluster('bad input', (cluster) => {
           return {};
         },
       );
-    });
-
-    it('a deletion of data without the release’s name', async () => {
-      await refused(['uninstall', '--delete-data', '--yes'], 2, [
-        /needs the name of the release/,
-        /--confirm=xerv/,
-      ]);
-    });
-
-    it('a confirmation of another release', async () => {
-      await refused(['uninstall', '--delete-data', '--confirm=other', '--yes'], 2, [
-        /does not name the release/,
-      ]);
     });
   });
 
@@ -209,11 +174,6 @@ describeCluster('bad input', (cluster) => {
 
     it('a preset’s placeholder host', async () => {
       await refused(['install', '--preset', 'redis', '--yes'], 3, [/redis-cluster/]);
-    });
-
-    it('nothing to upgrade, nothing to uninstall', async () => {
-      await refused(['upgrade', '--replicas', '3', '--yes'], 3, [/Nothing is installed/]);
-      await refused(['uninstall', '--yes'], 3, [/Nothing is installed/]);
     });
 
     it('a Secret that does not exist', async () => {

@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { readUpstreamReadme, readValuesFile } from '../chart/support/upstream-readme.ts';
@@ -10,7 +10,7 @@ import {
 } from '../support/add-on-cluster.ts';
 import { kubePrometheusStack, namespaceObject } from '../support/add-ons.ts';
 import { describeCluster, kubectl } from '../support/cluster.ts';
-import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
 import { runWizard } from '../support/wizard.ts';
 
 const readme = await readUpstreamReadme();
@@ -68,39 +68,6 @@ describeCluster("helm's lines", (shared) => {
       await run(`${uninstall} --yes`);
       await kubectl(addOns.cluster(), ['delete', 'pvc', '--all', '-n', 'xerv']);
     }
-  });
-
-  test('mean what they mean to helm', { timeout: 400_000 }, async () => {
-    const { run, directory } = await open();
-    const line = 'shop xerv/xerv -n lines --yes';
-    const labels = async () =>
-      JSON.parse((await run('get values shop -n lines -o json')).stdout).podLabels;
-    expect((await run(`upgrade ${line}`, 3)).stderr).toContain('Nothing is installed');
-    await run(`uninstall shop -n lines --ignore-not-found --yes`);
-    const first = await run(
-      `upgrade -i ${line} --create-namespace --wait --set podLabels.a=x -o json`,
-    );
-    expect([outcomeOf(first).outcome, first.stderr]).toEqual(['done', '']);
-
-    await run(`install ${line} --set podLabels.a=x`);
-    await run(`upgrade --install ${line}`);
-    const inUse = await run(`install ${line} --set podLabels.b=y`, 3);
-    expect(await labels()).toEqual({ a: 'x' });
-    await run(/create-xerv-deploy (.*)/.exec(inUse.stderr)?.[1] ?? '');
-    expect(await labels()).toEqual({ b: 'y' });
-    await run(`upgrade ${line} --set podLabels.c=z --reuse-values`);
-    expect(await labels()).toEqual({ b: 'y', c: 'z' });
-    await run('rollback shop 0 -n lines --history-max 2 --yes');
-    expect(await labels()).toEqual({ b: 'y' });
-    const { revisions } = JSON.parse((await run('history shop -n lines -o json')).stdout);
-    expect(revisions).toHaveLength(2);
-
-    await mkdir(join(directory, 'web'));
-    await writeFile(
-      join(directory, 'web/Chart.yaml'),
-      'apiVersion: v2\nname: web\nversion: 1.0.0\n',
-    );
-    expect((await run('install web web --yes', 2)).stderr).toContain("web is not XERV's chart");
   });
 
   test('never ignore HELM_NAMESPACE silently', { timeout: 400_000 }, async () => {

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { commandNames } from '../../src/shell/typed-command.ts';
 import { testHome } from '../support/home.ts';
 import { recordWarnings } from '../support/node-warnings.ts';
 import { runProgram } from '../support/run.ts';
@@ -18,11 +17,6 @@ test.each([['explain'], ['explain', 'XV-210'], ['presets']])(
     expect(json.stdout).toContain('January 2026');
   },
 );
-
-test.each(['', ...commandNames])('the help of %j is ASCII', async (name) => {
-  const { stdout } = await runProgram([...(name === '' ? [] : [name]), '--help']);
-  expect(stdout).toMatch(/^[\n -~]+$/);
-});
 
 test('dockerfile builds the pinned crate, and needs no other file', async () => {
   const { code, stdout, stderr } = await runProgram(['dockerfile']);

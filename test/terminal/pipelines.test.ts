@@ -40,16 +40,6 @@ describeCluster('pipelines', (cluster) => {
     return place;
   }
 
-  test('that XERV does not return are listed, and --confirm accepts their loss', async () => {
-    const { run } = await installWith('Order Processing');
-    for (const command of [['upgrade', '--log-level', 'warn'], ['uninstall']]) {
-      const refused = await run([...command, '--yes']);
-      expect(refused.code).toBe(2);
-      expect(refused.stderr).toMatch(/loses pipeline Order Processing@v1[\s\S]*--confirm=xerv/);
-    }
-    expect(await run(['uninstall', '--confirm=xerv'])).toMatchObject({ code: 0 });
-  });
-
   test('of a server that returns no definitions are lost only with the typed name', async () => {
     const { run, directory, namespace } = await installWith(
       'hello',

@@ -67,8 +67,12 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     const refused = await run(['rollback', '--yes']);
     expect(refused).toMatchObject({ code: 2 });
     expect(refused.stderr).toContain('--confirm=xerv');
-    const done = await run(['rollback', '--confirm=xerv']);
+    const done = await run(['rollback', '--confirm=xerv', '--history-max=2']);
     expect(done, done.stderr).toMatchObject({ code: 0 });
+    expect((await kubectl('get', 'secrets', '-o=name')).stdout.match(/v\d$/gm)).toEqual([
+      'v2',
+      'v3',
+    ]);
     expect((await kubectl('get', 'deployment,statefulset', '-o', 'name')).stdout.trim()).toBe(
       'deployment.apps/xerv',
     );

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { Preview } from '../../src/release/preview.ts';
 import { describeCluster, makeNamespace, kubectl as runKubectl } from '../support/cluster.ts';
 import { killWhen } from '../support/guided.ts';
-import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { type HelmName, openWorkplace } from '../support/on-cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
-import { bundledChart, runHelm, setReleaseStatus } from '../support/release.ts';
+import { bundledChart, runHelm } from '../support/release.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 const raft = ['--backend', 'raft', '--replicas', '3', '--storage-size', '1Gi', '--yes'];
@@ -140,25 +140,5 @@ describeCluster('the review', (cluster) => {
       expect(await upgrade.exit).toMatchObject({ code: 3 });
       expect(upgrade.screen()).toContain(said);
     }
-  });
-
-  test('a failure after a repair does not claim that nothing was changed', async () => {
-    const { run, namespace } = await open();
-    await run(['install', '--yes']);
-    await run(['upgrade', '--log-level', 'warn', '--yes']);
-    await setReleaseStatus(cluster, namespace, 'pending-upgrade', {
-      last_deployed: '2020-01-01T00:00:00Z',
-    });
-
-    const failed = await run([
-      'upgrade',
-      '--confirm=xerv',
-      '--values-out',
-      '/dev/full',
-      '-o',
-      'json',
-    ]);
-    expect(failed.code, failed.stdout).toBe(4);
-    expect(outcomeOf(failed).state).toMatch(/^Changed so far: .*helm’s record/);
   });
 });

@@ -41,28 +41,6 @@ describeCluster('a values file with an edit that is also older than the release'
 });
 
 describeCluster('the user’s own values files', (cluster) => {
-  it('are named by a flag, and list what they undo after a saved plan and a failure', async () => {
-    const place = await newPlace(cluster);
-    const run = async (args: string, exitCode = 0) => {
-      const { code, stdout, stderr } = await place.run(args.split(' '));
-      expect(code, stdout + stderr).toBe(exitCode);
-      return stdout + stderr;
-    };
-    await writeFile(join(place.directory, 'prod.yaml'), 'podLabels: {tier: old}\n');
-    const files = '--preset evaluation -f prod.yaml';
-    await run(`plan ${files} --out plan.json`);
-    expect(await run('install --plan plan.json --yes')).not.toContain('lacks this change');
-    expect(await run('upgrade --set podLabels.tier=new --yes')).toMatch(
-      /XERV is running.*In prod\.yaml, set podLabels\.tier: new\./s,
-    );
-
-    const undoes = 'undoes 1 newer change: podLabels.tier: old (was new)';
-    const failing = `install ${files} --image ghcr.io/ml-rust/xerv:unpullable --atomic --yes`;
-    expect(await run(failing, 4)).toContain(undoes);
-    expect(await run(`install ${files} --yes -o json`)).toContain(undoes);
-    expect(await run('rollback --dry-run')).toContain('In prod.yaml, set podLabels.tier: new.');
-  });
-
   it('are merged by an upgrade, whose advice drops a deleted line and an old node label', async () => {
     const place = await newPlace(cluster);
     const save = (text: string) => writeFile(join(place.directory, 'values.yaml'), text);

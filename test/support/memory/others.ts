@@ -5,8 +5,11 @@ import { xervIn } from './workloads.ts';
 
 // What colleagues and tools do to the release `xerv`.
 
-export function postPipeline(api: MemoryApi, pod = 'xerv-0'): void {
-  xervIn(api, pod).answer({ method: 'POST', url: '/api/v1/pipelines' }, pipeline);
+export function postPipeline(api: MemoryApi, pod = 'xerv-0', name = 'hello'): void {
+  xervIn(api, pod).answer(
+    { method: 'POST', url: '/api/v1/pipelines' },
+    pipeline.replace('hello', name),
+  );
 }
 
 export function upgradeAsColleague(api: MemoryApi): void {

@@ -21,7 +21,8 @@ describe('help', () => {
       expect(helpOf(name)).toContain(flagText(flag));
   });
 
-  it.each(['', ...commandNames])('of %j fits 80 columns', (name) => {
+  it.each(['', ...commandNames])('of %j is ASCII, and fits 80 columns', (name) => {
+    expect(helpOf(name)).toMatch(/^[\n -~]+$/);
     const lines = helpOf(name).split('\n');
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });

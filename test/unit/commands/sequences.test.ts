@@ -1,0 +1,71 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openLab, unpullable } from '../../support/memory/lab.ts';
+import { lockRecord } from '../../support/memory/others.ts';
+
+// What a command decides from the files and revisions that earlier commands have left.
+
+async function open(...history: string[]) {
+  const lab = await openLab(...history);
+  return {
+    ...lab,
+    write: (name: string, text: string) => writeFile(join(lab.directory, name), text),
+    run: async (line: string, exitCode = 0) => {
+      const { code, text } = await lab.run(line);
+      expect(code, `${line}\n${text}`).toBe(exitCode);
+      return text;
+    },
+  };
+}
+
+test('the user’s own files list what they undo after a saved plan and a failure', async () => {
+  const { run, write } = await open();
+  await write('prod.yaml', 'podLabels: {tier: old}\n');
+  const files = '--preset evaluation -f prod.yaml';
+  await run(`plan ${files} --out plan.json`);
+  expect(await run('install --plan plan.json --yes')).not.toContain('lacks this change');
+  expect(await run('upgrade --set podLabels.tier=new --yes')).toMatch(
+    /XERV is running.*In prod\.yaml, set podLabels\.tier: new\./s,
+  );
+
+  const undoes = 'undoes 1 newer change: podLabels.tier: old (was new)';
+  expect(await run(`install ${files} ${unpullable} --atomic --yes`, 4)).toContain(undoes);
+  expect(await run(`install ${files} --yes -o json`)).toContain(undoes);
+  expect(await run('rollback --dry-run')).toContain('In prod.yaml, set podLabels.tier: new.');
+});
+
+test('a failure after a repair does not claim that nothing was changed', async () => {
+  const { api, run } = await open('install', 'upgrade --log-level warn');
+  lockRecord(api);
+  api.refuse(/^POST secrets\/xerv-api-key/);
+  expect(await run('upgrade --require-api-key --confirm=xerv', 4)).toMatch(
+    /Changed so far: .*helm’s record/,
+  );
+});
+
+test('helm’s lines mean what they mean to helm', async () => {
+  const { run, write, directory } = await open();
+  const line = 'shop xerv/xerv --yes';
+  const labels = async () => JSON.parse(await run('get values shop -o json')).podLabels;
+  expect(await run(`upgrade ${line}`, 3)).toContain('Nothing is installed');
+  await run('uninstall shop --ignore-not-found --yes');
+  await run(`upgrade -i ${line} --create-namespace --wait --set podLabels.a=x`);
+
+  await run(`install ${line} --set podLabels.a=x`);
+  await run(`upgrade --install ${line}`);
+  const inUse = await run(`install ${line} --set podLabels.b=y`, 3);
+  expect(await labels()).toEqual({ a: 'x' });
+  await run(/create-xerv-deploy (.*)/.exec(inUse)?.[1] ?? '');
+  expect(await labels()).toEqual({ b: 'y' });
+  await run(`upgrade ${line} --set podLabels.c=z --reuse-values`);
+  expect(await labels()).toEqual({ b: 'y', c: 'z' });
+  await run('rollback shop 0 --yes');
+  expect(await labels()).toEqual({ b: 'y' });
+
+  await mkdir(join(directory, 'web'));
+  await write('web/Chart.yaml', 'apiVersion: v2\nname: web\nversion: 1.0.0\n');
+  expect(await run(`install web ${join(directory, 'web')} --yes`, 2)).toContain(
+    "web is not XERV's chart",
+  );
+});

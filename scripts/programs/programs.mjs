@@ -32,6 +32,10 @@ const versionsOf = (kubernetes, helm4) => [
   `k8s.io/component-base/version.gitMinor=${kubernetes.split('.')[1]}`,
   `helm.sh/helm/v4/internal/version.version=v${helm4}`,
   `helm.sh/helm/v3/internal/version.version=v${HELM_3}`,
+  // Without a cluster, helm 3 would assume Kubernetes 1.20, which the chart refuses.
+  ...['chartutil', 'lint/rules'].map(
+    (name) => `helm.sh/helm/v3/pkg/${name}.k8sVersionMinor=${kubernetes.split('.')[1]}`,
+  ),
 ];
 
 const SERVERS = {

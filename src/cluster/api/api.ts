@@ -50,7 +50,7 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     shareSignal(request.signal);
     const deadline = Date.now() + timeoutMilliseconds;
     for (let attempt = 0; ; attempt += 1) {
-      const left = Math.max(deadline - Date.now(), 1);
+      const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
       const result = await transport.send({ ...request, timeoutMilliseconds: left });
       if (!result.answered) return { ok: false, failure: result.failure };
       const { answer } = result;

@@ -140,6 +140,10 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
   });
 
   test('a request that times out does not affect the next one', async () => {
+    // The clock ticks between any two readings, which must not show in the message.
+    let now = Date.now();
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now++);
+    onTestFinished(() => clock.mockRestore());
     const pass = stopTimers();
     const api = await connect(
       await writeFakeProxy(directory, `if (request.url !== '/a') answer({})`),

@@ -7,7 +7,10 @@ test.each([
   { line: 'install -f absent.yaml', says: /Cannot read absent\.yaml/ },
   { line: 'install -f .', says: /^\s+It is a directory/m },
   { line: 'install --backend reddis', says: /cannot be "reddis"\. Did you mean redis\?/ },
-  { line: 'install --set replicasCount=3', says: /replicasCount\. Did you mean replicaCount\?/ },
+  {
+    line: 'install --set replicasCount=3',
+    says: /Unknown value replicasCount\. Did you mean replicaCount\?/,
+  },
   { line: 'install --set replicaCount=three', says: /replicaCount must be a number/ },
   { line: `install --release ${'x'.repeat(54)}`, says: /54 characters; the maximum is 53/ },
   { line: 'install --backend redis', says: /dispatch\.redis/ },

@@ -41,6 +41,7 @@ describe.each([
 });
 
 test.each([
+  { line: harmless, code: 2, says: 'No terminal to ask on' },
   { line: harmless, types: [''], code: 130 },
   { line: harmless, types: ['no, yes'], code: 130 },
   { line: harmless, types: [], code: 130 },

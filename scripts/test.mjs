@@ -15,7 +15,7 @@ const args = process.argv.slice(2);
 
 /**
  * The projects of `test:full`, in the groups that run together. vitest keeps every project's cluster
- * up for a whole run: the idle ones cost an eighth of the time, and busy ones starve real containers.
+ * up for a whole run: the idle ones still take CPU time, and busy ones starve real containers.
  */
 const stages = [
   ['chart', 'cluster'],

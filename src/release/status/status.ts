@@ -42,7 +42,7 @@ import {
   runningSpecs,
   stoppedServerProblems,
 } from './status-pods.ts';
-import { judgeRevision } from './status-revision.ts';
+import { adviseUpgrade, judgeRevision } from './status-revision.ts';
 import { describeRunning } from './status-running.ts';
 import { autoscalerOf, meshOf } from './status-setup.ts';
 import { readUnreadableRelease, readUnrecordedRelease } from './status-without-record.ts';
@@ -216,6 +216,7 @@ async function readRecordedRelease(
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
       ...latest.notices,
+      ...(health === 'failing' ? adviseUpgrade(latest.rollout, running.diagnoses, target) : []),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),
       ...(short && short.state !== 'scaling' ? [short.message] : []),

@@ -34,6 +34,21 @@ test('a take-over tries its image first', async () => {
   expect(text).toMatch(/XERV was not touched\.[\s\S]*deploy install .*--image REPOSITORY/);
 });
 
+test.each([
+  { pod: 'is never ready', state: { running: {} } },
+  { pod: 'crashes', state: { waiting: { reason: 'CrashLoopBackOff' } } },
+])('if the first revision’s pod $pod, status prints a way forward', async ({ state }) => {
+  const { api, run } = await openLab(`install ${unpullable}`);
+  // The advice for a failed pull has that command already.
+  expect((await run('status')).text).not.toContain('none to roll back to');
+  api.patch('Pod', api.all('Pod')[0]?.metadata.name, {
+    status: { phase: 'Running', containerStatuses: [{ name: 'xerv', state }] },
+  });
+  const [, line] = /deploy (upgrade .*)REPOSITORY:TAG/.exec((await run('status')).text) ?? [];
+  expect(await run(`${line}registry.example/xerv:1 --yes`)).toMatchObject({ code: 0 });
+  expect((await run('status')).text).not.toContain('REPOSITORY');
+});
+
 test('members leave under the policy that the review showed', async () => {
   const { api, run } = await openLab(`${five} ${deletes}`);
   api.refuse(/^helm/);

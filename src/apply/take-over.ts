@@ -1,12 +1,11 @@
 import { optional } from '../cluster/api/api-result.ts';
 import { locateObjects } from '../cluster/api/resources.ts';
 import { withHelmMetadata } from '../cluster/objects/as-helm.ts';
-import { isController } from '../cluster/objects/field-managers.ts';
 import { helmAnnotations } from '../cluster/objects/helm-fields.ts';
 import { isPartOfRelease, type ManifestObject } from '../cluster/objects/manifest.ts';
-import { toolOfManager } from '../cluster/objects/object-owner.ts';
-import { anyObject, type ManagedField, managedObject } from '../cluster/objects/objects.ts';
+import { anyObject, managedObject } from '../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../cluster/objects/owner.ts';
+import { giveToHelm } from '../cluster/objects/taken-fields.ts';
 import type { Api, ApiResult } from '../cluster/types.ts';
 
 /**
@@ -58,38 +57,4 @@ export async function applyAsHelm(
     if (!applied.ok) return applied;
   }
   return { ok: true, value: undefined };
-}
-
-/**
- * Merges the fields of kubectl, helm, and a tool that applied or copied the object into one entry that
- * helm owns. Other controllers keep their own entries.
- */
-function giveToHelm(entries: readonly ManagedField[]): ManagedField[] {
-  const isTransferable = ({ manager = '', operation, subresource, fieldsV1 }: ManagedField) =>
-    !subresource &&
-    (/^(?:kubectl|helm|before-first-apply)/.test(manager) ||
-      toolOfManager(manager) !== undefined ||
-      (operation === 'Apply' && !isController(manager)) ||
-      // Only a copy of the whole object brings helm's annotations.
-      JSON.stringify(fieldsV1 ?? {}).includes(`f:${helmAnnotations.release}`));
-  const transferable = entries.filter(isTransferable);
-  const [firstEntry] = transferable;
-  if (!firstEntry) return [...entries];
-  const fields = transferable.reduce<Fields>(
-    (merged, { fieldsV1 = {} }) => union(merged, fieldsV1),
-    {},
-  );
-  return [
-    { ...firstEntry, manager: 'helm', operation: 'Apply', fieldsV1: fields },
-    ...entries.filter((entry) => !isTransferable(entry)),
-  ];
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function union(a: Fields, b: Fields): Fields {
-  const result: Record<string, unknown> = { ...a };
-  for (const [key, value] of Object.entries(b))
-    result[key] = union((a[key] ?? {}) as Fields, value as Fields);
-  return result;
 }

@@ -138,7 +138,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       why: 'before helm 3, which removes only what its record has',
       writes: true,
       stops: podNames(input.stops.outdated),
-      run: applyTakenObjects,
+      run: (change) => applyTakenObjects(change, input.objects),
     };
   if (plan.copy !== undefined)
     yield {
@@ -151,7 +151,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
 }
 
 const losesFields = ({ changes }: PlannedObject): boolean =>
-  changes.some(({ kind, path }) => kind === 'removed' && path.startsWith('spec.'));
+  changes.some(({ kind }) => kind === 'removed');
 
 /** Yields the steps that work around the immutable fields of a StatefulSet. */
 function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterable<Step> {

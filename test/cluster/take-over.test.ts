@@ -52,6 +52,26 @@ describeCluster('an install over a XERV without a record', (cluster) => {
     },
   );
 
+  test.each(['helm3', 'helm4'] as const)(
+    'it removes the fields that its review names, and keeps an annotation set by hand: %s',
+    async (helm) => {
+      const { run, loseRecord, read, namespace, kubectl: here } = await open(helm);
+      // helm 3 owns its fields in a way that a dry run of an apply never removes them.
+      const old = ['install', 'xerv', bundledChart, '--set', 'service.annotations.old=1'];
+      await plainHelm(cluster, { namespace }, [...old, '--server-side=false']);
+      await here('annotate', 'service/xerv', 'mine=1');
+      await loseRecord();
+
+      const planned = await run(0, 'install', '--dry-run', '-o', 'json');
+      expect(planned).toContain('annotations.old');
+      expect(planned).not.toContain('mine');
+      await run(0, 'install', '--yes');
+      const annotations = JSON.parse(await read('service/xerv', '.metadata.annotations'));
+      expect([annotations.old, annotations.mine]).toEqual([undefined, '1']);
+      expect(await run(0, 'install')).toContain('Already up to date');
+    },
+  );
+
   test('it leaves no pods behind the Service, and the printed flags match them', async () => {
     const { run, loseRecord, read, namespace } = await open();
     const raft = 'dispatch.backend=raft,replicaCount=3,storage.size=2Gi';

@@ -47,10 +47,18 @@ export async function takeOverObjects(change: StepContext): Promise<StepResult> 
   return undefined;
 }
 
-export async function applyTakenObjects(change: StepContext): Promise<StepResult> {
+/** Applies the objects that the review showed as new or changed. */
+export async function applyTakenObjects(
+  change: StepContext,
+  planned: readonly PlannedObject[],
+): Promise<StepResult> {
   const { deps, plan, progress } = change;
   progress.podsNeedCreatedSecrets = true;
-  const applied = await applyAsHelm(deps.api, plan.target, plan.manifest.objects);
+  const unchanged = planned
+    .filter(({ action }) => action === 'unchanged')
+    .map(({ object }) => object);
+  const objects = plan.manifest.objects.filter((object) => !unchanged.includes(keyOf(object)));
+  const applied = await applyAsHelm(deps.api, plan.target, objects);
   return applied.ok ? undefined : stepFailure(change, applied.failure, 'apply the objects of XERV');
 }
 

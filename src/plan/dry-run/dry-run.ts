@@ -20,7 +20,8 @@ import { type Classified, classify } from './classify.ts';
 import { dryRunGrowth } from './growth.ts';
 import { mergePatchOf } from './helm-3-merge.ts';
 import { podOfTemplate } from './pod.ts';
-import { dryRunReplacement, withFreshTemplate } from './replacement.ts';
+import { dryRunReplacement } from './replacement.ts';
+import { dryRunTakeOver } from './take-over.ts';
 
 type DryRunEntry = ValueOf<typeof dryRun>[number];
 
@@ -172,7 +173,7 @@ async function dryRunObject(
     !former &&
     (await willBeTakenOver(api, firstRequest.path, input))
   )
-    return toDryRun(await withFreshTemplate(api, request, answer, signal));
+    return toDryRun(await dryRunTakeOver(api, request, answer, signal));
   if (!input.serverSide && former === undefined && isRefusedFor(answer, 'forbidden')) {
     // A role may forbid patches and still let helm 3 create the object, which needs no patch.
     const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);

@@ -3,9 +3,8 @@ import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
-import { getNode, isList, isTree, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
+import { getNode, isList, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { classify } from './classify.ts';
-import { mergePatchOf } from './helm-3-merge.ts';
 
 /**
  * Checks whether replacing a StatefulSet makes a refused change possible: whether the server
@@ -44,34 +43,6 @@ export async function dryRunReplacement(
   const fresh = created.result.ok ? (created.result.value as Tree) : wanted;
   const value = setNode(fresh, ['metadata', 'name'], nameOf(live) ?? '');
   return { ...changed, result: { ok: true, value } };
-}
-
-/**
- * Corrects the dry run of a workload that helm takes over. A step makes helm the owner of every
- * field that people have set, so the pod template ends up as in a new workload. The dry run keeps
- * those fields, and they may even contradict the new ones.
- */
-export async function withFreshTemplate(
-  api: ReadApi,
-  request: DryRunRequest,
-  answer: DryRunAnswer,
-  signal?: AbortSignal,
-): Promise<DryRunAnswer> {
-  const wanted = request.object as Tree;
-  const path = ['spec', 'template'];
-  const template = getNode(wanted, path);
-  if (!isTree(template)) return answer;
-  const read = await api.get(request.path, z.record(z.string(), z.unknown()), signal);
-  if (!read.ok) return answer;
-  const patch = mergePatchOf(getNode(read.value, path) as Tree, template);
-  const object = answer.result.ok ? setNode({}, path, patch) : setNode(wanted, path, patch);
-  const merged = await api.dryRun({ ...request, method: 'merge', object }, signal);
-  if (!answer.result.ok || !merged.result.ok) return merged;
-  const fresh = getNode(merged.result.value, path) ?? {};
-  return {
-    ...answer,
-    result: { ok: true, value: setNode(answer.result.value as Tree, path, fresh) },
-  };
 }
 
 /** Quota errors do not count: the old StatefulSet is deleted before the new one is created. */

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import type { Chart } from '../../release/types.ts';
 import { findMaskedValues } from '../../values/credentials.ts';
-import type { Layers } from '../../values/layers.ts';
+import type { Layer, Layers } from '../../values/layers.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
 import type { OwnedFile } from '../values-file/values-owner.ts';
@@ -39,7 +39,10 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
     ? removeUnknownNulls(given)
     : { layers: given, warnings: [] };
   if (problems.length === 0) problems.push(...findMaskedValues(layers));
-  if (chart.bundled && problems.length === 0) problems.push(...validateLayers(layers));
+  // `--set list[1].image=…` is complete only with the release's list, so the draft validates it.
+  const editsLiveList = keepsLiveValues(context, { layers }) && layers.some(setsListItem);
+  if (chart.bundled && problems.length === 0 && !editsLiveList)
+    problems.push(...validateLayers(layers));
   if (canCorrect) problems.push(...withCorrectedSets(context, input.layers, problems.splice(0)));
   const manualChanges = readManualChoice(context.flags);
   return {
@@ -53,10 +56,13 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
   };
 }
 
+const setsListItem = ({ origin }: Layer): boolean =>
+  origin.kind === 'set' && /\[\d+\]/.test(origin.expression);
+
 /** Whether the given values go on top of the live ones, instead of replacing them. */
 export function keepsLiveValues(
   { invocation, flags }: CommandContext,
-  { layers }: Request,
+  { layers }: Pick<Request, 'layers'>,
 ): boolean {
   if (invocation.command === 'install' || flags.isOn('reset-values')) return false;
   if (flags.isOn('reuse-values')) return true;

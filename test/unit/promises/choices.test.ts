@@ -115,3 +115,22 @@ test('the wizard applies a flag that only a later flag makes count', async () =>
   const { last } = await wizard(['tab'], `--context lab ${flags}`);
   expect(last?.text).toMatch(/Replicas +3/);
 });
+
+test('--set changes one field in a list of the running release', async () => {
+  const sidecar = (index: number) =>
+    `--set extraContainers[${index}].name=side-${index},extraContainers[${index}].image=side:1`;
+  const { api, run } = await openLab(`install ${sidecar(0)} ${sidecar(1)}`);
+  const change = '--set extraContainers[1].image=side:2 --yes';
+  for (const line of [`install ${change}`, 'upgrade --set extraContainers[2].image=side:2 --yes'])
+    expect(await run(line)).toMatchObject({
+      code: 2,
+      writes: [],
+      text: expect.stringContaining('name is missing'),
+    });
+
+  expect(await run(`upgrade ${change}`)).toMatchObject({ code: 0 });
+  expect(api.all('Pod')[0]?.spec.containers.slice(1)).toMatchObject([
+    { name: 'side-0', image: 'side:1' },
+    { name: 'side-1', image: 'side:2' },
+  ]);
+});

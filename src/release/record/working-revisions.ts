@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { inParallel } from '../../base/in-parallel.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
@@ -104,21 +105,40 @@ async function findServing(
     parallelReads,
     async ({ revision }) => {
       const read = await releases.revision({ namespace, name, revision }, signal);
-      const template = read.ok && read.value ? templateOf(read.value, workload) : undefined;
+      const release = read.ok ? read.value : undefined;
+      const template = release && templateOf(release, workload);
       const failed = Number(stateOf(history, revision) === 'failed');
-      return { revision, template, failed, size: JSON.stringify(template ?? {}).length };
+      return { revision, release, template, failed, size: JSON.stringify(template ?? {}).length };
     },
   );
   // A pod also follows a template that only lacks one of its settings, so the fullest one wins.
   const ranked = candidates.toSorted((a, b) => b.size - a.size || a.failed - b.failed);
-  const revisionOf = (pod: Pod) =>
-    ranked.find(({ template }) => followsTemplate(originOf(pod, workload), template))?.revision;
-  const revision = revisionOf(ready);
-  if (revision === undefined) return undefined;
+  const releaseOf = (pod: Pod) =>
+    ranked.find(({ template }) => followsTemplate(originOf(pod, workload), template))?.release;
+  const release = releaseOf(ready);
+  if (!release) return undefined;
   return {
-    revision,
-    isWhole: pods.every((pod) => isPodReady(pod) && revisionOf(pod) === revision),
+    revision: release.revision,
+    isWhole:
+      pods.every((pod) => isPodReady(pod) && releaseOf(pod) === release) &&
+      !workloads.some((one) => mayHaveFailedIn(release, one, history)),
   };
+}
+
+/** XERV's pods may serve although their revision failed in another workload, such as a bundled server. */
+function mayHaveFailedIn(
+  release: Release,
+  workload: WorkloadSnapshot,
+  history: ReleaseHistory,
+): boolean {
+  const template = templateOf(release, workload);
+  if (!template || workload.replicas === 0) return false;
+  const serves = (pod: Pod) =>
+    isPodReady(pod) && followsTemplate(originOf(pod, workload), template);
+  if (workload.pods.some(serves)) return false;
+  // If the newest revision has replaced the pods, only the mark says how they did.
+  const isUnchanged = isDeepStrictEqual(template, templateOf(history.newest, workload));
+  return isUnchanged || stateOf(history, release.revision) === 'failed';
 }
 
 /** Webhooks change pods, so the template of a pod's ReplicaSet is more reliable. */

@@ -275,3 +275,17 @@ test('a rollback says that it returns to the previous password', async () => {
   expect(text).toContain('This returns to the previous Redis password');
   expect(text).not.toContain('-word');
 });
+
+test.each([
+  { server: 'still fails', flags: '' },
+  { server: 'runs by now', flags: '--set dispatch.nats.bundled.image=nats:2' },
+])('a revision whose bundled server never ran is no way back, if it $server', async ({ flags }) => {
+  const { run } = await openLab(
+    'install --backend nats --nats-bundled --replicas 2 --set dispatch.nats.bundled.image=unpullable:1',
+    `upgrade ${unpullable} ${flags}`,
+  );
+  expect(await run('rollback --confirm=xerv')).toMatchObject({
+    code: 3,
+    text: expect.stringContaining('No earlier revision of release xerv is known to have run.'),
+  });
+});

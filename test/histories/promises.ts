@@ -108,7 +108,13 @@ const promises: Readonly<Record<number, Rule>> = {
       const saysSo = /nothing (was|has|would) (change|written)|already up to date/i.test(
         run.output,
       );
-      if (saysSo || [1, 2, 3].includes(Number(run.code))) yield* run.writes().map(describe);
+      if (!saysSo && ![1, 2, 3].includes(Number(run.code))) return;
+      // helm prunes its history before it learns that another helm has made the next revision.
+      const hasLostRace = run.output.includes('release: already exists');
+      for (const write of run.writes()) {
+        const prunes = write.verb === 'delete' && write.name?.startsWith('sh.helm.release.');
+        if (!(hasLostRace && prunes)) yield describe(write);
+      }
     },
   },
   6: {

@@ -106,7 +106,9 @@ async function* wrongFailure(evidence: Evidence): AsyncIterable<string> {
     if (kind === 'Secret' && !before.objects.some((one) => one.uid === uid))
       yield `The new Secret ${name} is left.`;
   if ((await readValuesFile(run.world)) !== run.valuesBefore) yield 'The values file has changed.';
-  if (!after.revisions[0]?.isUntouched) yield 'The newest revision is not marked as untouched.';
+  // A take-over has no revision to mark.
+  const [newest] = after.revisions;
+  if (newest && !newest.isUntouched) yield 'The newest revision is not marked as untouched.';
 }
 
 function* leftPods(evidence: Evidence): Iterable<string> {

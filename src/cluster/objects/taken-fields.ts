@@ -1,10 +1,9 @@
-import { getNode, isList, isTree, type Path, type TreeNode } from '../../values/tree.ts';
+import { mergeTrees } from '../../values/merge.ts';
+import { getNode, isList, isTree, type Path, type Tree, type TreeNode } from '../../values/tree.ts';
 import { isController } from './field-managers.ts';
 import { helmAnnotations } from './helm-fields.ts';
 import { toolOfManager } from './object-owner.ts';
 import type { ManagedField } from './objects.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Whether a take-over makes helm the owner of an entry's fields. */
 function goesToHelm({ manager = '', operation, subresource, fieldsV1 = {} }: ManagedField) {
@@ -43,7 +42,7 @@ export function pathsThatHelmPrunes(entries: readonly ManagedField[], wanted: Tr
   return findPruned(fieldsOf(entries.filter(goesToHelm)), fieldsOf(others), wanted);
 }
 
-function findPruned(taken: Fields, others: unknown, wanted: TreeNode | undefined): Path[] {
+function findPruned(taken: Tree, others: unknown, wanted: TreeNode | undefined): Path[] {
   return Object.entries(taken).flatMap(([field, children]) => {
     if (!field.startsWith('f:') || !isTree(children)) return [];
     const key = field.slice('f:'.length);
@@ -54,12 +53,5 @@ function findPruned(taken: Fields, others: unknown, wanted: TreeNode | undefined
   });
 }
 
-const fieldsOf = (entries: readonly ManagedField[]): Fields =>
-  entries.reduce<Fields>((merged, { fieldsV1 = {} }) => union(merged, fieldsV1), {});
-
-function union(a: Fields, b: Fields): Fields {
-  const result: Record<string, unknown> = { ...a };
-  for (const [key, value] of Object.entries(b))
-    result[key] = union((a[key] ?? {}) as Fields, value as Fields);
-  return result;
-}
+const fieldsOf = (entries: readonly ManagedField[]): Tree =>
+  entries.reduce<Tree>((merged, { fieldsV1 = {} }) => mergeTrees(merged, fieldsV1 as Tree), {});

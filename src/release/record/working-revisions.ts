@@ -108,7 +108,7 @@ async function findServing(
       const release = read.ok ? read.value : undefined;
       const template = release && templateOf(release, workload);
       const failed = Number(stateOf(history, revision) === 'failed');
-      return { revision, release, template, failed, size: JSON.stringify(template ?? {}).length };
+      return { release, template, failed, size: JSON.stringify(template ?? {}).length };
     },
   );
   // A pod also follows a template that only lacks one of its settings, so the fullest one wins.

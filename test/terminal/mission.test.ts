@@ -41,10 +41,13 @@ describeCluster('the mission', (cluster) => {
 
     const grow = 'upgrade --replicas 5 --storage-size 60Gi --yes';
     const sizes = () => get('xerv', 'pvc', 'status.capacity.storage');
+    const members = await uids('pods,pvc');
+    expect(members).toHaveLength(6);
     await run(`${grow} --dry-run`);
     expect(await sizes()).toEqual(Array(3).fill('50Gi'));
     expect(await run(grow)).toContain('5 of 5 ready');
     expect(await sizes()).toEqual(Array(5).fill('60Gi'));
+    expect(await uids('pods,pvc')).toEqual(expect.arrayContaining(members));
 
     const [pods, volumes] = await Promise.all([uids('pods'), uids('pvc')]);
     expect(await run('upgrade --image ghcr.io/unpullable/xerv:1.0 --yes', 4)).toContain(

@@ -71,8 +71,10 @@ const projects: Readonly<Record<string, Project>> = {
 /** `npm test` runs these projects, and of the others the tests with this tag. */
 const coreProjects = ['unit', 'chart'];
 const journey = 'journey';
+/** `npm run test:extended` runs the tests with this tag, and `.ci/run` leaves them out. */
+const extended = 'extended';
 
-/** These files take ten seconds or more each, so they run in the other half. */
+/** These files take ten seconds or more each, so `npm test` leaves them out. */
 const slowFiles = [
   'test/chart/advice.test.ts',
   'test/chart/alerts-promtool.test.ts',
@@ -95,39 +97,49 @@ const slowFiles = [
 const newestProjects = ['cluster', 'terminal'];
 const recordings = 'test/cluster/recorded-*.test.ts';
 
-/** Which tests of a project run. `npm test` has the mode `core`, `npm run test:full` has `full`. */
+/**
+ * Selects the tests of a project. `npm test` has the mode `core`, and `npm run test:NAME` has NAME.
+ * vitest's types know `tagsFilter` only for a whole run, but it reads the filter of each project.
+ */
 function select(name: string, mode: string): Project & { tagsFilter?: string[] } {
   const include = [`test/${name}/**/*.test.ts`];
-  if (mode === 'newest')
-    return { include: newestProjects.includes(name) ? include : [], exclude: [recordings] };
-  if (coreProjects.includes(name)) {
-    const slow = slowFiles.filter((file) => file.startsWith(`test/${name}/`));
-    if (mode === 'full') return { include: slow };
-    return mode === 'core' ? { include, exclude: slow } : { include };
+  const isCore = coreProjects.includes(name);
+  const slow = slowFiles.filter((file) => file.startsWith(`test/${name}/`));
+  switch (mode) {
+    case 'core':
+      return isCore ? { include, exclude: slow } : selectByTag(name, journey);
+    case 'full':
+      return { include: isCore ? slow : include, tagsFilter: [`!${journey} && !${extended}`] };
+    case 'extended':
+      return selectByTag(name, extended);
+    case 'newest':
+      return { include: newestProjects.includes(name) ? include : [], exclude: [recordings] };
+    default:
+      return { include };
   }
-  // vitest's types know `tagsFilter` only for a whole run, but it reads that of each project.
-  if (mode === 'core') return { include: filesWithJourneys(name), tagsFilter: [journey] };
-  return mode === 'full' ? { include, tagsFilter: [`!${journey}`] } : { include };
 }
 
-/** By their text: to read a file's tags, vitest would start its cluster. */
-function filesWithJourneys(name: string): string[] {
+/** Finds the files by their text, because vitest would start a file's cluster to read its tags. */
+function selectByTag(name: string, tag: string) {
   const folder = join(import.meta.dirname, 'test', name);
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  const tagged = new RegExp(`(?:tags\\b.*'|@module-tag )${tag}\\b`);
+  const include = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.test.ts'))
-    .filter((file) => readFileSync(join(folder, file), 'utf8').includes(`'${journey}'`))
+    .filter((file) => tagged.test(readFileSync(join(folder, file), 'utf8')))
     .map((file) => `test/${name}/${file.replaceAll('\\', '/')}`);
+  return { include, tagsFilter: [tag] };
 }
 
-function belongs(test: TestCase, mode: string): boolean {
-  if (coreProjects.includes(test.project.name)) return true;
-  return mode !== (test.tags.includes(journey) ? 'full' : 'core');
+function belongs({ tags, project }: TestCase, mode: string): boolean {
+  if (mode === 'core') return coreProjects.includes(project.name) || tags.includes(journey);
+  if (mode === 'full') return !tags.includes(journey) && !tags.includes(extended);
+  return mode !== 'extended' || tags.includes(extended);
 }
 
 export default defineConfig(({ mode }) => {
   // The global set-up and the tests read this through `ensureTestedPrograms`.
   if (mode === 'newest') process.env.XERV_DEPLOY_TEST_NEWEST = '1';
-  const isWholeRun = ['core', 'full', 'newest'].includes(mode);
+  const isWholeRun = ['core', 'full', 'extended', 'newest'].includes(mode);
   return {
     test: {
       reporters: [
@@ -140,7 +152,7 @@ export default defineConfig(({ mode }) => {
       projects: Object.entries(projects).map(([name, project]) => ({
         test: {
           name,
-          tags: [{ name: journey }, { name: 'strict' }],
+          tags: [{ name: journey }, { name: extended }, { name: 'strict' }],
           setupFiles: [failOnWarnings],
           ...project,
           ...select(name, mode),

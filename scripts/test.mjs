@@ -1,8 +1,9 @@
 // `npm test`: sets up what is missing, then runs the checks and the core tests.
 //
 //   npm test                     checks, the quick unit and chart tests, and the journeys
-//   npm run test:full            all other tests, except the real add-ons
-//   npm test -- test/unit        only these tests, of either half, without the checks
+//   npm run test:full            the other tests of .ci/run
+//   npm run test:extended        random runs, repeats and the slowest tests
+//   npm test -- test/unit        only these tests, whatever their tags, without the checks
 //   npm run test:quick           the tests that need no cluster
 //   npm run test:newest          the cluster and terminal tests on the newest Kubernetes and helm
 //   npm run test:addons          the real add-ons: Istio, KEDA, Prometheus and others
@@ -14,8 +15,8 @@ import { root, say, setUp } from './setup.mjs';
 const args = process.argv.slice(2);
 
 /**
- * The projects of `test:full`, in the groups that run together. vitest keeps every project's cluster
- * up for a whole run: the idle ones still take CPU time, and busy ones starve real containers.
+ * The projects of `test:full` and `test:extended`, in the groups that run together. vitest keeps every
+ * project's cluster up for a whole run: idle ones still take CPU time, and busy ones starve real containers.
  */
 const stages = [
   ['chart', 'cluster'],
@@ -28,7 +29,8 @@ await setUp({ forTests: true });
 const { ensureTools } = await import('./tools.mjs');
 await ensureTools({ log: say });
 if (args.length === 0) process.exitCode = (await runChecks()) || (await runTests(['--mode=core']));
-else if (args.join() === '--mode=full') process.exitCode = await runStages();
+else if (['--mode=full', '--mode=extended'].includes(args.join()))
+  process.exitCode = await runStages();
 else process.exitCode = await runTests(args);
 
 /** @returns {Promise<number>} an exit code, as below */

@@ -9,6 +9,22 @@ permissions:
   contents: read
 
 jobs:
+  extended:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The tests with real containers need this container, as in test.yml.
+    container:
+      image: buildpack-deps:bookworm
+      options: --privileged --init --cgroupns=host
+      volumes: [/tmp]
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: npm run setup:system
+      - run: npm run test:extended
+
   add-ons:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

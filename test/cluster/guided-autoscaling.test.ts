@@ -55,7 +55,9 @@ describeCluster('the number of pods', (cluster) => {
     changeAutoscalers('helm4'),
   );
 
-  test('never drops while another autoscaler takes over (helm3)', () => changeAutoscalers('helm3'));
+  test('never drops while another autoscaler takes over (helm3)', { tags: 'extended' }, () =>
+    changeAutoscalers('helm3'),
+  );
 
   test('stays while a failed upgrade is rolled back', async () => {
     const deps = await openDependencies(cluster);

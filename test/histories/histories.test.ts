@@ -223,9 +223,11 @@ describe.skipIf(found.kind === 'unusable').concurrent('the promises hold', () =>
   const seeds = (length: number) =>
     Array.from({ length }, (_, index) => settings.firstSeed + index);
   for (const seed of seeds(settings.count))
-    test(`seed ${seed}`, async () =>
-      report(`seed ${seed}`, await explore(cluster, onePerson, seed)));
+    test(`seed ${seed}`, { tags: 'extended' }, async () =>
+      report(`seed ${seed}`, await explore(cluster, onePerson, seed)),
+    );
   for (const seed of seeds(settings.teams))
-    test(`team seed ${seed}`, async () =>
-      report(`team seed ${seed}`, await explore(cluster, twoPeople, seed)));
+    test(`team seed ${seed}`, { tags: 'extended' }, async () =>
+      report(`team seed ${seed}`, await explore(cluster, twoPeople, seed)),
+    );
 });

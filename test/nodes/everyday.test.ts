@@ -77,6 +77,7 @@ describeCluster('with real containers', (cluster) => {
 
   // Six rollouts in a row, beside other tests.
   it('the wizard upgrades, recovers, changes the pipeline and opens the API with keys alone', {
+    tags: 'extended',
     timeout: 600_000,
   }, async () => {
     const place = await openPlace(cluster, { onTestFinished });

@@ -5,15 +5,16 @@ import { xervImages } from './support/image.ts';
 import { openPlace } from './support/xerv.ts';
 
 /** bundled-server.test.ts runs Redis and NATS. Raft has fewer pods, because two cores are too slow. */
-const presets: [preset: string, replicas: number][] = [
-  ['evaluation', 1],
-  ['production-raft', 3],
+const presets = [
+  { preset: 'evaluation', replicas: 1, tags: ['extended'] },
+  { preset: 'production-raft', replicas: 3, tags: [] },
 ];
 
 describeCluster('with real containers', (cluster) => {
-  it.concurrent.for(presets)(
-    '%s is installed, upgraded, rolled back and uninstalled',
-    async ([preset, replicas], { expect, onTestFinished }) => {
+  for (const { preset, replicas, tags } of presets)
+    it.concurrent(`${preset} is installed, upgraded, rolled back and uninstalled`, {
+      tags,
+    }, async ({ expect, onTestFinished }) => {
       const place = await openPlace(cluster, { onTestFinished });
       const { namespace, env, kubectl } = place;
       const [image, nextImage] = xervImages.crate;
@@ -74,6 +75,5 @@ describeCluster('with real containers', (cluster) => {
 
       await run('uninstall', '--delete-data', '--confirm=xerv');
       expect((await kubectl('get', 'pods,pvc', '-o', 'name')).stdout).toBe('');
-    },
-  );
+    });
 });

@@ -6,7 +6,7 @@ const slowestShown = 10;
 
 /**
  * Reports a run's progress. Ends it with its slowest files, and the line that CI counts the tests by.
- * @param belongs false for a test of the other half, which vitest reports as skipped
+ * @param belongs false for a test that another command runs, which vitest reports as skipped
  * @param pause the least time between two lines of progress, in seconds
  */
 export function summary(belongs: (test: TestCase) => boolean, pause: number): Reporter {

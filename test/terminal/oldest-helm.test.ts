@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, it } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';

@@ -60,50 +60,55 @@ describeCluster('a release that an earlier version installed', (cluster) => {
     expect(code, stderr).toBe(0);
   }
 
-  test.each(releases)('%s: keeps its volumes and values in an upgrade', async (version) => {
-    const namespace = await makeNamespace(cluster);
-    await restore(version, namespace);
-    const { run, kubectl: here } = await openWorkplace(cluster, namespace);
-    /** Names and uids: a volume or workload that was recreated has another one. */
-    const identities = async () => {
-      const kinds = 'statefulsets,persistentvolumeclaims,services';
-      const { items } = await kubectlJson<{ items: KubernetesObject[] }>(cluster, [
-        ...['get', kinds, '-n', namespace],
-      ]);
-      return items.map(({ metadata: { name, uid } }) => `${name} ${uid}`).sort();
-    };
+  const inBetween = releases.slice(1, -1);
 
-    await here('rollout', 'status', 'statefulset/xerv', '--timeout=120s');
-    const status = await run(['status', '-o', 'json']);
-    expect(JSON.parse(status.stdout)).toMatchObject({
-      health: 'healthy',
-      backend: 'raft',
-      release: { revision: 1 },
+  for (const version of releases)
+    test(`${version}: keeps its volumes and values in an upgrade`, {
+      tags: inBetween.includes(version) ? 'extended' : [],
+    }, async () => {
+      const namespace = await makeNamespace(cluster);
+      await restore(version, namespace);
+      const { run, kubectl: here } = await openWorkplace(cluster, namespace);
+      /** Names and uids: a volume or workload that was recreated has another one. */
+      const identities = async () => {
+        const kinds = 'statefulsets,persistentvolumeclaims,services';
+        const { items } = await kubectlJson<{ items: KubernetesObject[] }>(cluster, [
+          ...['get', kinds, '-n', namespace],
+        ]);
+        return items.map(({ metadata: { name, uid } }) => `${name} ${uid}`).sort();
+      };
+
+      await here('rollout', 'status', 'statefulset/xerv', '--timeout=120s');
+      const status = await run(['status', '-o', 'json']);
+      expect(JSON.parse(status.stdout)).toMatchObject({
+        health: 'healthy',
+        backend: 'raft',
+        release: { revision: 1 },
+      });
+      const before = await identities();
+      expect(before).toHaveLength(6);
+
+      const upgraded = await run(['upgrade', '--log-level', 'warn', '--yes', '-o', 'json']);
+      expect(outcomeOf(upgraded), upgraded.stderr).toMatchObject({ outcome: 'done' });
+      expect(await identities()).toEqual(before);
+      const plan = await run(['plan', '--reuse-values', '-o', 'json']);
+      expect(JSON.parse(plan.stdout).values).toMatchObject({
+        dispatch: { backend: 'raft' },
+        monitoring: { logging: { level: 'warn' } },
+        replicaCount: 3,
+        storage: { class: 'fast-ssd', size: '5Gi' },
+      });
+
+      const back = await run(['rollback', '1', '--confirm=xerv', '-o', 'json']);
+      expect(outcomeOf(back), back.stderr).toMatchObject({ outcome: 'done' });
+      expect(await identities()).toEqual(before);
+
+      const removed = await run(['uninstall', '--yes', '-o', 'json']);
+      expect(outcomeOf(removed), removed.stderr).toMatchObject({ outcome: 'done' });
+      const volumes = before.filter((one) => one.startsWith('data-xerv-'));
+      expect(volumes).toHaveLength(3);
+      expect(await identities()).toEqual(volumes);
     });
-    const before = await identities();
-    expect(before).toHaveLength(6);
-
-    const upgraded = await run(['upgrade', '--log-level', 'warn', '--yes', '-o', 'json']);
-    expect(outcomeOf(upgraded), upgraded.stderr).toMatchObject({ outcome: 'done' });
-    expect(await identities()).toEqual(before);
-    const plan = await run(['plan', '--reuse-values', '-o', 'json']);
-    expect(JSON.parse(plan.stdout).values).toMatchObject({
-      dispatch: { backend: 'raft' },
-      monitoring: { logging: { level: 'warn' } },
-      replicaCount: 3,
-      storage: { class: 'fast-ssd', size: '5Gi' },
-    });
-
-    const back = await run(['rollback', '1', '--confirm=xerv', '-o', 'json']);
-    expect(outcomeOf(back), back.stderr).toMatchObject({ outcome: 'done' });
-    expect(await identities()).toEqual(before);
-
-    const removed = await run(['uninstall', '--yes', '-o', 'json']);
-    expect(outcomeOf(removed), removed.stderr).toMatchObject({ outcome: 'done' });
-    const volumes = before.filter((one) => one.startsWith('data-xerv-'));
-    expect(volumes).toHaveLength(3);
-    expect(await identities()).toEqual(volumes);
-  });
 
   const noted = releases.filter((one) => existsSync(`${releasedFiles(one)}/revisions.json`));
 

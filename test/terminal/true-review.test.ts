@@ -33,9 +33,10 @@ describeCluster('the review', (cluster) => {
     expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 5 });
   });
 
-  test.each(['helm3', 'helm4'] as const)(
-    'says what a new StatefulSet does to pods and manual changes, with %s',
-    async (helm) => {
+  for (const helm of ['helm3', 'helm4'] as const)
+    test(`says what a new StatefulSet does to pods and manual changes, with ${helm}`, {
+      tags: helm === 'helm3' ? 'extended' : [],
+    }, async () => {
       const { run, kubectl, plan, namespace } = await open(helm);
       await run(['install', ...raft]);
       const larger = ['--storage-size', '2Gi'];
@@ -53,8 +54,7 @@ describeCluster('the review', (cluster) => {
       await kubectl('set', 'env', 'statefulset/xerv', 'BY_HAND=yes');
       const refused = await run(['upgrade', ...larger, '--yes']);
       expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('env[BY_HAND]') });
-    },
-  );
+    });
 
   test('lists what helm removes from the deployed revision, after a failed one that lacked it', async () => {
     const { run, kubectl, plan, namespace } = await open();

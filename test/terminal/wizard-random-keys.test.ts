@@ -1,3 +1,4 @@
+// @module-tag extended
 import { once } from 'node:events';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { findSupersededSecrets } from '../../../src/apply/delete-secrets.ts';
+import { deleteUnusedSecrets, findSupersededSecrets } from '../../../src/apply/delete-secrets.ts';
+import { otherReservation, ownReservation, storeRelease, target } from './stored-release.ts';
 
 /** Revision N uses Secret `url-N`, and the change uses `url-new`. */
 function find(ours: readonly string[], historyLimit: number, isReadable = true) {
@@ -30,4 +31,28 @@ test('the Secrets of revisions that helm may prune are announced', async () => {
 
 test('if the revisions cannot be read, every former Secret is announced', async () => {
   expect(await find(used, 10, false)).toEqual(['url-1', 'url-2', 'url-3']);
+});
+
+const options = { ignoredReservations: [ownReservation] };
+
+test('a Secret is read before the revisions, and deleted only in the version that was read', async () => {
+  const { api, deps, sent } = await storeRelease();
+  const { resourceVersion } = api.put({ kind: 'Secret', metadata: { name: 'url' } }).metadata;
+  const requests: string[] = [];
+  api.onRequest = (request) => void requests.push(request);
+  await deleteUnusedSecrets(deps, target, ['url'], options);
+  expect(requests.slice(0, 2)).toEqual(['GET secrets/url', 'GET secrets']);
+  expect(sent).toMatchObject([{ method: 'DELETE', body: { preconditions: { resourceVersion } } }]);
+});
+
+test.each([
+  { when: 'by this command', key: ownReservation, revision: '5', fate: 'removed' },
+  { when: 'three revisions ago', key: otherReservation, revision: '2', fate: 'reserved' },
+  { when: 'four revisions ago', key: otherReservation, revision: '1', fate: 'removed' },
+  { when: 'before a reinstall', key: otherReservation, revision: '9', fate: 'removed' },
+])('a Secret that was reserved $when is $fate', async ({ key, revision, fate }) => {
+  const { api, deps } = await storeRelease(Array(5).fill(''));
+  api.put({ kind: 'Secret', metadata: { name: 'url', annotations: { [key]: revision } } });
+  expect(await deleteUnusedSecrets(deps, target, ['url'], options)).toHaveProperty(fate, ['url']);
+  expect(api.names('Secret').includes('url')).toBe(fate === 'reserved');
 });

@@ -1,12 +1,21 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../../src/apply/apply.ts';
-import { type Step, type SteppedPlan, stepFailed } from '../../../src/apply/steps/step.ts';
+import { markUntouched } from '../../../src/apply/mark-untouched.ts';
+import {
+  type Progress,
+  type Step,
+  type SteppedPlan,
+  stepFailed,
+} from '../../../src/apply/steps/step.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import { createWrites, noteApiWrites } from '../../../src/cluster/writes.ts';
+import { concludeFailed, holdOutcome } from '../../../src/release/outcome.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
+import { upgradeAsColleague } from '../../support/memory/others.ts';
 import { run } from '../../support/release.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
+import { recordName, storeRelease } from './stored-release.ts';
 
 /** A step that deletes the pod of this name. The cluster refuses that for `guarded`. */
 const deleting = (pod: string, more: Partial<Step> = {}): Step => ({
@@ -72,4 +81,28 @@ test('a trial is no change yet', async () => {
 test('a mark that another command sets during the change stays', async () => {
   const ended = await restart((markAgain) => [deleting('xerv-0'), markAgain, deleting('xerv-1')]);
   expect(ended).toMatchObject({ isUntouched: true });
+});
+
+const failure = async (hasWritten: boolean) =>
+  (await run(holdOutcome(concludeFailed(hasWritten, { message: 'No.', state: '' })))).result;
+
+test('a failed upgrade marks the newest revision, even if a colleague made it', async () => {
+  const { api, change, readHistory } = await storeRelease();
+  upgradeAsColleague(api);
+  await markUntouched(change, await failure(true));
+  expect(api.writes).toEqual([`PATCH secrets/${recordName(3)}`]);
+  expect(await readHistory()).toMatchObject({ isUntouched: true });
+});
+
+test.each<{ has: string; done?: Partial<Progress> }>([
+  { has: 'written nothing' },
+  { has: 'started helm', done: { startedHelm: true } },
+  { has: 'made a revision', done: { createdRevision: { revision: 2 } } },
+  { has: 'reached the pods', done: { reachedPods: true } },
+  { has: 'replaced the API key', done: { replacedApiKey: true } },
+])('a failed upgrade that has $has sets no mark', async ({ done }) => {
+  const { api, change, progress } = await storeRelease();
+  Object.assign(progress, done);
+  await markUntouched(change, await failure(done !== undefined));
+  expect(api.writes).toEqual([]);
 });

@@ -8,9 +8,12 @@ import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import { repairCommand } from '../../../src/release/record/repair-command.ts';
 import { objectProblems, readObjectStates } from '../../../src/release/status/object-states.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
+import { editRecord } from '../../support/memory/helm.ts';
+import { lockRecord, upgradeAsColleague } from '../../support/memory/others.ts';
 import { printed } from '../../support/printed.ts';
 import { run } from '../../support/release.ts';
 import { memoryApi } from '../release/memory-api.ts';
+import { type StoredRelease, storeRelease } from './stored-release.ts';
 
 const manifest = `---
 apiVersion: v1
@@ -138,4 +141,50 @@ test('a lock is released after a minute, but not while helm is working', async (
   await run(repairRecord(busy.deps, target, before, damage, never));
   expect(busy.time()).toBeLessThan(10_000);
   expect(busy.backups()).toEqual([]);
+});
+
+/** Revision 2 is deployed, and a killed helm has left revision 3 pending. */
+async function storeLocked() {
+  const stored = await storeRelease([manifest, manifest, manifest]);
+  const { api, deps, plan, signal } = stored;
+  editRecord(api, 2, ({ info }) => Object.assign(info, { status: 'deployed' }));
+  lockRecord(api);
+  const history = await stored.readHistory();
+  const repair = (unserved = parseManifest(manifest).slice(1)) =>
+    run(repairRecord(deps, plan.target, history, { isLocked: true, unserved }, signal));
+  return { ...stored, repair };
+}
+
+test.each([
+  { damage: 'a lock', unserved: [], writes: ['POST v3', 'PATCH v3'] },
+  { damage: 'a lock and a deleted kind', writes: ['POST v3', 'PATCH v3', 'POST v2', 'PATCH v2'] },
+])('repairing $damage saves each record first, and fails only the newest', async (row) => {
+  const { api, repair, readHistory } = await storeLocked();
+  await repair(row.unserved);
+  expect(api.writes.map((write) => write.replace(/ .*(v\d).*/, ' $1'))).toEqual(row.writes);
+  const { revisions } = await readHistory();
+  expect(revisions.map(({ status }) => status)).toEqual(['failed', 'deployed', 'superseded']);
+});
+
+test.each<{ when: string; act: (stored: StoredRelease) => void }>([
+  { when: 'the user presses Ctrl+C', act: ({ pressCtrlC }) => pressCtrlC() },
+  {
+    when: 'another helm begins a revision',
+    act: ({ api }) => {
+      upgradeAsColleague(api);
+      lockRecord(api);
+    },
+  },
+])('nothing is repaired if $when during the wait', async ({ act }) => {
+  const stored = await storeLocked();
+  stored.api.before(/^GET/, () => act(stored));
+  await stored.repair();
+  expect(stored.sent).toEqual([]);
+});
+
+test('a repair ends at the first write that is refused', async () => {
+  const { api, repair } = await storeLocked();
+  api.refuse(/^POST .*-v3-/);
+  expect((await repair()).result).toHaveProperty('message');
+  expect(api.writes).toEqual([]);
 });

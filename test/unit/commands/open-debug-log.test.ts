@@ -1,11 +1,11 @@
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDebugFile } from '../../../src/commands/open-debug-log.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
-import { onWindows } from '../../support/platform.ts';
+import { expectMode } from '../../support/file-mode.ts';
 
 async function newFolder(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'debug-'));
@@ -40,7 +40,8 @@ test('the wizard replaces a private file, and names it at its end', async () => 
   expect(await readFile(path, 'utf8')).toMatch(
     /^debug create-xerv-deploy \d.*Z\ndebug .* GET \/second -> 200 ok\n$/,
   );
-  if (!onWindows) expect((await stat(path)).mode & 0o777).toBe(0o600);
+  expectMode(path, 0o600);
+  expectMode(dirname(path), 0o700);
 });
 
 test('a file that cannot be written stops nothing, and is reported', async () => {

@@ -6,12 +6,16 @@ import {
   fetchPipelines,
   replaceInStash,
   writeDefinition,
+  writeStash,
 } from '../../../../src/apply/pipelines/save.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
 import { readStash, stashType } from '../../../../src/release/pipelines/stash.ts';
+import { expectMode } from '../../../support/file-mode.ts';
+import { foldersWith } from '../../../support/folders.ts';
 import { makePod } from '../../../support/snapshots.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
+import { storeRelease, target } from '../stored-release.ts';
 
 const counters = '{"metrics":{"traces_started":0},"pipeline_id":"counted@v1","state":"running"}';
 const api = createApi(
@@ -88,8 +92,46 @@ test('the Secret is deleted only if no other command has added a pipeline', asyn
     if (method !== 'GET') writes.push(JSON.parse(body ?? '{}').stringData?.pipelines ?? method);
     return { json };
   });
-  const target = { namespace: 'xerv', release: 'xerv' };
   await replaceInStash(createApi(transport, 1000), target, ['ours'], []);
   await replaceInStash(createApi(transport, 1000), target, ['ours', 'theirs'], []);
   expect(writes).toEqual([JSON.stringify([entry('theirs')]), 'DELETE']);
+});
+
+test('a saved definition is private, because it may hold passwords', async () => {
+  const file = join((await foldersWith()).workingDirectory, 'saved.yaml');
+  await writeDefinition(createCleanup(), file, 'name: a');
+  expectMode(file, 0o600);
+});
+
+const pipelines = [{ pod: 'xerv-0', process: 'ours', pipeline: 'a@v1', definition: 'name: a' }];
+
+test('the patch of an existing Secret names our type, so that it fails on a user’s Secret', async () => {
+  const { api, deps, sent } = await storeRelease();
+  api.put({ kind: 'Secret', type: stashType, metadata: { name: 'xerv-saved-pipelines' } });
+  expect(await writeStash(deps.api, target, pipelines)).toBe(true);
+  const body = { type: stashType, stringData: { pipelines: JSON.stringify(pipelines) } };
+  expect(sent).toMatchObject([
+    { method: 'POST', body },
+    { method: 'PATCH', body },
+  ]);
+  // With our managed-by label, the next change would delete the Secret as unused.
+  expect(sent[0]?.body.metadata.labels).toEqual({ 'app.kubernetes.io/instance': 'xerv' });
+});
+
+test.each([
+  { write: 'a refused save', saved: pipelines, status: 403, isDone: false },
+  { write: 'a refused deletion', saved: [], status: 403, isDone: false },
+  { write: 'the deletion of a missing Secret', saved: [], status: 404, isDone: true },
+])('$write counts as done: $isDone', async ({ saved, status, isDone }) => {
+  const { api, deps } = await storeRelease();
+  api.refuse(/saved-pipelines/, status);
+  expect(await writeStash(deps.api, target, saved)).toBe(isDone);
+});
+
+test('a Secret that cannot be read is neither replaced nor deleted', async () => {
+  const { api, deps, sent } = await storeRelease();
+  api.refuse(/^GET/);
+  expect(await replaceInStash(deps.api, target, ['ours'], pipelines)).toBe(false);
+  expect(await replaceInStash(deps.api, target, ['ours'], [])).toBe(false);
+  expect(sent).toEqual([]);
 });

@@ -1,0 +1,119 @@
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { markValuesAsRunning, writeValues } from '../../../../src/apply/steps/write-values.ts';
+import type { PlannedFile } from '../../../../src/release/types.ts';
+import { expectMode } from '../../../support/file-mode.ts';
+import { foldersWith } from '../../../support/folders.ts';
+import { openLab, raft } from '../../../support/memory/lab.ts';
+import { run } from '../../../support/release.ts';
+import { storeRelease } from '../stored-release.ts';
+
+/** Plans to write `new` into a file that holds `old`, and that everyone can read. */
+async function planFile(more: Partial<PlannedFile> = {}) {
+  const { workingDirectory: folder } = await foldersWith();
+  const path = join(folder, 'values.yaml');
+  writeFileSync(path, 'old');
+  chmodSync(path, 0o644);
+  const { change, plan } = await storeRelease();
+  const valuesFile = { path, shown: 'values.yaml', text: 'new', before: 'old', ...more };
+  const contents = () =>
+    readdirSync(folder)
+      .sort()
+      .map((name) => readFileSync(join(folder, name), 'utf8'));
+  return { path, contents, change: { ...change, plan: { ...plan, valuesFile } } };
+}
+
+test.each([
+  { does: 'becomes private and gets a backup', file: {}, mode: 0o600, texts: ['new', 'old'] },
+  { does: 'can keep its mode', file: { keepsMode: true }, mode: 0o644, texts: ['new', 'old'] },
+  { does: 'can do without a backup', file: { keepsOld: false }, mode: 0o600, texts: ['new'] },
+])('the values file $does', async ({ file, mode, texts }) => {
+  const { path, contents, change } = await planFile(file);
+  const { events } = await run(writeValues(change));
+  expect(contents()).toEqual(texts);
+  expectMode(path, mode);
+  expect(JSON.stringify(events).includes('values.yaml.1')).toBe(texts.includes('old'));
+  expect(change.progress.wroteValuesFile).toBe(true);
+});
+
+test('a file in UTF-16 keeps its encoding', async () => {
+  const { path, change } = await planFile();
+  writeFileSync(path, '\ufeffold', 'utf16le');
+  await run(writeValues(change));
+  expect(readFileSync(path, 'utf16le')).toBe('\ufeffnew');
+});
+
+test.each([
+  {
+    where: 'the file',
+    revise: (current: string) => ({ text: `${current}, new`, keepsOld: false }),
+    texts: ['edited, new'],
+  },
+  { where: 'a backup if it cannot be merged', revise: () => undefined, texts: ['new', 'edited'] },
+])('an edit made during the review survives in $where', async ({ revise, texts }) => {
+  const { path, contents, change } = await planFile({ revise, keepsOld: false });
+  writeFileSync(path, 'edited');
+  await run(writeValues(change));
+  expect(contents()).toEqual(texts);
+});
+
+test('a file that cannot be written ends the change', async () => {
+  const { path, change } = await planFile();
+  rmSync(path);
+  mkdirSync(path);
+  const { result } = await run(writeValues(change));
+  expect(result).toMatchObject({ kind: 'concluded', outcome: { exitCode: 1 } });
+  expect(change.progress.wroteValuesFile).toBe(false);
+});
+
+test('the file is written before helm runs, and stays as it is if helm fails', async () => {
+  const lab = await openLab();
+  const read = () => readFileSync(join(lab.directory, 'xerv-values.yaml'), 'utf8');
+  let duringHelm = '';
+  lab.api.onRequest = (request) => {
+    if (!request.startsWith('helm')) return undefined;
+    duringHelm = read();
+    return 500;
+  };
+  await lab.run(`${raft} --yes`);
+  expect(duringHelm).toContain('raft');
+  expect(read()).toBe(duringHelm);
+});
+
+describe('the note that the values run', () => {
+  const markAsRunning = (current: string, revision: number) => `${current} runs as ${revision}`;
+  const progress = { createdRevision: { revision: 3 } };
+
+  test('keeps the current content and mode, and makes no backup', async () => {
+    const { path, contents, change } = await planFile({ markAsRunning });
+    writeFileSync(path, 'edited');
+    await markValuesAsRunning({ ...change, progress });
+    expect(contents()).toEqual(['edited runs as 3']);
+    expectMode(path, 0o644);
+  });
+
+  test('needs a new revision', async () => {
+    const { contents, change } = await planFile({ markAsRunning });
+    await markValuesAsRunning(change);
+    expect(contents()).toEqual(['old']);
+  });
+
+  test('does not bring a deleted file back', async () => {
+    const { path, contents, change } = await planFile({ markAsRunning });
+    rmSync(path);
+    await markValuesAsRunning({ ...change, progress });
+    expect(contents()).toEqual([]);
+  });
+
+  test('does not stop the rollout if it cannot be written', async () => {
+    const { path, change } = await planFile({
+      markAsRunning: (current): string => {
+        rmSync(path);
+        mkdirSync(path);
+        return current;
+      },
+    });
+    await expect(markValuesAsRunning({ ...change, progress })).resolves.toBeUndefined();
+  });
+});

@@ -1,0 +1,62 @@
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { expectMode } from '../../support/file-mode.ts';
+import { openLab } from '../../support/memory/lab.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
+
+const broken = '# Our volume\npersistence:\n  enabled: true\n  storageClass: standart\n';
+const password = 'first-password';
+const setPassword = `--set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=${password}`;
+
+async function check(flags: string, { content = Buffer.from(broken), name = 'values.yaml' } = {}) {
+  const { api, run, directory } = await openLab();
+  // Without a default class, the fix sets a value instead of removing one.
+  api.patch('StorageClass', 'standard', { metadata: { annotations: null } });
+  const path = join(directory, name);
+  writeFileSync(path, content);
+  chmodSync(path, 0o644);
+  const { text, writes } = await run(`check -f ${name} ${flags}`);
+  expect(writes).toEqual([]);
+  return { text, path, directory };
+}
+
+test('a fixed file keeps its comments, encoding and mode, and gets a private backup', async () => {
+  const content = Buffer.from(`\ufeff${broken}`, 'utf16le');
+  const { text, path } = await check('--fix', { content });
+  const fixed = readFileSync(path, 'utf16le');
+  expect(fixed).toContain('# Our volume');
+  expect(fixed, text).not.toContain('standart');
+  expectMode(path, 0o644);
+  expect(readFileSync(`${path}.1`)).toEqual(content);
+  expectMode(`${path}.1`, 0o600);
+  expect(text).toContain('values.yaml.1');
+});
+
+test('a password from a flag is not copied into the file along with the fix', async () => {
+  const fixed = readFileSync((await check(`--fix ${setPassword}`)).path, 'utf8');
+  expect(fixed).not.toContain('standart');
+  expectNoSecret(fixed, password);
+});
+
+test.each([
+  { when: '--fix is not given', flags: '' },
+  { when: 'there is nothing to fix', flags: '--fix --no-persistence' },
+  { when: 'the values are printed', flags: '--fix --values-out -' },
+  { when: 'another file is named', flags: '--fix --values-out new.yaml', added: ['new.yaml'] },
+  { when: 'it would need a password', flags: `--fix ${setPassword}`, name: 'xerv-values.yaml' },
+])('the file stays as it is if $when', async ({ flags, added = [], name = 'values.yaml' }) => {
+  const { path, directory } = await check(flags, { name });
+  expect(readFileSync(path, 'utf8')).toBe(broken);
+  expect(readdirSync(directory).sort()).toEqual(['home', ...added, name]);
+});
+
+test('the values file of another release is not overwritten', async () => {
+  const { run, directory } = await openLab();
+  await run('install --yes --values-out theirs.yaml');
+  const read = () => readFileSync(join(directory, 'theirs.yaml'), 'utf8');
+  const theirs = read();
+  writeFileSync(join(directory, 'values.yaml'), broken);
+  const { code } = await run('check --release other -f values.yaml --fix --values-out theirs.yaml');
+  expect([code, read()]).toEqual([2, theirs]);
+});

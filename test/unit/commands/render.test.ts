@@ -1,0 +1,22 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { expectMode } from '../../support/file-mode.ts';
+import { openLab } from '../../support/memory/lab.ts';
+
+test('render writes a private values file, but only if one is named', async () => {
+  const { run, directory } = await openLab();
+  expect(await run('render')).toMatchObject({ code: 0 });
+  expect(readdirSync(directory)).toEqual(['home']);
+  await run('render --values-out values.yaml');
+  expectMode(join(directory, 'values.yaml'), 0o600);
+});
+
+test('render does not overwrite the values file of another release', async () => {
+  const { run, directory } = await openLab();
+  await run('install --yes --values-out theirs.yaml');
+  const read = () => readFileSync(join(directory, 'theirs.yaml'), 'utf8');
+  const theirs = read();
+  const { stderr } = await run('render --release other --values-out theirs.yaml');
+  expect([stderr, read()]).toEqual([expect.stringContaining('It stays as it is'), theirs]);
+});

@@ -1,0 +1,52 @@
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createCleanup } from '../../../src/files/cleanup.ts';
+import { writeFileAtomically } from '../../../src/files/write-file.ts';
+import { expectMode } from '../../support/file-mode.ts';
+import { foldersWith } from '../../support/folders.ts';
+
+async function openFile() {
+  const { workingDirectory: folder } = await foldersWith();
+  const path = join(folder, 'values.yaml');
+  writeFileSync(path, 'old');
+  // Node does not export the class of its file handles.
+  const handle = await open(path);
+  const handles: FileHandle = Object.getPrototypeOf(handle);
+  await handle.close();
+  onTestFinished(() => void vi.restoreAllMocks());
+  const files = () =>
+    readdirSync(folder)
+      .sort()
+      .map((name) => join(folder, name));
+  const contents = () => files().map((file) => readFileSync(file, 'utf8'));
+  const options = { mode: 0o600, backup: true, cleanup: createCleanup() };
+  return { path, handles, files, contents, write: () => writeFileAtomically(path, 'new', options) };
+}
+
+test('the text is flushed to a private file beside the old one, which is then renamed', async () => {
+  const { path, handles, files, contents, write } = await openFile();
+  let flushed = {};
+  vi.spyOn(handles, 'sync').mockImplementationOnce(async () => {
+    const [temporary = ''] = files();
+    expectMode(temporary, 0o600);
+    flushed = {
+      inode: statSync(temporary).ino,
+      texts: contents(),
+      old: readFileSync(path, 'utf8'),
+    };
+  });
+  await write();
+  expect(flushed).toEqual({ inode: statSync(path).ino, texts: ['new', 'old'], old: 'old' });
+});
+
+test.each(['writeFile', 'sync'] as const)(
+  'a full disk at %s leaves only the old file',
+  async (call) => {
+    const { handles, contents, write } = await openFile();
+    vi.spyOn(handles, call).mockRejectedValue(Object.assign(new Error('full'), { code: 'ENOSPC' }));
+    await expect(write()).rejects.toMatchObject({ exitCode: 1 });
+    expect(contents()).toEqual(['old']);
+  },
+);

@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.9.0
+version: 0.10.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -31,5 +31,3 @@ annotations:
     - name: Installer
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
-    - kind: changed
-      description: "Chart 0.9.0 restarts no pod. If a policy demands probes in every container, set probeEveryContainer."

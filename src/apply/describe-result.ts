@@ -3,8 +3,9 @@ import { isNewer } from '../base/versions.ts';
 import type { ChangedRow } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ChangePlan, InstallPlan } from '../release/types.ts';
-import { versionIn } from '../release/xerv-version.ts';
+import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
+import { isRetagged } from '../values/image-name.ts';
 import { printPath } from '../values/path.ts';
 import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
@@ -64,7 +65,9 @@ const versionsOf = ({ running, manifest }: ChangePlan) =>
   [running, manifest.objects].map(versionIn);
 
 function describeVersion(plan: InstallPlan): string | undefined {
-  const { live, ranBefore } = plan;
+  const { live, ranBefore, running, manifest } = plan;
+  if (isRetagged(imageIn(running), imageIn(manifest.objects)))
+    return 'Changed the tag, but the same image runs.';
   const [before, after] = versionsOf(plan);
   if (!before || !after || before === after) return undefined;
   if (isNewer(after, before)) return `Upgraded to ${after}.`;

@@ -11,8 +11,13 @@ function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
 
 /** The version of XERV that the objects of a revision ask for. The chart's `appVersion` is only the default. */
 export function versionIn(objects: readonly ManifestObject[]): string | undefined {
+  const image = imageIn(objects);
+  return image ? imageVersion(image) : undefined;
+}
+
+export function imageIn(objects: readonly ManifestObject[]): string | undefined {
   const stable = workloadsOf(objects).find(({ object }) => !isCanary(object));
-  return versionInPod(stable?.object.spec.template?.spec);
+  return xervContainerOf(stable?.object.spec.template?.spec)?.image;
 }
 
 /** The version that most ready pods run. Without a ready pod, the one that their workload asks for. */

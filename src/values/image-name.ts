@@ -74,6 +74,14 @@ export function imageVersion(image: string): string {
   return tag || digest.slice(0, 'sha256:'.length + 12) || 'latest';
 }
 
+/** Whether only the name of an image changes. A node pulls by the digest, and ignores the tag beside it. */
+export function isRetagged(before = '', after = ''): boolean {
+  const [old, next] = [splitImage(before), splitImage(after)];
+  return (
+    next.digest !== '' && next.digest === old.digest && next.tag !== '' && next.tag !== old.tag
+  );
+}
+
 export const isTag = (text: string): boolean => new RegExp(`^${tagPattern}$`).test(text);
 
 /**

@@ -2,9 +2,10 @@ import { isNewer } from '../../base/versions.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { type ChangedRow, changedRows, type Settings } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
+import { describeRetagging } from '../../release/retagged-image.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
-import { imageVersion, isBareVersion } from '../../values/image-name.ts';
+import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Draft } from '../draft.ts';
 import { describeLeftQueue, readQueue, withQueue } from './queue.ts';
@@ -41,6 +42,8 @@ export async function describeChange(
   const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
   const { version, rows } = compareImages(before, after, objects);
+  const retagged =
+    action === 'rollback' ? [] : rows.filter((row) => isRetagged(row.before, row.after));
   return {
     summary: [
       ...rows,
@@ -51,6 +54,7 @@ export async function describeChange(
       ),
     ],
     risks: [
+      ...retagged.map((row) => describeRetagging(row.before, row.after, target)),
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
       ...(version && storesData(newSettings, data) ? describeDataFormat(version, action) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
@@ -76,9 +80,10 @@ function compareImages(former: Rendered, wanted: Rendered, objects: Preview['obj
     before: imageVersion(before),
     after: imageVersion(after),
   };
-  const [version] = [versions.before, versions.after].every(isBareVersion)
-    ? differing(versions)
-    : [];
+  const [version] =
+    [versions.before, versions.after].every(isBareVersion) && !isRetagged(before, after)
+      ? differing(versions)
+      : [];
   const differsOnlyInVersion =
     version && before.replace(`:${version.before}`, `:${version.after}`) === after;
   const image = differsOnlyInVersion

@@ -19,6 +19,7 @@ import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import { readRevisions } from '../record/working-revisions.ts';
+import { findRetagging } from '../retagged-image.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
@@ -124,11 +125,12 @@ async function readRecordedRelease(
   const { target } = empty;
   const { newest } = state.history;
   const objects = newest.manifest.objects;
-  const [read, states, allClaims, current] = await Promise.all([
+  const [read, states, allClaims, current, retagged] = await Promise.all([
     readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
     readObjectStates(deps.api, target, objects, signal),
     readReleaseClaims(deps.api, target, objects, signal),
     readRunning(deps.api, target, state, signal),
+    findRetagging(deps, state.history, target, signal),
   ]);
   const leftRoutes = findLeftRoutes(current, objects);
   const routes = leftRoutes.map(({ object }) => object);
@@ -147,6 +149,7 @@ async function readRecordedRelease(
         : []),
       ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
       ...describeNewerChart(newest),
+      ...(retagged ? [retagged.notice] : []),
     ],
   };
   if (!read.ok) {
@@ -204,6 +207,7 @@ async function readRecordedRelease(
   return {
     ...known,
     ...running,
+    version: retagged?.version ?? running.version,
     workloads: [...running.workloads, ...left.workloads],
     pods: [...running.pods, ...left.pods],
     health,

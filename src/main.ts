@@ -61,9 +61,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const cleanup = createCleanup();
   proc.on('exit', () => cleanup.run());
   const usesWizard = opensWizard(parsed, terminal);
-  const invocation: Invocation = usesWizard
-    ? withWizard(parsed)
-    : { ...parsed, problems: [...parsed.problems, ...withoutWizard(parsed)] };
+  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
   for (const notice of [...warnings, ...invocation.notices]) showOnStderr(`${notice}\n`);
   const { signal } = cancellation;
   const show = sayOn(proc.stdout, terminal);

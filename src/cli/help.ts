@@ -67,7 +67,9 @@ function programHelp(columns: number): string {
     'Commands:',
     ...commandNames.map((name) => say(commandTable[name].summary, `  ${name.padEnd(14)}`)),
     '',
-    say('Without a command: the wizard on a terminal, otherwise the same as install.'),
+    say(
+      'Without a command, a terminal gets the wizard. Otherwise a call with values is install, and one without values is upgrade --install.',
+    ),
     'Flags of a command: create-xerv-deploy COMMAND --help',
     'The version of this program: create-xerv-deploy --version',
     'helm commands for XERV work, too:',

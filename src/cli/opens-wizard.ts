@@ -1,5 +1,7 @@
 import { environmentVariable } from '../base/environment-variable.ts';
-import type { Problem } from '../base/errors.ts';
+import { flagsOf } from './flag-table.ts';
+import { type FlagValues, withFlags } from './flag-values.ts';
+import { givingValues } from './helm/values.ts';
 import type { Invocation } from './parse.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -27,15 +29,32 @@ export function opensWizard(
   );
 }
 
-/** Reports flags that only the wizard supports, if it does not open. */
-export function withoutWizard({ flags }: Pick<Invocation, 'flags'>): readonly Problem[] {
-  return wizardOnly
+/**
+ * Prepares an invocation that does not open the wizard, and refuses the wizard's flags. Without a
+ * command and without values it is `upgrade --install`, so that an installed release keeps its values.
+ */
+export function withoutWizard(invocation: Invocation): Invocation {
+  const { commandGiven, flags, typed } = invocation;
+  const refused = wizardOnly
     .filter((name) => flags.isOn(name))
     .map((name) => ({
       message: `--${name} is for the wizard, which opens on a terminal, without a command or for uninstall.`,
       where: `--${name}`,
     }));
+  const checked = { ...invocation, problems: [...invocation.problems, ...refused] };
+  if (commandGiven || choosesValues(flags)) return checked;
+  return {
+    ...checked,
+    command: 'upgrade',
+    flags: withFlags(flags, { install: [true] }),
+    typed: new Map([['install', [true]], ...typed]),
+  };
 }
+
+const choosesValues = (flags: FlagValues): boolean =>
+  flagsOf(['questions']).some(({ name }) => flags.answer(name) !== undefined) ||
+  [...givingValues, 'pipeline', 'plan'].some((name) => flags.list(name).length > 0) ||
+  ['no-pipeline', 'reset-values'].some((name) => flags.isOn(name));
 
 /** The wizard asks what to do after a failure. It refuses the flag, and says that it ignores the variable. */
 export function withWizard(invocation: Invocation): Invocation {

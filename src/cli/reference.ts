@@ -21,7 +21,7 @@ export function commandLinePage(): string {
       return `| [\`${name}\`](#${name})${shown} | ${summary} |`;
     }),
     '',
-    'Without a command: the wizard on a terminal, otherwise the same as `install`. `--version` prints the version.',
+    'Without a command, a terminal gets the wizard. Otherwise a call with values is `install`, and one without values is\n`upgrade --install`, which keeps the values of an installed release. `--version` prints the version.',
     "The program also takes [helm's commands and variables](helm.md).",
     '',
     'Every flag but `--help` has an environment variable, which the flag overrides. In a variable, a repeated flag',

@@ -10,6 +10,7 @@ import { localPath } from '../files/stored-path.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
 import { chartOf } from '../plan/input/chart.ts';
 import { readSkips } from '../plan/input/skips.ts';
+import { stackLayers } from '../plan/input/stack-layers.ts';
 import { makePlan, type PlanInput } from '../plan/plan.ts';
 import { findPlanDrift, otherTarget } from '../plan/plan-file/drift.ts';
 import type { PlanFile } from '../plan/plan-file/schema.ts';
@@ -55,11 +56,12 @@ async function applySaved(
   const session = await openSession(planned, misnamedConsent(planned));
   try {
     refuseProblems(exitCodes.unfit, otherTarget(saved, session.target));
+    const chosen = { files: [{ path, values: saved.values as Tree }] };
     const plan = await makePlan(planned, session, {
       chart: chartOfPlan(planned, saved),
       input: {
-        layers: [{ origin: { kind: 'file', path }, values: saved.values as Tree }],
-        presets: [],
+        chosen,
+        layers: stackLayers(chosen).layers,
         topmostFile: await commentsOf(planned, saved),
         warnings: [],
       },
@@ -75,6 +77,7 @@ async function applySaved(
       action: 'install',
       startsFromLive: false,
       writesValuesFile: true,
+      keepsRemovedValues: saved.valuesFrom === undefined,
       findsNoEffect: false,
     });
     const { liveObjects, findings } = plan;

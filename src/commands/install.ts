@@ -5,11 +5,14 @@ import type { CommandContext } from '../command-context.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
 import { type DraftPlan, makePlan, type PlanInput } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
+import { listPaths } from '../plan/values-file/list-paths.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
+import { readOwnFile } from '../plan/values-file/written-file.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
+import type { Layer } from '../values/layers.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
@@ -35,22 +38,46 @@ async function changeRelease(
   try {
     await refuseOtherRelease(context, request.files, session);
     const startsFromLive = keepsLiveValues(context, request);
+    const hasFileValues = request.layers.some(
+      (layer) => layer.origin.kind === 'file' && !isEmpty(layer),
+    );
     const input = {
       ...request,
       action,
       startsFromLive,
       writesValuesFile: true,
+      keepsRemovedValues: action === 'install' && !hasFileValues,
       findsNoEffect: false,
     };
     const plan = await planWithPrompts(context, async (manualChanges) => {
       const made = await makePlan(context, session, { ...input, manualChanges });
       refuseNameInUse(context, made);
-      return made;
+      return request.layers.every(isEmpty) ? warnOfReset(context, made) : made;
     });
     return await confirmAndApply(context, plan);
   } finally {
     await session.close();
   }
+}
+
+const isEmpty = ({ values, origin }: Layer): boolean =>
+  origin.kind === 'file' && Object.keys(values).length === 0;
+
+/** An `install` without values resets a release to the defaults, which its user rarely means. */
+async function warnOfReset(context: CommandContext, plan: DraftPlan): Promise<DraftPlan> {
+  const { target, changes } = plan;
+  const dropped = changes.filter(({ kind }) => kind === 'removed');
+  const isMeant = context.invocation.command !== 'install' || context.flags.isOn('reset-values');
+  if (isMeant || dropped.length === 0) return plan;
+  const own = await readOwnFile(context, target);
+  const resetWarning = [
+    `install has no values, so it drops those of the release: ${listPaths(dropped)}.`,
+    `To keep them, use upgrade: ${typedCommand(target, { values: [] }, 'upgrade')}`,
+    own
+      ? `Or apply the saved file: ${typedCommand(target, { values: [own.shown] })}`
+      : 'Or give the saved file with -f, usually xerv-values.yaml.',
+  ].join('\n');
+  return { ...plan, resetWarning };
 }
 
 /**

@@ -17,6 +17,7 @@ const anyFileName = /^session(-[\w-]+)?\.json$/;
 const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
 
 const texts = z.record(z.string(), z.string());
+const names = z.readonly(z.array(z.string()));
 
 const fileSchema = z.object({
   /** Milliseconds since the epoch. */
@@ -30,12 +31,14 @@ const fileSchema = z.object({
       context: z.optional(z.string()),
       namespace: z.string(),
       release: z.string(),
-      presets: z.readonly(z.array(z.string())),
-      files: z.readonly(z.array(z.string())),
+      presets: names,
+      isPresetSwitched: z.optional(z.boolean()),
+      files: names,
       pipeline: z.optional(z.union([z.string(), z.literal(false)])),
       resetValues: z.boolean(),
       answers: texts,
       edits: texts,
+      typed: z.optional(z.object({ presets: names, answers: names, edits: names })),
       skips: texts,
     }),
     isAtReview: z.optional(z.boolean()),

@@ -25,13 +25,14 @@ import { findMaskedValues } from '../values/credentials.ts';
 import { withDroppingNulls } from '../values/dropping-nulls.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
 import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { withLiveLineEnds } from '../values/live-line-ends.ts';
 import { coalesce } from '../values/merge.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
 import { deleteNode, type Tree } from '../values/tree.ts';
 import { removeUnknownNulls, validateLayers } from '../values/validate.ts';
 import { findUnusedPipeline } from './input/pipeline-input.ts';
-import { readSets } from './input/sets.ts';
 import type { Skips } from './input/skips.ts';
+import { stackLayers } from './input/stack-layers.ts';
 import type { ValuesInput } from './input/values-input.ts';
 import { type Capabilities, type LiveState, readLiveState } from './live-state.ts';
 import { readCurrentObjects } from './read-current.ts';
@@ -73,14 +74,12 @@ export interface Draft extends CurrentObjects {
 
 export interface DraftInput {
   readonly chart: Chart;
-  readonly input: Pick<ValuesInput, 'layers'>;
+  readonly input: Pick<ValuesInput, 'chosen'>;
   /** The user's choice for manual changes that this would overwrite. Without it, the change is refused. */
   readonly manualChanges?: ManualChoice | undefined;
   readonly skips?: Skips;
-  /** Values that keep manual changes. Flags of this invocation are stronger. */
+  /** Values that keep the manual changes which no flag overrides. */
   readonly kept?: Tree;
-  /** Layers stronger than --set, such as the wizard's answers and fixes. Their passwords move to Secrets. */
-  readonly above?: readonly Layer[];
   /** The Secrets of a saved plan, which the values already name. */
   readonly secrets?: readonly PlannedSecret[];
   /** Whether to replace the generated API key. */
@@ -103,7 +102,7 @@ export async function makeDraft(
   session: Session,
   given: DraftInput,
 ): Promise<Draft> {
-  const { chart, input, kept, above = [], secrets: pending = [], startsFromLive } = given;
+  const { chart, input, kept = {}, secrets: pending = [], startsFromLive } = given;
   const { signal } = context;
   const [liveState, described] = await Promise.all([
     given.liveState ?? readLiveState(session, signal),
@@ -123,14 +122,16 @@ export async function makeDraft(
   const api =
     state.namespace === 'absent' ? withoutNamespace(liveApi, session.target.namespace) : liveApi;
 
-  const problems: Problem[] = [];
-  const liveLayer: Layer[] =
-    base && startsFromLive
-      ? [{ origin: { kind: 'live', revision: base.revision }, values: base.values as Tree }]
-      : [];
-  const below = withKept([...liveLayer, ...input.layers], kept, live);
-  const withSets = await readSets(context, below, problems, base?.values as Tree | undefined);
-  const stacked = [...withSets, ...above];
+  const baseValues = (base?.values ?? {}) as Tree;
+  const start =
+    base && startsFromLive ? { revision: base.revision, values: baseValues } : undefined;
+  const chosen = stackLayers(input.chosen, start);
+  const problems = [...chosen.problems];
+  const stacked = withLive(
+    withLiveLineEnds(chosen.layers, baseValues, input.chosen.setFiles),
+    kept,
+    live,
+  );
   const chartDefaults = described.defaults;
   const known = chart.bundled ? removeUnknownNulls(stacked).layers : stacked;
   const wanted = startsFromLive ? withDroppingNulls(known, chartDefaults) : known;
@@ -138,7 +139,7 @@ export async function makeDraft(
   problems.push(...findUnusedPipeline(wanted, chartDefaults));
   const request = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
   const overrides = await readLiveValueOverrides(api, live, request, signal);
-  const layers = withOverrides(wanted, overrides.values, chart, live);
+  const layers = chart.bundled ? withLive(wanted, overrides.values, live) : wanted;
   const { taken, secrets: moved } = await moveSecrets(api, session, layers, state, signal);
   const drafted = { layers: taken.layers, secrets: moved };
   const { layers: complete, secrets } = chart.bundled
@@ -197,22 +198,9 @@ function liveRelease<R extends Release>(newest: R | undefined): R | undefined {
   return newest?.status === 'uninstalled' ? undefined : newest;
 }
 
-/** Inserts the kept values as a layer just below the flags of this invocation. */
-function withKept(layers: Layers, values: Tree | undefined, live: Release | undefined): Layers {
-  if (!values || !live) return layers;
-  const firstFlag = layers.findIndex(({ origin }) => origin.kind === 'flag');
-  const index = firstFlag === -1 ? layers.length : firstFlag;
-  const kept: Layer = { origin: { kind: 'live', revision: live.revision }, values };
-  return [...layers.slice(0, index), kept, ...layers.slice(index)];
-}
-
-function withOverrides(
-  layers: Layers,
-  values: Tree,
-  chart: Chart,
-  live: Release | undefined,
-): Layers {
-  if (Object.keys(values).length === 0 || !chart.bundled) return layers;
+/** Adds a layer of values that come from the live objects. */
+function withLive(layers: Layers, values: Tree, live: Release | undefined): Layers {
+  if (Object.keys(values).length === 0) return layers;
   return [...layers, { origin: { kind: 'live', revision: live?.revision ?? 0 }, values }];
 }
 

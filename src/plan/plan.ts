@@ -63,6 +63,8 @@ export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState
   readonly writesValuesFile: boolean;
   /** Whether a first install replaces a values file that was saved for another choice. */
   readonly replacesSavedFile?: boolean;
+  /** Whether the old values file stays as a copy if the change removes values from it. */
+  readonly keepsRemovedValues?: boolean;
   /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
   readonly isRetry?: boolean;
   /** Whether to look for values that change no object. This takes up to eight more renderings. */
@@ -209,6 +211,7 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
       ? planValuesFile(context, target, input.input, values, fileProblems, {
           live: current,
           replacesSaved: input.replacesSavedFile && !current && !draft.state.unrecorded,
+          keepsRemoved: input.keepsRemovedValues && !(current && input.startsFromLive),
           complete,
           editArguments: skipArguments(input.skips),
         })

@@ -1,5 +1,5 @@
 import type { Layer } from '../values/layers.ts';
-import { overlap } from '../values/path.ts';
+import { overlap, upToList } from '../values/path.ts';
 import type { Values } from '../values/schema/index.ts';
 import { leaves, type Path, type TreeNode } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
@@ -30,12 +30,6 @@ function pathsOf({ choices, example = '', write }: Question): readonly Path[] {
     const written = [...leaves(answer.values)].map(({ path }) => upToList(path));
     return [...written, ...(answer.replaces ?? [])];
   });
-}
-
-/** Cuts a path before its first index. */
-export function upToList(path: Path): Path {
-  const index = path.findIndex((step) => typeof step === 'number');
-  return index === -1 ? path : path.slice(0, index);
 }
 
 /** Whether an answer or a value turns something off, or removes it. */

@@ -129,6 +129,8 @@ export interface Question {
     readonly by: string;
     readonly answer: (values: Values, given: Tree) => string | undefined;
   };
+  /** The path of a switch that cannot stay on with this answer. The wizard turns it off. */
+  readonly excludes?: (answer: string) => Path | undefined;
   /**
    * Reads the answer from the values; undefined if there is none, or if the options cannot express
    * it. An empty answer is valid: none, or the default of chart or cluster.

@@ -83,6 +83,11 @@ export const triggerQuestions: readonly Question[] = [
       // The default, `queue`, needs a durable consumer with NATS.
       return dispatch.backend === 'nats' ? 'pending,active' : undefined;
     },
+    // KEDA has no fallback when it scales only on CPU and memory.
+    excludes: (answer) =>
+      splitList(answer).every((name) => name === 'cpu' || name === 'memory')
+        ? ['keda', 'fallback', 'enabled']
+        : undefined,
     read: (values) =>
       names
         .filter((name) =>

@@ -32,7 +32,14 @@ export function reviewScreen(plan: Plan, { hasKey = false } = {}): readonly Line
 
 /** Returns the whole review, for commands. */
 export function reviewLines(plan: Plan): readonly Line[] {
-  return [...majorityLines(plan), ...(plan.live ? changeLines(plan) : installLines(plan))];
+  const reset: Line[] = plan.resetWarning
+    ? [{ text: plan.resetWarning, sign: 'warning' }, blank]
+    : [];
+  return [
+    ...reset,
+    ...majorityLines(plan),
+    ...(plan.live ? changeLines(plan) : installLines(plan)),
+  ];
 }
 
 /** Warns if the change costs Raft its majority, which means an outage. */

@@ -15,6 +15,9 @@ import { reviewLines } from './review.ts';
 /** Shows the review of a command, as text or as events. */
 export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan): void {
   const isIdle = !writesToCluster(plan.steps);
+  // A script may read only standard error. On a terminal, the review already shows the warning.
+  if (plan.resetWarning && !context.stdout.isTerminal)
+    context.showOnStderr(`Warning: ${plan.resetWarning}\n`);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else
     showReview(
@@ -34,6 +37,7 @@ function reviewEvents(plan: Plan): ReleaseEvent[] {
   return [
     { type: 'target', target: plan.target, action: plan.action },
     { type: 'plan', plan: preview },
+    ...(plan.resetWarning ? [notice(plan.resetWarning, 'warning')] : []),
     ...(preview.lostMajority ? [notice(preview.lostMajority.message, 'warning')] : []),
     ...(plan.createNamespace
       ? [notice(`Namespace ${plan.target.namespace} does not exist and will be created.`)]

@@ -4,7 +4,7 @@ import type { Problem } from '../base/errors.ts';
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { definesSecretVariable, isSecretName } from './mask.ts';
-import { printPath } from './path.ts';
+import { printPath, upToList } from './path.ts';
 import { definesSecretData, isSecretData } from './secret-objects.ts';
 import { getNode, leaves, type Path, type Tree, type TreeNode } from './tree.ts';
 
@@ -86,16 +86,10 @@ export function findMaskedValues(layers: Layers): readonly Problem[] {
     return {
       message: `${printPath(path)} holds ${secretMask} in place of a password.`,
       why: `It comes from ${describeOrigin(origin)}.`,
-      next: `Put the password there. Or remove ${printPath(path.slice(0, firstListIndex(path)))} and use upgrade, which keeps the current values.`,
+      next: `Put the password there. Or remove ${printPath(upToList(path))} and use upgrade, which keeps the current values.`,
       where: printPath(path),
     };
   });
-}
-
-/** Finds where a path enters a list, because helm can replace a list only as a whole. */
-function firstListIndex(path: Path): number | undefined {
-  const index = path.findIndex((step) => typeof step === 'number');
-  return index === -1 ? undefined : index;
 }
 
 /** Refuses passwords in parsed `--set` flags, where escapes may have hidden them. */

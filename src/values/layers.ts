@@ -1,5 +1,6 @@
 import { withoutReplacedServer } from './bundled-server.ts';
 import { mergeTrees } from './merge.ts';
+import { overlap } from './path.ts';
 import type { Pipeline } from './pipeline.ts';
 import { maskSet } from './set-literal.ts';
 import { deleteNode, getNode, isTree, type Path, type Tree } from './tree.ts';
@@ -19,6 +20,8 @@ export interface Layer {
   readonly values: Tree;
   /** Maps that this layer replaces instead of merging into them, as `--set-json 'a={…}'` does. */
   readonly replaces?: readonly Path[];
+  /** The paths that a `--set` names. Its `values` also hold the other items of a list that it changes. */
+  readonly typed?: readonly Path[];
   /** The pipeline stays out of the values: `extractSecrets` turns it into a Secret. */
   readonly pipeline?: Pipeline;
 }
@@ -53,7 +56,10 @@ export function originOf(layers: Layers, path: Path): Origin | undefined {
 }
 
 function setsPath(layer: Layer, path: Path): boolean {
-  if (getNode(layer.values, path) !== undefined) return true;
+  const own = getNode(layer.values, path);
+  // A `--set` beyond the end of a list fills the gap with null.
+  if (own === null) return true;
+  if (own !== undefined) return layer.typed?.some((typed) => overlap(typed, path)) ?? true;
   return path.some((_, length) => {
     const parent = path.slice(0, length);
     const node = getNode(layer.values, parent);

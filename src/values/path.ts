@@ -35,3 +35,9 @@ export function overlap(a: Path, b: Path): boolean {
   const length = Math.min(a.length, b.length);
   return a.slice(0, length).every((part, index) => part === b[index]);
 }
+
+/** Cuts a path before its first index. helm can replace a list only as a whole. */
+export function upToList(path: Path): Path {
+  const index = path.findIndex((step) => typeof step === 'number');
+  return index === -1 ? path : path.slice(0, index);
+}

@@ -2,9 +2,18 @@ import { DeployError, type Problem } from '../base/errors.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import type { Layer } from './layers.ts';
 import { mergeTrees } from './merge.ts';
-import { parsePath, printPath } from './path.ts';
+import { parsePath, printPath, upToList } from './path.ts';
 import { literalAsString, maskSet } from './set-literal.ts';
-import { getNode, isList, isTree, type Path, setNode, type Tree, type TreeNode } from './tree.ts';
+import {
+  getNode,
+  isList,
+  isTree,
+  leaves,
+  type Path,
+  setNode,
+  type Tree,
+  type TreeNode,
+} from './tree.ts';
 
 /** The flags in the order in which helm applies them, whatever their order on the command line. */
 export const setKinds = ['set-json', 'set', 'set-string', 'set-file', 'set-literal'] as const;
@@ -80,7 +89,11 @@ function applySet(
   if (kind === 'set-json' && expression.trim().startsWith('{')) {
     const values = parseJson(expression) as Tree | undefined;
     if (!values) throw new SetProblem('It is not a JSON object.');
-    return { values: mergeTrees(base, values), layer: { origin, values } };
+    // This form merges its maps, so an empty one sets nothing.
+    const typed = [...leaves(values)]
+      .map(({ path }) => upToList(path))
+      .filter((path) => !isTree(getNode(values, path)));
+    return { values: mergeTrees(base, values), layer: { origin, values, typed } };
   }
   const readText = {
     set: readTyped,
@@ -96,11 +109,9 @@ function applySet(
     checkPath(tree, path);
     return setNode(tree, path, value);
   }, base);
+  const typed = assignments.map(({ path }) => path);
   // A layer replaces a list as a whole, so the new layer needs the complete list.
-  const layerPaths = assignments.map(({ path }) => {
-    const list = path.findIndex((step) => typeof step === 'number');
-    return list === -1 ? path : path.slice(0, list);
-  });
+  const layerPaths = typed.map(upToList);
   const layerValues = layerPaths.reduce<Tree>(
     (tree, path) => setNode(tree, path, getNode(values, path) ?? null),
     {},
@@ -110,7 +121,7 @@ function applySet(
   );
   return {
     values,
-    layer: { origin, values: layerValues, ...(replaces.length > 0 && { replaces }) },
+    layer: { origin, values: layerValues, typed, ...(replaces.length > 0 && { replaces }) },
   };
 }
 

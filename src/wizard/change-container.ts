@@ -1,6 +1,5 @@
 import { containerValues, type Diagnosis } from '../release/events.ts';
 import {
-  type Assignment,
   hasXervImage,
   hasXervResources,
   imageAssignments,
@@ -8,9 +7,10 @@ import {
 } from '../release/rollout/causes/container-values.ts';
 import { isImageName } from '../values/image-name.ts';
 import { printPath } from '../values/path.ts';
+import { toEdits } from './edits.ts';
 import { findQuestion } from './questions/path.ts';
 import { askSetting } from './questions/settings.ts';
-import { type WizardState, withChoices } from './state.ts';
+import { type WizardState, withEdits } from './state.ts';
 
 /** Asks for another image for the container that has failed. */
 export async function changeImage(
@@ -28,7 +28,7 @@ export async function changeImage(
         : { message: 'That is not an image', next: 'Give REPOSITORY[:TAG][@sha256:…]' },
   });
   if (reply.kind !== 'chosen') return undefined;
-  return withAssignments(state, imageAssignments(values, reply.value.trim()));
+  return withEdits(state, toEdits(imageAssignments(values, reply.value.trim())));
 }
 
 /** Asks for more memory for the container that was killed. */
@@ -46,10 +46,5 @@ export async function changeMemory(
         : { message: 'That is not an amount', next: 'Give a size with its unit, such as 512Mi' },
   });
   if (reply.kind !== 'chosen') return undefined;
-  return withAssignments(state, [memoryAssignment(values, reply.value.trim())]);
-}
-
-function withAssignments(state: WizardState, assignments: readonly Assignment[]): WizardState {
-  const edits = assignments.map(([path, value]) => [printPath(path), JSON.stringify(value)]);
-  return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
+  return withEdits(state, toEdits([memoryAssignment(values, reply.value.trim())]));
 }

@@ -12,16 +12,32 @@ export interface Choices {
   readonly namespace: string;
   readonly release: string;
   readonly presets: readonly string[];
+  /** Whether the preset followed a change of the backend, instead of being the first choice. */
+  readonly isPresetSwitched?: boolean | undefined;
   /** The paths of the values files to start from. A later file wins. */
   readonly files: readonly string[];
   /** The file of `--pipeline`, or false for `--no-pipeline`. */
   readonly pipeline?: string | false | undefined;
   /** Whether a change ignores the release's current values. */
   readonly resetValues: boolean;
-  /** The answers by question id, written as for their flags. Those to hidden questions are unused. */
+  /** The answers by question id, written as for their flags. `valuesOf` leaves out the void ones. */
   readonly answers: Readonly<Record<string, string>>;
   /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;
+  /** The choices that came from flags and variables. Sessions of 0.8.0 and older lack this. */
+  readonly typed?: Typed | undefined;
   /** Ids of skipped checks, with the reason. */
   readonly skips: Readonly<Record<string, string>>;
 }
+
+interface Typed {
+  readonly presets: readonly string[];
+  /** Question ids. As in a command, these answers count even where the wizard hides their questions. */
+  readonly answers: readonly string[];
+  /** The paths of edits. */
+  readonly edits: readonly string[];
+}
+
+/** Returns the answers or edits with these keys, in their own order. */
+export const pick = (record: Readonly<Record<string, string>>, keys: readonly string[] = []) =>
+  Object.fromEntries(Object.entries(record).filter(([key]) => keys.includes(key)));

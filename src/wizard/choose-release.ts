@@ -160,6 +160,7 @@ export function withoutChoices(state: WizardState): WizardState {
       resetValues: false,
       answers: {},
       edits: {},
+      typed: undefined,
       skips: {},
     },
     secrets: {},

@@ -1,10 +1,10 @@
 import { environmentVariable } from '../base/environment-variable.ts';
 import { typedCommand } from '../cli/own-command.ts';
+import { questions } from '../questions/catalogue.ts';
 import { yesNo } from '../questions/question.ts';
 import { withVariables } from '../shell/command.ts';
 import type { TypedCommand } from '../shell/typed-command.ts';
 import { setKinds } from '../values/set.ts';
-import { setFlag } from '../values/set-flag.ts';
 import { currentValues, replacesApiKey, targetOf, type WizardState } from './state.ts';
 
 /**
@@ -13,9 +13,10 @@ import { currentValues, replacesApiKey, targetOf, type WizardState } from './sta
  * @param needsName whether consent needs the release's name
  */
 export function equivalentCommand(state: WizardState, needsName: boolean): string {
-  const variables = currentValues(state)
-    .answers.filter(({ isSecret }) => isSecret)
-    .map(({ question }) => [environmentVariable({ name: question.flag }), '...']);
+  const { answers } = currentValues(state).chosen;
+  const variables = questions
+    .filter(({ id }) => id in answers && id in state.secrets)
+    .map(({ flag }) => [environmentVariable({ name: flag }), '...']);
   const target = { ...targetOf(state), typed: () => chosenCommand(state) };
   const command = typedCommand(target, needsName ? { confirm: [state.choices.release] } : {});
   return withVariables(Object.fromEntries(variables), command);
@@ -28,7 +29,7 @@ const repeatedFlags = ['timeout', 'history-max'];
 export function chosenCommand(state: WizardState): TypedCommand {
   const { choices, context } = state;
   const isChange = choices.intent === 'change';
-  const answers = currentValues(state).answers.filter(({ isSecret }) => !isSecret);
+  const { answers, sets } = currentValues(state).chosen;
   const pairs = (record: Readonly<Record<string, string>>) =>
     Object.entries(record).map(([name, text]) => `${name}=${text}`);
   return {
@@ -38,11 +39,19 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ['preset', choices.presets],
       ['values', choices.files],
       ['reset-values', isChange && choices.resetValues ? [true] : []],
-      ...answers.map(
-        ({ question, text }) =>
-          [question.flag, [question.choices === yesNo ? text !== 'false' : text]] as const,
+      ...questions.flatMap(({ id, flag, choices }) => {
+        const text = id in state.secrets ? undefined : answers[id];
+        return text === undefined
+          ? []
+          : [[flag, [choices === yesNo ? text !== 'false' : text]] as const];
+      }),
+      ...setKinds.map(
+        (name) =>
+          [
+            name,
+            sets.flatMap(({ kind, expression }) => (kind === name ? expression : [])),
+          ] as const,
       ),
-      ...editFlags(choices.edits),
       ['skip-check', pairs(choices.skips)],
       ['manual-changes', state.manualChanges ? [state.manualChanges] : []],
       ['new-api-key', replacesApiKey(state) ? [true] : []],
@@ -51,20 +60,4 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ...repeatedFlags.map((name) => [name, context.flags.list(name)] as const),
     ]),
   };
-}
-
-/** Turns the edits, which are JSON texts by path, into `--set` flags. */
-function editFlags(edits: Readonly<Record<string, string>>): [string, string[]][] {
-  const paths = Object.keys(edits);
-  const overlap = (a: string, b: string) => a !== b && (a.startsWith(b) || b.startsWith(a));
-  const flags = Object.entries(edits).map(([path, json]) =>
-    // Overlapping paths must apply in their order, and only flags of the same kind do that.
-    paths.some((otherPath) => overlap(path, otherPath))
-      ? { kind: 'set-json', expression: `${path}=${json}` }
-      : setFlag(path, JSON.parse(json)),
-  );
-  return setKinds.map((name) => [
-    name,
-    flags.flatMap(({ kind, expression }) => (kind === name ? expression : [])),
-  ]);
 }

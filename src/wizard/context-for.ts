@@ -1,12 +1,8 @@
 import { withFlags } from '../cli/flag-values.ts';
 import type { CommandContext } from '../command-context.ts';
-import { setKinds } from '../values/set.ts';
 import type { Choices } from './choices.ts';
 
-/**
- * Returns the context with the chosen target in its flags. `--set` is removed, because the choices
- * already hold those values.
- */
+/** Returns the context with the chosen target in its flags. */
 export function contextFor(
   context: CommandContext,
   { context: name, namespace, release }: Pick<Choices, 'context' | 'namespace' | 'release'>,
@@ -15,7 +11,6 @@ export function contextFor(
     ...(name ? { context: [name] } : {}),
     namespace: [namespace],
     release: [release],
-    ...Object.fromEntries(setKinds.map((kind) => [kind, []])),
   });
   return { ...context, flags };
 }

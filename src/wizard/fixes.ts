@@ -1,9 +1,10 @@
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, withoutOr } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
-import { overlap, printPath } from '../values/path.ts';
+import { overlap } from '../values/path.ts';
+import { toEdits } from './edits.ts';
 import { replicasOf } from './fitting-replicas.ts';
-import { type WizardState, withAnswers, withChoices, writtenPaths } from './state.ts';
+import { type WizardState, withAnswers, withChoices, withEdits, writtenPaths } from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 interface Chosen {
@@ -84,11 +85,7 @@ export async function act(
     const replicas = fix && replicasOf(fix);
     // Unlike an edit, an answer goes when the user changes the backend.
     if (replicas) return withAnswers(state, { replicas: String(replicas) });
-    const edits = (fix?.changes ?? []).map(({ path, value }) => [
-      printPath(path),
-      JSON.stringify(value ?? null),
-    ]);
-    return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
+    return withEdits(state, toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value])));
   }
   const reply = await state.ui.type({
     title: `Why skip ${finding.check}?`,

@@ -2,23 +2,9 @@ import { stat } from 'node:fs/promises';
 import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readPipelineFile, readPipelineFlags } from '../plan/input/pipeline-input.ts';
+import { readPipelineFile } from '../plan/input/pipeline-input.ts';
 import { type Layers, pipelineLayer } from '../values/layers.ts';
 import type { Choices } from './choices.ts';
-
-/** Reads `--pipeline` and `--no-pipeline` before the first screen. */
-export async function readGivenPipeline(
-  context: CommandContext,
-  problems: Problem[],
-): Promise<Layers> {
-  if (context.flags.text('pipeline') !== '-') return readPipelineFlags(context, problems);
-  problems.push({
-    message: 'The wizard needs standard input for the keyboard.',
-    next: 'Name the file of the pipeline.',
-    where: '--pipeline',
-  });
-  return [];
-}
 
 /** Reads the pipeline that a saved session names. */
 export async function readSavedPipeline(

@@ -6,21 +6,24 @@ import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
 import { writesMergedFile } from './values-files.ts';
+import { typedLayers } from './values-of.ts';
 
 /** The choices as input for the plan, in the form that `install` and `upgrade` use. */
 export async function planInput(state: WizardState): Promise<PlanInput> {
-  const { context, choices } = state;
+  const { context, choices, given } = state;
+  const { chosen, layers } = currentValues(state);
+  const pipeline = await withCurrentPipeline(context, chosen.pipeline);
   const isChange = choices.intent === 'change';
   return {
     chart: chartOf(context, []),
     skips: new Map(Object.entries(choices.skips)),
     input: {
-      layers: await withCurrentPipeline(context, currentValues(state).layers),
-      presets: [],
+      chosen: { ...chosen, pipeline, setFiles: given.setFiles },
+      layers,
       topmostFile: await readTopmostFile(state),
-      warnings: [],
+      warnings: given.warnings ?? [],
     },
-    layers: state.given.layers ?? [],
+    layers: typedLayers(choices, state),
     action: isChange ? 'upgrade' : 'install',
     manualChanges: state.manualChanges,
     newApiKey: replacesApiKey(state),

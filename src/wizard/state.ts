@@ -1,3 +1,4 @@
+import type { Problem } from '../base/errors.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
@@ -5,6 +6,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { Cluster } from '../facts/reads.ts';
+import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import type { Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
 import { addAnswers } from '../questions/image.ts';
@@ -13,14 +15,14 @@ import type { KeptData } from '../release/volumes/kept-data.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../values/api-key.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
-import type { Layers } from '../values/layers.ts';
-import { coalesce } from '../values/merge.ts';
-import { printPath } from '../values/path.ts';
+import { type Layers, userValues } from '../values/layers.ts';
+import { coalesce, mergeTrees } from '../values/merge.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
 import { leaves, type Path, type Tree } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
+import { addEdits, type Edits, giveWay } from './edits.ts';
 import type { Followed, Ui } from './ui.ts';
 import { type ChosenValues, type ValueSources, valuesOf } from './values-of.ts';
 
@@ -44,8 +46,9 @@ export interface Given {
   readonly start: boolean;
   /** Ids of the questions that flags and variables have answered. */
   readonly answers: readonly string[];
-  /** Those answers and `--set` as layers, so that the review can name the ones without effect. */
-  readonly layers?: Layers;
+  readonly setFiles?: ValueChoices['setFiles'];
+  /** Warnings of the flags that are not used, because they contradict another choice. */
+  readonly warnings?: readonly Problem[];
 }
 
 /** Everything that the screens share. Each screen returns the next state. */
@@ -94,6 +97,9 @@ export interface WizardState {
   readonly newApiKey?: true;
 }
 
+/** The state before the first screen opens. */
+export type Start = Omit<WizardState, 'ui'>;
+
 /**
  * Whether the answers come from a pipe. A script cannot read the screens, so their order, numbers and
  * defaults must stay as released, and new rows come last.
@@ -104,36 +110,45 @@ export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =
 export const isRetrying = ({ isRetry, ended }: WizardState): boolean =>
   isRetry || ended.at(-1)?.event.outcome === 'failed';
 
-export function withChoices(state: WizardState, changes: Partial<Choices>): WizardState {
+export function withChoices<State extends Start>(state: State, changes: Partial<Choices>): State {
   return { ...state, choices: { ...state.choices, ...changes } };
 }
 
-/** Adds answers. Each replaces the secret typed for its question, and edits that would override it. */
-export function withAnswers(
-  state: WizardState,
-  answers: Readonly<Record<string, string>>,
-): WizardState {
-  const before = withoutAnswers(state, Object.keys(answers));
-  const written = writtenPaths(answers).map((path) => printPath(path));
-  const edits = Object.entries(state.choices.edits).filter(([path]) => !written.includes(path));
-  return withChoices(before, {
+export function withEdits(state: WizardState, edits: Edits): WizardState {
+  return withChoices(state, { edits: addEdits(state.choices.edits, edits) });
+}
+
+/**
+ * Adds answers. Each replaces the secret typed for its question, and edits that would override it.
+ * A flag whose question they hide no longer counts, such as `--ingress-host` after "Not at all".
+ */
+export function withAnswers<State extends Start>(state: State, answers: Choices['answers']): State {
+  const { typed, edits } = state.choices;
+  const written = userValues(stackLayers({ answers }).layers);
+  return withChoices(withoutAnswers(state, Object.keys(answers)), {
     answers: addAnswers(state.choices.answers, answers),
-    edits: Object.fromEntries(edits),
+    edits: giveWay(edits, written),
+    typed: typed && { ...typed, answers: withoutHidden(typed.answers, state, written) },
   });
 }
 
-/** Returns the paths of the values that these answers set. */
-export function writtenPaths(answers: Readonly<Record<string, string>>): readonly Path[] {
-  return questions
-    .filter(({ id }) => id in answers)
-    .flatMap(({ id, write }) => {
-      const answer = write(answers[id] ?? '');
-      return answer.ok ? [...leaves(answer.values)].map(({ path }) => path) : [];
-    });
+/** Leaves out the questions that the wizard asks now, but would hide with the written values. */
+function withoutHidden(ids: readonly string[], state: Start, written: Tree): readonly string[] {
+  if (ids.length === 0) return ids;
+  const { values, effective } = currentValues(state);
+  const after = typedValues(mergeTrees(effective, written));
+  const hidden = questions.filter(({ when }) => when?.(values) && !when(after));
+  return ids.filter((id) => !hidden.some((question) => question.id === id));
 }
 
+/** Returns the paths of the values that these answers set. */
+export const writtenPaths = (answers: Choices['answers']): readonly Path[] =>
+  stackLayers({ answers }).layers.flatMap(({ values }) =>
+    [...leaves(values)].map(({ path }) => path),
+  );
+
 /** The state as if these questions were not answered. */
-export function withoutAnswers(state: WizardState, ids: readonly string[]): WizardState {
+export function withoutAnswers<State extends Start>(state: State, ids: readonly string[]): State {
   const keep = <T>(record: Readonly<Record<string, T>>) =>
     Object.fromEntries(Object.entries(record).filter(([id]) => !ids.includes(id)));
   return {
@@ -144,18 +159,19 @@ export function withoutAnswers(state: WizardState, ids: readonly string[]): Wiza
 
 /** Clears answers that were given in another context. Those from flags and variables stay. */
 export function forgetAnswers(state: WizardState, ids: readonly string[]): WizardState {
+  const typed = [...state.given.answers, ...(state.choices.typed?.answers ?? [])];
   return withoutAnswers(
     state,
-    ids.filter((id) => !state.given.answers.includes(id)),
+    ids.filter((id) => !typed.includes(id)),
   );
 }
 
 /** Returns the newest revision if the release is installed. */
-export function liveOf({ cluster }: WizardState): StoredRelease | undefined {
+export function liveOf({ cluster }: Start): StoredRelease | undefined {
   return isInstalled(cluster?.history) ? cluster?.history?.newest : undefined;
 }
 
-export function valueSourcesOf(state: WizardState): ValueSources {
+export function valueSourcesOf(state: Start): ValueSources {
   const { presets, files, secrets, cluster } = state;
   const live = liveOf(state);
   return {
@@ -165,6 +181,7 @@ export function valueSourcesOf(state: WizardState): ValueSources {
     pipeline: state.pipeline ?? [],
     live: live && { revision: live.revision, values: live.values as Tree },
     facts: cluster?.facts ?? {},
+    isScripted: isScripted(state),
   };
 }
 
@@ -173,7 +190,7 @@ export function liveValuesOf(state: WizardState): Values | undefined {
   return live && typedValues(coalesce(chartDefaults, live.values));
 }
 
-export function currentValues(state: WizardState): ChosenValues {
+export function currentValues(state: Start): ChosenValues {
   return valuesOf(state.choices, valueSourcesOf(state));
 }
 

@@ -1,16 +1,18 @@
-import type { Problem } from '../base/errors.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
+import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import { questions } from '../questions/catalogue.ts';
-import { type Answer, flagOf, type Question } from '../questions/question.ts';
+import type { Question } from '../questions/question.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
-import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { type Layers, originOf, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
+import { printPath } from '../values/path.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
-import { applySets } from '../values/set.ts';
-import type { Tree } from '../values/tree.ts';
-import type { Choices } from './choices.ts';
+import { setFlag } from '../values/set-flag.ts';
+import { getNode, type Path, type Tree } from '../values/tree.ts';
+import { type Choices, pick } from './choices.ts';
+import { toSets } from './edits.ts';
 
 /** What the values depend on besides the user's choices. */
 export interface ValueSources {
@@ -24,123 +26,112 @@ export interface ValueSources {
   /** The release that a change starts from. */
   readonly live: { readonly revision: number; readonly values: Tree } | undefined;
   readonly facts: ClusterFacts;
-}
-
-/** An answer that is in force. */
-export interface GivenAnswer {
-  readonly question: Question;
-  readonly text: string;
-  readonly isSecret: boolean;
+  readonly isScripted?: boolean;
 }
 
 /** The values that the user's choices make. */
 export interface ChosenValues {
+  /** The choices in force, as the flags of a command would give them. */
+  readonly chosen: Required<Omit<ValueChoices, 'setFiles'>>;
   /** Presets, files, answers and edits, the weakest first. The live values are not included. */
   readonly layers: Layers;
   /** The layers merged with the live values and the chart's defaults. */
   readonly values: Values;
   readonly effective: Tree;
   readonly given: Tree;
-  readonly answers: readonly GivenAnswer[];
   /** Questions that make a difference with these values. */
   readonly open: ReadonlySet<Question>;
-  readonly problems: readonly Problem[];
 }
 
 /**
- * Applies the answers in the order of the questions. An answer without effect to a hidden question
- * stays among the choices, and is not applied.
+ * Decides which answers are in force, in the order of the questions. It adds suggested and implied
+ * answers, and leaves out those that a later choice has made void.
  */
 export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues {
-  const live: Layers =
-    sources.live && choices.intent === 'change' && !choices.resetValues
-      ? [{ origin: { kind: 'live', revision: sources.live.revision }, values: sources.live.values }]
-      : [];
-  const edits = Object.entries(choices.edits).map(([path, json]) => ({
-    kind: 'set-json' as const,
-    expression: `${path}=${json}`,
-  }));
-  const merge = (layers: Layers) => {
-    const set = applySets(userValues([...live, ...layers]), edits, () => '');
-    const withEdits = [...layers, ...set.layers];
-    const given = userValues([...live, ...withEdits]);
-    const effective = coalesce(chartDefaults, given);
-    return { layers: withEdits, given, effective, values: typedValues(effective) };
+  const live = choices.intent === 'change' && !choices.resetValues ? sources.live : undefined;
+  const own = answersOf(choices, sources);
+  const typed = pick(own, choices.typed?.answers);
+  const start = {
+    presets: choices.presets.flatMap((name) =>
+      sources.presets.filter((preset) => preset.name === name),
+    ),
+    files: choices.files.map((path) => ({ path, values: sources.files[path] ?? {} })),
+    pipeline: sources.pipeline ?? [],
   };
-
-  let layers = startLayers(choices, sources);
-  let merged = merge(layers);
-  const answers: GivenAnswer[] = [];
+  let sets = toSets(choices.edits);
+  let merged = merge({});
   const open = new Set<Question>();
   const changed = new Set<string>();
-  const problems: Problem[] = [];
-  const hidden: Question[] = [];
   for (const question of questions) {
-    if (question.when?.(merged.values) === false) hidden.push(question);
-    else apply(question);
+    if (question.id in typed) apply(question);
+    if (question.when?.(merged.values) === false) continue;
+    open.add(question);
+    apply(question);
   }
   // A later answer can make an earlier one count, as "no autoscaling" does for the replicas.
-  for (const question of hidden)
-    if (question.id in choices.answers && question.purpose?.holds(merged.values)) apply(question);
-  return { ...merged, answers, open, problems };
+  for (const question of questions)
+    if (!open.has(question) && question.id in own && question.purpose?.holds(merged.values)) {
+      open.add(question);
+      apply(question);
+    }
+  return { ...merged, open };
+
+  function merge(answers: Choices['answers']): Omit<ChosenValues, 'open'> {
+    const chosen = { ...start, answers, sets };
+    const all = stackLayers(chosen, live).layers;
+    const given = userValues(all);
+    const effective = coalesce(chartDefaults, given);
+    const layers = all.filter(({ origin }) => origin.kind !== 'live');
+    return { chosen, layers, given, effective, values: typedValues(effective) };
+  }
 
   function apply(question: Question): void {
-    open.add(question);
-    const secret = sources.secrets[question.id];
-    const text =
-      secret?.reveal() ?? choices.answers[question.id] ?? implied(question) ?? suggestion(question);
+    const { id } = question;
+    if (id in merged.chosen.answers) return;
+    const text = own[id] ?? implied(question) ?? suggestion(question);
     if (text === undefined) return;
+    if (!question.write(text).ok || question.conflict?.(text, merged.values)) return;
     const isSame = question.read(merged.values) === text;
     // "No mesh" or "the default class" needs no flag where nothing else is set.
-    if (isSame && ['', 'none'].includes(text)) return;
-    const written = question.write(text);
-    const conflict = question.conflict?.(text, merged.values);
-    if (!written.ok || conflict) {
-      const problem = written.ok ? conflict : written.problem;
-      if (problem) problems.push({ ...problem, where: `--${question.flag}` });
-      return;
-    }
-    if (!isSame) changed.add(question.id);
-    answers.push({ question, text, isSecret: secret !== undefined });
-    layers = [...layers, answerLayer(question, text, written)];
-    merged = merge(layers);
+    if (isSame && ['', 'none'].includes(text) && !(id in typed)) return;
+    if (!isSame) changed.add(id);
+    if (!(id in typed) && !sources.isScripted) turnOff(question.excludes?.(text));
+    merged = merge({ ...merged.chosen.answers, [id]: text });
+  }
+
+  /** Turns off a switch of a preset or of the release. The user's files and edits stay as they are. */
+  function turnOff(path: Path | undefined): void {
+    if (!path || getNode(merged.given, path) !== true) return;
+    const origin = originOf(merged.layers, path);
+    if (!origin || origin.kind === 'preset') sets = [...sets, setFlag(printPath(path), false)];
   }
 
   function implied({ implied: rule }: Question): string | undefined {
-    return rule && changed.has(rule.by) ? rule.answer(merged.values, merged.given) : undefined;
+    if (!rule || !changed.has(rule.by)) return undefined;
+    // The flags of later questions count, too: a typed maximum limits the implied minimum.
+    const { values, given } = merge({ ...typed, ...merged.chosen.answers });
+    return rule.answer(values, given);
   }
 
   /** Suggests an answer that fits the cluster, unless a running release or its file sets the values. */
   function suggestion(question: Question): string | undefined {
     const replacesLive = choices.resetValues && choices.files.length > 0;
-    if (question.flagOnly || live.length > 0 || replacesLive) return undefined;
-    const { values } = merged;
-    return question.suggest?.({ values, facts: sources.facts, given: userValues(layers) });
+    if (question.flagOnly || live || replacesLive) return undefined;
+    return question.suggest?.({ ...merged, facts: sources.facts });
   }
 }
 
-function startLayers({ presets, files }: Choices, sources: ValueSources): Layers {
-  return [
-    ...presets.flatMap((name): Layer[] => {
-      const preset = sources.presets.find((file) => file.name === name);
-      return preset ? [{ origin: { kind: 'preset', name }, values: preset.values }] : [];
-    }),
-    ...files.flatMap((path): Layer[] => {
-      const values = sources.files[path];
-      return values ? [{ origin: { kind: 'file', path }, values }] : [];
-    }),
-    ...(sources.pipeline ?? []),
-  ];
+/** Returns the layers of the typed flags alone, so that the review can name those without effect. */
+export function typedLayers(choices: Choices, sources: Pick<ValueSources, 'secrets'>): Layers {
+  const answers = pick(answersOf(choices, sources), choices.typed?.answers);
+  return stackLayers({ answers, sets: toSets(pick(choices.edits, choices.typed?.edits)) }).layers;
 }
 
-export function answerLayer(
-  question: Question,
-  text: string,
-  { values, replaces }: Extract<Answer, { ok: true }>,
-): Layer {
-  return {
-    origin: { kind: 'flag', flag: flagOf(question, text) },
-    values,
-    ...(replaces && { replaces }),
-  };
+/** Returns all answers, with the URLs that hold a password. */
+function answersOf(
+  { answers }: Choices,
+  { secrets }: Pick<ValueSources, 'secrets'>,
+): Choices['answers'] {
+  const revealed = Object.entries(secrets).map(([id, secret]) => [id, secret.reveal()]);
+  return { ...answers, ...Object.fromEntries(revealed) };
 }

@@ -1,23 +1,10 @@
-import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
-import { hasPassword } from '../base/url-credentials.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readSessions } from '../files/session-files.ts';
-import { readPresets, unknownPreset } from '../plan/input/preset-files.ts';
-import { readSets } from '../plan/input/sets.ts';
-import { readSkips } from '../plan/input/skips.ts';
-import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { planUninstall } from '../plan/uninstall.ts';
-import { questions } from '../questions/catalogue.ts';
-import type { Layer } from '../values/layers.ts';
-import { userValues } from '../values/layers.ts';
-import { printPath } from '../values/path.ts';
-import { SecretMaterial } from '../values/secret-material.ts';
-import { leaves } from '../values/tree.ts';
-import type { Choices } from './choices.ts';
 import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
 import { installFlow } from './first-install/install.ts';
@@ -25,14 +12,12 @@ import { completeEnding } from './follow.ts';
 import { runHome } from './home/home.ts';
 import { uninstallFlow } from './home/uninstall.ts';
 import { keepingInput } from './keep-input.ts';
-import { readGivenPipeline } from './pipeline.ts';
+import { readStart } from './read-start.ts';
 import { recover } from './recover.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
 import { resumeAsFlagged } from './sessions/resume.ts';
 import { isScripted, liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
-import { readFiles } from './values-files.ts';
-import { answerLayer } from './values-of.ts';
 
 /**
  * The wizard: asks little, shows what would be done, and does it after consent.
@@ -101,70 +86,4 @@ async function guideUninstall(state: WizardState): Promise<Ending | Quit> {
   const uninstalled = await uninstallFlow(state);
   const result = uninstalled?.kind === 'failed' ? await recover(state, uninstalled) : uninstalled;
   return result?.kind === 'ended' ? result : quit;
-}
-
-/** Reads the invocation: flags of questions become answers, and the --set flags become edits. */
-async function readStart(context: CommandContext): Promise<Omit<WizardState, 'ui'>> {
-  const { flags, invocation, packageRoot } = context;
-  const { namespace, release, problems: targetProblems } = readTargetFlags(flags, invocation);
-  const problems: Problem[] = [...invocation.problems, ...targetProblems];
-  const presets = await readPresets(packageRoot);
-  const names = presets.map(({ name }) => name);
-  const named = flags.list('preset');
-  problems.push(
-    ...named.filter((name) => !names.includes(name)).map((name) => unknownPreset(name, names)),
-  );
-  const answers: Record<string, string> = {};
-  const secrets: Record<string, SecretMaterial> = {};
-  const layers: Layer[] = [];
-  for (const question of questions) {
-    const { id, flag, write } = question;
-    const text = flags.answer(flag);
-    if (text === undefined) continue;
-    const answer = write(text);
-    if (answer.ok) layers.push(answerLayer(question, text, answer));
-    else problems.push({ ...answer.problem, where: `--${flag}` });
-    if (hasPassword(text)) secrets[id] = new SecretMaterial(text);
-    else answers[id] = text;
-  }
-  // Naming a Secret turns the key on, because the Secret's question is hidden while the key is off.
-  if (answers['api-key-secret']) answers['require-api-key'] ??= 'true';
-  const sets = await readSets(context, [], problems);
-  const pipeline = await readGivenPipeline(context, problems);
-  const skips = readSkips(context, problems);
-  const choices: Choices = {
-    intent: invocation.command === 'uninstall' ? 'uninstall' : 'install',
-    context: flags.text('context'),
-    namespace,
-    release,
-    presets: named,
-    files: flags.list('values'),
-    pipeline: flags.isOn('no-pipeline') ? false : flags.text('pipeline'),
-    resetValues: flags.isOn('reset-values'),
-    answers,
-    edits: Object.fromEntries(
-      [...leaves(userValues(sets))]
-        .filter(({ path }) => path.length > 0)
-        .map(({ path, node }) => [printPath(path), JSON.stringify(node)]),
-    ),
-    skips: Object.fromEntries(skips),
-  };
-  const read = await readFiles(context, flags.list('values'));
-  refuseProblems(exitCodes.usage, [...problems, ...read.problems]);
-  const given = {
-    start: choices.presets.length > 0 || choices.files.length > 0,
-    answers: Object.keys({ ...answers, ...secrets }),
-    layers: [...layers, ...sets],
-  };
-  return {
-    context,
-    given,
-    presets,
-    cluster: undefined,
-    choices,
-    secrets,
-    pipeline,
-    files: read.files,
-    ended: [],
-  };
 }

@@ -3,7 +3,7 @@ import { setKinds } from '../../values/set.ts';
 import type { FlagValues } from '../flag-values.ts';
 
 /** The flags that give values as helm knows them. A preset is a values file. */
-const givingValues = ['values', 'preset', ...setKinds];
+export const givingValues = ['values', 'preset', ...setKinds];
 
 /** Gives the value flags of a line with NAME and CHART the meaning that they have in helm. */
 export function readValuesAsHelm(typed: Map<string, readonly (string | boolean)[]>): void {

@@ -3,12 +3,12 @@ import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import type { Chart } from '../../release/types.ts';
 import { findMaskedValues } from '../../values/credentials.ts';
-import type { Layer, Layers } from '../../values/layers.ts';
+import type { Layers } from '../../values/layers.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
 import type { OwnedFile } from '../values-file/values-owner.ts';
 import { chartOf } from './chart.ts';
-import { readSets, withCorrectedSets } from './sets.ts';
+import { editedLists, withCorrectedSets } from './sets.ts';
 import { readSkips, type Skips } from './skips.ts';
 import { readValuesInput, type ValuesInput } from './values-input.ts';
 
@@ -20,7 +20,7 @@ export interface Request {
   readonly newApiKey: boolean;
   readonly input: ValuesInput;
   readonly files: readonly OwnedFile[];
-  /** The layers of `input`, and those of --set on top. */
+  /** The layers of `input`, without the nulls that the chart would refuse. */
   readonly layers: Layers;
 }
 
@@ -31,19 +31,18 @@ export interface Request {
 export async function readRequest(context: CommandContext, problems: Problem[]): Promise<Request> {
   const chart = chartOf(context, problems);
   const skips = readSkips(context, problems);
-  const { files, ...input } = await readValuesInput(context, problems);
+  const { input, files, setProblems } = await readValuesInput(context, problems);
   const canCorrect = chart.bundled && problems.length === 0;
-  // An upgrade applies --set again on top of the live values.
-  const given = await readSets(context, input.layers, problems);
+  problems.push(...setProblems);
   const { layers, warnings } = chart.bundled
-    ? removeUnknownNulls(given)
-    : { layers: given, warnings: [] };
+    ? removeUnknownNulls(input.layers)
+    : { layers: input.layers, warnings: [] };
   if (problems.length === 0) problems.push(...findMaskedValues(layers));
   // `--set list[1].image=…` is complete only with the release's list, so the draft validates it.
-  const editsLiveList = keepsLiveValues(context, { layers }) && layers.some(setsListItem);
+  const editsLiveList = keepsLiveValues(context, { layers }) && editedLists(layers).length > 0;
   if (chart.bundled && problems.length === 0 && !editsLiveList)
     problems.push(...validateLayers(layers));
-  if (canCorrect) problems.push(...withCorrectedSets(context, input.layers, problems.splice(0)));
+  if (canCorrect) problems.push(...withCorrectedSets(context, input, problems.splice(0)));
   const manualChanges = readManualChoice(context.flags);
   return {
     chart,
@@ -55,9 +54,6 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
     layers,
   };
 }
-
-const setsListItem = ({ origin }: Layer): boolean =>
-  origin.kind === 'set' && /\[\d+\]/.test(origin.expression);
 
 /** Whether the given values go on top of the live ones, instead of replacing them. */
 export function keepsLiveValues(

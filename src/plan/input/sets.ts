@@ -2,81 +2,83 @@ import type { Problem } from '../../base/errors.ts';
 import { withUnixLineEnds } from '../../base/line-ends.ts';
 import { collect } from '../../base/refuse.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
+import type { Invocation } from '../../cli/parse.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
-import { withStartingRange } from '../../questions/starting-range.ts';
 import { correctSets } from '../../values/correct-sets.ts';
 import { findPasswordsInSets } from '../../values/credentials.ts';
 import { type Layers, userValues } from '../../values/layers.ts';
-import { withLiveLineEnds } from '../../values/live-line-ends.ts';
-import { applySets, listSetFiles, type SetExpression, setKinds } from '../../values/set.ts';
-import type { Tree } from '../../values/tree.ts';
+import { printPath, upToList } from '../../values/path.ts';
+import { applySets, listSetFiles, setKinds } from '../../values/set.ts';
+import { hasNode, type Path } from '../../values/tree.ts';
+import type { ValueChoices } from './stack-layers.ts';
 
 /**
- * Adds `--set` and its variants on top of other layers.
- * @param problems receives all problems, passwords in arguments included
- * @param live the user's values of the live release
+ * Reads `--set` and its variants, and the files that they name.
+ * @param problems receives unreadable files, and passwords in arguments
  */
 export async function readSets(
   { flags, stdin }: CommandContext,
-  layers: Layers,
   problems: Problem[],
-  live: Tree = {},
-): Promise<Layers> {
-  const sets = setsOf(flags);
-  if (sets.length === 0) return layers;
-  const contents = new Map(
-    await Promise.all(
-      listSetFiles(sets).map(async (path) => {
-        const text = await collect(() => readTextFile(path, { stdin }), problems);
-        return [path, withUnixLineEnds(text ?? '')] as const;
-      }),
-    ),
+): Promise<Required<Pick<ValueChoices, 'sets' | 'setFiles'>>> {
+  const sets = setKinds.flatMap((kind) =>
+    flags.list(kind).map((expression) => ({ kind, expression })),
   );
-  const applied = applySets(userValues(layers), sets, (path) => contents.get(path) ?? '');
+  const setFiles = new Map<string, string>();
+  for (const path of listSetFiles(sets)) {
+    const text = await collect(() => readTextFile(path, { stdin }), problems);
+    setFiles.set(path, withUnixLineEnds(text ?? ''));
+  }
   // Escapes can hide a password from the earlier search in the plain arguments. Report each only once.
   const isKnown = ({ message, where }: Problem) =>
     problems.some((known) => known.message === message && known.where === where);
-  problems.push(
-    ...applied.problems,
-    ...findPasswordsInSets(
-      applied.layers.map(({ origin, values }) => ({
-        flag: origin.kind === 'set' ? origin.flag : '',
-        values,
-      })),
-    ).filter((problem) => !isKnown(problem)),
-  );
-  const files = [...contents.values()];
-  const added = applied.layers.map((layer) => ({
-    ...layer,
-    values: withLiveLineEnds(layer.values, live, files),
+  const typed = sets.map((set) => ({
+    flag: `--${set.kind}`,
+    values: applySets({}, [set], () => '').values,
   }));
-  return withStartingRange([...layers, ...added]);
+  problems.push(...findPasswordsInSets(typed).filter((problem) => !isKnown(problem)));
+  return { sets, setFiles };
 }
 
-function setsOf(flags: CommandContext['flags']): readonly SetExpression[] {
-  return setKinds.flatMap((kind) => flags.list(kind).map((expression) => ({ kind, expression })));
+/** Returns the paths of the lists in which `--set` changes single items. */
+export function editedLists(layers: Layers): readonly Path[] {
+  return layers
+    .flatMap(({ typed = [] }) => typed)
+    .filter((path) => upToList(path).length < path.length)
+    .map(upToList);
 }
 
-/**
- * Adds the corrected command to the last problem, if common mistakes with `--set` explain them all.
- * @param below the layers below `--set`
- */
+/** Adds the corrected command to the last problem, if common mistakes with `--set` explain the problems. */
 export function withCorrectedSets(
-  { flags, invocation }: CommandContext,
-  below: Layers,
+  { invocation }: CommandContext,
+  { chosen, layers }: { readonly chosen: ValueChoices; readonly layers: Layers },
   problems: readonly Problem[],
 ): readonly Problem[] {
   const lastProblem = problems.at(-1);
   // A corrected command does not help if an environment variable holds the expression.
   if (!lastProblem || setKinds.some((kind) => invocation.fromEnvironment.has(kind)))
     return problems;
-  const sets = correctSets(userValues(below), setsOf(flags));
-  if (!sets) return problems;
+  const below = userValues(layers.filter(({ origin }) => origin.kind !== 'set'));
+  const sets = correctSets(below, chosen.sets ?? []);
+  if (!sets) {
+    const lacksList = editedLists(layers).some(
+      (list) => !hasNode(below, list) && lastProblem.message.startsWith(`${printPath(list)}[`),
+    );
+    if (!lacksList) return problems;
+    const next = [lastProblem.next, adviseOnList(invocation)].filter(Boolean).join(' ');
+    return problems.with(-1, { ...lastProblem, next });
+  }
   const changes = setKinds.map((kind) => [
     kind,
     sets.filter((set) => set.kind === kind).map(({ expression }) => expression),
   ]);
   const command = typedCommand(commandTarget(invocation), Object.fromEntries(changes));
   return problems.with(-1, { ...lastProblem, next: `Run this instead: ${command}` });
+}
+
+function adviseOnList({ command, chart }: Invocation): string {
+  const start = 'To change an item in the list of a running release';
+  if (command === 'render') return `${start}, give its values with -f.`;
+  if (command !== 'install') return `${start}, use --reuse-values.`;
+  return `${start}, use upgrade${chart ? ' --reuse-values' : ''}.`;
 }

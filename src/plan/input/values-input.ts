@@ -14,56 +14,54 @@ import { chartDefaults } from '../../values/chart-values.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { parseHeader } from '../../values/file/header.ts';
 import { parseValuesFile, type ShellContext } from '../../values/file/values-file.ts';
-import { type Layer, type Layers, userValues } from '../../values/layers.ts';
+import { type Layers, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { describeOtherFile, recognizeAddress } from '../../values/other-file.ts';
 import type { PresetFile } from '../../values/presets.ts';
 import type { Values } from '../../values/schema/index.ts';
-import type { OwnedFile } from '../values-file/values-owner.ts';
 import { readPipelineFlags } from './pipeline-input.ts';
 import { readPreset, readPresets, unknownPreset } from './preset-files.ts';
+import { readSets } from './sets.ts';
+import { stackLayers, type ValueChoices } from './stack-layers.ts';
 
-/** The values of an invocation, without `--set` and its variants. */
+/** The values that the user gives, by flags or in the wizard. */
 export interface ValuesInput {
-  /** From the weakest to the strongest: presets, files, question flags, the pipeline. */
-  readonly layers: readonly Layer[];
-  readonly presets: readonly PresetFile[];
+  readonly chosen: ValueChoices;
+  /** The layers of `chosen`, without the values of a live release. */
+  readonly layers: Layers;
   /** The strongest file, on which the written values file is based. */
   readonly topmostFile: { readonly path: string; readonly document: ValuesDocument } | undefined;
   readonly warnings: readonly Problem[];
 }
 
 /**
- * Reads presets, values files, question flags and the pipeline.
- * @param problems receives all problems
+ * Reads presets, values files, question flags, the pipeline and `--set`.
+ * @param problems receives all problems, except the `setProblems`, which a caller may be able to correct
+ * @param conflicts receives the flags that contradict another choice.
  */
 export async function readValuesInput(
   context: CommandContext,
   problems: Problem[],
-): Promise<ValuesInput & { readonly files: readonly OwnedFile[] }> {
+  conflicts: Problem[] = problems,
+) {
   const [presets, files] = await Promise.all([
     readNamedPresets(context, problems),
     readFiles(context, problems),
   ]);
-  const layers: Layers = [
-    ...presets.map(({ name, values }): Layer => ({ origin: { kind: 'preset', name }, values })),
-    ...files.map(
-      ({ path, document }): Layer => ({
-        origin: { kind: 'file', path },
-        values: document.toTree(),
-      }),
-    ),
-    ...readQuestionFlags(context, problems),
-    ...(await readPipelineFlags(context, problems)),
-  ];
-  problems.push(...findConflicts(context, layers));
-  return {
+  const answers = readAnswers(context, conflicts);
+  const start = {
     presets,
-    layers,
-    files,
-    topmostFile: files.at(-1),
-    warnings: files.flatMap(({ warnings }) => warnings),
+    files: files.map(({ path, document }) => ({ path, values: document.toTree() })),
   };
+  const answered = stackLayers({ ...start, answers });
+  problems.push(...answered.problems);
+  conflicts.push(...findConflicts(answers, answered.layers));
+  const pipeline = await readPipelineFlags(context, problems);
+  const chosen = { ...start, answers, pipeline, ...(await readSets(context, problems)) };
+  const { layers, problems: all } = stackLayers(chosen);
+  const warnings = files.flatMap((file) => file.warnings);
+  const input = { chosen, layers, topmostFile: files.at(-1), warnings } satisfies ValuesInput;
+  return { input, files, setProblems: all.slice(answered.problems.length) };
 }
 
 /** Prints the warnings about the values files, for commands without a review. */
@@ -144,33 +142,26 @@ function findOverruled({ flags, invocation }: CommandContext, problems: Problem[
     if (flags.answer(flag) !== answer || !flags.answer(other)) return [];
     const variables = [flag, other].filter((name) => invocation.fromEnvironment.has(name));
     const where = flagOf({ flag, choices: yesNo }, answer);
-    if (variables.length !== 1)
-      problems.push({ message: `${where} ${why}.`, next: 'Leave out one of them.', where });
-    return variables;
+    if (variables.length === 1) return variables;
+    problems.push({ message: `${where} ${why}.`, next: 'Leave out one of them.', where });
+    return flag;
   });
 }
 
-function readQuestionFlags(context: CommandContext, problems: Problem[]): readonly Layer[] {
-  const { flags } = context;
-  const overruled = findOverruled(context, problems);
-  return questions.flatMap((question): Layer[] => {
-    const text = flags.answer(question.flag);
-    if (text === undefined || overruled.includes(question.flag)) return [];
-    const flag = flagOf(question, text);
-    const answer = question.write(text);
-    if (answer.ok) {
-      const { values, replaces } = answer;
-      return [{ origin: { kind: 'flag', flag }, values, ...(replaces && { replaces }) }];
-    }
-    problems.push({ ...answer.problem, where: flag });
-    return [];
-  });
+function readAnswers(context: CommandContext, conflicts: Problem[]): Record<string, string> {
+  const overruled = findOverruled(context, conflicts);
+  return Object.fromEntries(
+    questions.flatMap(({ id, flag }) => {
+      const text = context.flags.answer(flag);
+      return text === undefined || overruled.includes(flag) ? [] : [[id, text]];
+    }),
+  );
 }
 
 /** Finds the question flags that other given values would override. */
-function findConflicts({ flags }: CommandContext, layers: Layers): readonly Problem[] {
-  const given = questions.flatMap(({ flag, conflict }) => {
-    const answer = conflict && flags.answer(flag);
+function findConflicts(answers: Record<string, string>, layers: Layers): readonly Problem[] {
+  const given = questions.flatMap(({ id, flag, conflict }) => {
+    const answer = answers[id];
     return conflict && answer !== undefined ? [{ flag, answer, conflict }] : [];
   });
   if (given.length === 0) return [];

@@ -59,6 +59,8 @@ export interface Review {
   readonly outdated?: readonly string[];
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
+  /** The warning of an `install` without values. It opens the review. */
+  readonly resetWarning?: string;
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
 }

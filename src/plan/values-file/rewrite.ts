@@ -35,6 +35,8 @@ export interface FileChange {
   readonly isExact: boolean;
   /** Whether the command has read its values from this file. */
   readonly isGiven: boolean;
+  /** Whether the old file stays as a copy if values leave it, even though helm's record has them. */
+  readonly keepsRemoved?: boolean | undefined;
   /** The checksums that the file had before the command. */
   readonly checksums: Checksums;
 }
@@ -44,6 +46,8 @@ interface Rewritten {
   readonly values: Tree;
   /** The user's edits that the command's values override. */
   readonly replaced: readonly Difference[];
+  /** Whether a backup is kept because of `keepsRemoved`. */
+  readonly removes?: boolean;
   /** Whether user content is lost, in which case a backup is kept. */
   readonly keepsOld: boolean;
 }
@@ -76,8 +80,21 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
   const lost = live
     ? replaced.filter(({ kind }) => kind !== 'removed')
     : changed.filter(losesValue);
-  return { text, values, replaced, keepsOld: lost.length > 0 || losesComments(old, text) };
+  const removes =
+    change.keepsRemoved === true && changed.some((one) => isRemoval(one) && losesValue(one));
+  return {
+    text,
+    values,
+    replaced,
+    removes,
+    keepsOld: removes || lost.length > 0 || losesComments(old, text),
+  };
 }
+
+/** A list counts as one value, so the loss of its items shows as a change. */
+const isRemoval = (difference: Difference): boolean =>
+  difference.kind === 'removed' ||
+  (difference.kind === 'changed' && Array.isArray(difference.before));
 
 /** The generated name of a pipeline's Secret is no loss: each install makes a new one. */
 function losesValue(difference: Difference): boolean {

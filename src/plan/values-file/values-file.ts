@@ -48,6 +48,7 @@ interface FileOptions {
   readonly editArguments?: readonly string[];
   /** Whether other values replace a file that was saved but never applied, instead of joining it. */
   readonly replacesSaved?: boolean | undefined;
+  readonly keepsRemoved?: FileChange['keepsRemoved'];
 }
 
 /**
@@ -60,7 +61,7 @@ export async function planValuesFile(
   input: GivenValues,
   values: Tree,
   problems: Problem[],
-  { live, name, complete = [], editArguments = [], replacesSaved }: FileOptions = {},
+  { live, name, complete = [], editArguments = [], replacesSaved, keepsRemoved }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
   const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
   const isExact = namedPath(context, name) !== undefined;
@@ -95,11 +96,11 @@ export async function planValuesFile(
   if (isOneOfSeveral) return withoutFile(...describeHeldPasswords(shown, inFile));
   const { topmostFile } = input;
   const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
-  const change = { target, shown, live, values, isExact, isGiven };
+  const change = { target, shown, live, values, isExact, isGiven, keepsRemoved };
   const isReplaced = replacesSaved && isOnlySaved(old) && !isGiven && !areEqual(inFile, values);
   const planned = isReplaced
     ? await planReplacement(path, topmostFile, change)
-    : await planText(context, old, topmostFile, change);
+    : await planText(context, { ...old, path }, topmostFile, change);
   const staysComplete = complete.length > 0 && (!isAmongGiven || areEqual(inFile, values));
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
@@ -113,6 +114,9 @@ export async function planValuesFile(
   };
 }
 
+const describeCopy = async (path: string, shown: string): Promise<string> =>
+  `A copy stays in ${shown}.${await nextBackupNumber(path)}.`;
+
 /** Edits that the user saves during the review end up in the copy, too. */
 async function planReplacement(
   path: string,
@@ -123,7 +127,7 @@ async function planReplacement(
   const checksums = checksumsOf(values, undefined);
   const file = {
     text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
-    replacement: `This replaces ${shown}. A copy stays in ${shown}.${await nextBackupNumber(path)}.`,
+    replacement: `This replaces ${shown}. ${await describeCopy(path, shown)}`,
     markAsRunning: (text: string, revision: number) =>
       markAsRunning(text, { ...wanted, checksums }, revision),
   };
@@ -133,7 +137,7 @@ async function planReplacement(
 /** An existing file is edited in place. A new file starts from the topmost given file. */
 async function planText(
   context: CommandContext,
-  { document, text: before }: WrittenFile,
+  { document, text: before, path }: WrittenFile & { readonly path: string },
   topmostFile: ValuesInput['topmostFile'],
   wanted: Omit<FileChange, 'checksums'> & Pick<FileOptions, 'live'>,
 ) {
@@ -158,7 +162,7 @@ async function planText(
     const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
     return { values, notices: [], file: { text, before, ...callbacks } };
   }
-  const { text, keepsOld, replaced, values: written } = rewrite(document, change);
+  const { text, keepsOld, replaced, removes, values: written } = rewrite(document, change);
   const pendingEdits = compared
     ? editsLeft(compared, values, replaced)
     : findUnapplied(written, values);
@@ -177,6 +181,7 @@ async function planText(
       ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
       : []),
     ...describeUnapplied(shown, former),
+    ...(removes ? [`This removes values from ${shown}. ${await describeCopy(path, shown)}`] : []),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
   return {

@@ -3,19 +3,13 @@ import { joinWithAnd } from '../../base/text.ts';
 import type { Finding } from '../../checks/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { questions } from '../../questions/catalogue.ts';
-import {
-  findIgnored,
-  type Ignored,
-  questionOf,
-  turnsOff,
-  upToList,
-} from '../../questions/effect.ts';
+import { findIgnored, type Ignored, questionOf, turnsOff } from '../../questions/effect.ts';
 import type { Question } from '../../questions/question.ts';
 import type { Chart } from '../../release/types.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
-import { printPath } from '../../values/path.ts';
+import { printPath, upToList } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { areEqual, getNode, leaves, type Tree } from '../../values/tree.ts';

@@ -43,5 +43,5 @@ export async function readManualValues(
   });
   // XV-907 reports when the manual changes cannot be read.
   const changes = (await cluster.ifKnown(manualChanges)) ?? [];
-  return changes.length === 0 ? undefined : valuesToKeep(changes, draft.effective);
+  return changes.length === 0 ? undefined : valuesToKeep(changes, draft.effective, draft.layers);
 }

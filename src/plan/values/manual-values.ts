@@ -7,12 +7,14 @@ import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { type Layers, originOf } from '../../values/layers.ts';
 import { mergeTrees } from '../../values/merge.ts';
+import { overlap, upToList } from '../../values/path.ts';
 import {
   areEqual,
   getNode,
   hasNode,
   isList,
   leaves,
+  type Path,
   setNode,
   type Tree,
   type TreeNode,
@@ -22,14 +24,20 @@ import { segmentsOf } from '../compare/field-path.ts';
 /**
  * The values that keep manual changes, where the chart has values for them.
  * @param effective the values that the release would get otherwise
+ * @param layers their layers; a field of a list keeps the value that `--set` gives it
  */
-export function valuesToKeep(changes: readonly ManualChange[], effective: Tree): Tree {
+export function valuesToKeep(
+  changes: readonly ManualChange[],
+  effective: Tree,
+  layers: Layers = [],
+): Tree {
+  const typed = layers.flatMap((layer) => layer.typed ?? []);
   // A password does not belong in values.
   const withoutSecrets = changes.filter(({ path, live = null }) =>
     areEqual(maskField(path, live as TreeNode), live as TreeNode),
   );
   return withoutSecrets.reduce<Tree>(
-    (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept)) ?? {}),
+    (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),
     {},
   );
 }
@@ -41,9 +49,20 @@ export function isOverriddenByFlag(
 ): boolean {
   const values = valuesFor(change, effective);
   if (!values) return false;
-  return [...leaves(values)].some(({ path }) =>
-    ['flag', 'set'].includes(originOf(layers, path)?.kind ?? ''),
-  );
+  const isTyped = (path: Path) =>
+    layers.some((layer) =>
+      layer.typed
+        ? layer.typed.some((typed) => overlap(typed, path))
+        : originOf([layer], path)?.kind === 'flag',
+    );
+  return [...leaves(values)].some(({ path }) => {
+    const whole = upToList(path);
+    // In a list, the flags must name every field that differs.
+    const differing = [values, effective]
+      .flatMap((tree) => [...leaves(getNode(tree, whole) ?? null, whole)])
+      .filter((leaf) => !areEqual(getNode(values, leaf.path), getNode(effective, leaf.path)));
+    return isTyped(whole) && differing.every((leaf) => isTyped(leaf.path));
+  });
 }
 
 /** The path of XERV's container in a workload. */
@@ -53,7 +72,11 @@ const containerPath = 'spec.template.spec.containers[xerv].';
  * The values that make the chart render a field as it is now. Most fields have the same name in the
  * values. The plan shows any field that the result fails to keep.
  */
-function valuesFor({ object, path, live = null }: ManualChange, effective: Tree): Tree | undefined {
+function valuesFor(
+  { object, path, live = null }: ManualChange,
+  effective: Tree,
+  typed: readonly Path[] = [],
+): Tree | undefined {
   const server = bundledServerIn(effective);
   if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
   if (path === 'spec.replicas') return { replicaCount: live };
@@ -69,7 +92,13 @@ function valuesFor({ object, path, live = null }: ManualChange, effective: Tree)
   );
   const section = object.charAt(0).toLowerCase() + object.slice(1, object.indexOf('/'));
   const valuePath = [keys, [section, ...keys]].find((candidate) => hasNode(effective, candidate));
-  return valuePath && setNode({}, valuePath, live);
+  if (!valuePath) return undefined;
+  return typed
+    .filter((inner) => isList(live) && inner.length > valuePath.length && overlap(inner, valuePath))
+    .reduce(
+      (kept, inner) => setNode(kept, inner, getNode(effective, inner) ?? null),
+      setNode({}, valuePath, live),
+    );
 }
 
 /** A bundled server has values only for its image and its resources. */
@@ -89,12 +118,10 @@ function valuesForVariable(name: string, live: TreeNode, effective: Tree): Tree 
     const path = setting.split('.');
     return setNode({}, path, typeof getNode(effective, path) === 'number' ? Number(value) : value);
   }
-  const { extraEnv } = effective;
-  const otherEntries = (isList(extraEnv) ? extraEnv : []).filter(
-    (entry) => getNode(entry, ['name']) !== name,
-  );
-  if (typeof value === 'string') return { extraEnv: [...otherEntries, { name, value }] };
-  return isList(extraEnv) && otherEntries.length < extraEnv.length
-    ? { extraEnv: otherEntries }
-    : undefined;
+  const entries = isList(effective.extraEnv) ? effective.extraEnv : [];
+  const index = entries.findLastIndex((entry) => getNode(entry, ['name']) === name);
+  if (typeof value !== 'string')
+    return index === -1 ? undefined : { extraEnv: entries.toSpliced(index, 1) };
+  // An entry keeps its place, because `--set` finds it by its index.
+  return { extraEnv: entries.toSpliced(index === -1 ? entries.length : index, 1, { name, value }) };
 }

@@ -7,7 +7,7 @@ import { type Stop, walk } from '../questions/walk.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { withSaving } from '../sessions/saved-session.ts';
-import { currentValues, type WizardState } from '../state.ts';
+import { currentValues, isScripted, type WizardState } from '../state.ts';
 import type { Ui } from '../ui.ts';
 import { reinstallStops } from './reinstall.ts';
 import { askStart, isComplete } from './start.ts';
@@ -80,6 +80,8 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
         if (!isOpen(state, decision)) return false;
         if (isLacking(state)) return true;
         if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
+        // No option stands for both an Ingress and a Gateway, so any answer would drop a flag.
+        if (id === 'expose' && ['ingress-host', 'gateway'].every(isGiven)) return isScripted(state);
         if (id === mainId) return topic.decided?.(currentValues(state).values) === undefined;
         return section === 'storage' || isWorthAsking(state, decision);
       },

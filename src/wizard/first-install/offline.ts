@@ -7,7 +7,7 @@ import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import { userValues } from '../../values/layers.ts';
 import { extractSecrets } from '../../values/secrets.ts';
-import { validateLayers } from '../../values/validate.ts';
+import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import { problemLines } from '../connect.ts';
 import { contextFor } from '../context-for.ts';
 import { follow } from '../follow.ts';
@@ -17,6 +17,7 @@ import { recover } from '../recover.ts';
 import type { Back, Ending } from '../results.ts';
 import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
 import { currentValues, targetOf, type WizardState } from '../state.ts';
+import { typedLayers } from '../values-of.ts';
 
 /** Reviews an install without a cluster. It ends with a values file and the commands to run later. */
 export async function reviewOffline(state: WizardState): Promise<Ending | Back> {
@@ -24,7 +25,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   await state.remember?.(state);
   const { values, layers: layersWithSecrets } = currentValues(state);
   const { layers, pending } = extractSecrets(
-    layersWithSecrets,
+    removeUnknownNulls(layersWithSecrets).layers,
     (backend) => `${choices.release}-${backend}`,
   );
   const given = userValues(layers);
@@ -39,9 +40,10 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   const warnings = [
     ...describeIgnoredChoices(context, {
       chart: { bundled: context.flags.text('chart') === undefined },
-      layers: state.given.layers ?? [],
+      layers: typedLayers(choices, state),
       values: given,
     }),
+    ...(state.given.warnings ?? []).map(({ message }) => message),
     notice,
     old.exists &&
       old.text !== file.text &&

@@ -23,8 +23,8 @@ const releasesKey: KeyAction = { id: 'releases', key: 'o', label: 'other release
  * The Evaluation preset and values files leave nothing to decide, so they lead straight to the
  * review.
  */
-export function isComplete({ presets, files }: Choices): boolean {
-  return files.length > 0 || presets.join() === 'evaluation';
+export function isComplete({ presets, files, isPresetSwitched }: Choices): boolean {
+  return files.length > 0 || (presets.join() === 'evaluation' && !isPresetSwitched);
 }
 
 /**

@@ -1,10 +1,9 @@
-import { originOf } from '../../values/layers.ts';
-import { parsePath } from '../../values/path.ts';
+import { pick } from '../choices.ts';
 import { forgetAnswers, type WizardState, withChoices } from '../state.ts';
 
 export function withPresets(state: WizardState, presets: readonly string[]): WizardState {
   return withFittingAnswers(state, {
-    ...withChoices(state, { presets, files: [] }),
+    ...withChoices(state, { presets, files: [], isPresetSwitched: false }),
     isCustom: presets.length === 0,
     isReinstall: false,
   });
@@ -15,11 +14,8 @@ export function withFittingAnswers(state: WizardState, chosen: WizardState): Wiz
   const nameOf = ({ choices: { presets, files }, isReinstall = false }: WizardState) =>
     [...presets, ...files, isReinstall].join();
   if (nameOf(chosen) === nameOf(state)) return chosen;
-  const edits = Object.entries(chosen.choices.edits).filter(
-    ([path]) => originOf(state.given.layers ?? [], parsePath(path) ?? [])?.kind === 'set',
-  );
   const cleared = forgetAnswers(
-    withChoices(chosen, { edits: Object.fromEntries(edits) }),
+    withChoices(chosen, { edits: pick(chosen.choices.edits, chosen.choices.typed?.edits) }),
     Object.keys({ ...chosen.choices.answers, ...chosen.secrets }),
   );
   // The user accepted or declined the saved pipeline for the previous preset or file, so that answer goes too.

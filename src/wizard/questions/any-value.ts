@@ -1,13 +1,16 @@
 import type { Problem } from '../../base/errors.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
+import { userValues } from '../../values/layers.ts';
 import { parsePath, printPath } from '../../values/path.ts';
 import { applySets } from '../../values/set.ts';
-import { getNode, isTree, leaves } from '../../values/tree.ts';
+import { getNode, isTree, leaves, type Tree } from '../../values/tree.ts';
 import { listOfValues, validateValues } from '../../values/validate.ts';
-import { type WizardState, withChoices } from '../state.ts';
+import { editsIn } from '../edits.ts';
+import { currentValues, type WizardState, withEdits } from '../state.ts';
 
 /** Asks for any value of the chart, in the syntax of `--set`. */
 export async function askAnyValue(state: WizardState): Promise<WizardState | undefined> {
+  const { given } = currentValues(state);
   const reply = await state.ui.type({
     title: 'Set a value',
     lines: [
@@ -17,22 +20,19 @@ export async function askAnyValue(state: WizardState): Promise<WizardState | und
       { text: '' },
     ],
     complete: completePath,
-    check: (text) => findProblem(text.trim()),
+    check: (text) => findProblem(given, text.trim()),
   });
   if (reply.kind !== 'chosen') return undefined;
-  const edits = [...leaves(parseExpression(reply.value.trim()).values)].map(({ path, node }) => [
-    printPath(path),
-    JSON.stringify(node),
-  ]);
-  return withChoices(state, { edits: { ...state.choices.edits, ...Object.fromEntries(edits) } });
+  return withEdits(state, editsIn(parseExpression(given, reply.value.trim()).layers));
 }
 
-const parseExpression = (expression: string) =>
-  applySets({}, [{ kind: 'set', expression }], () => '');
+const parseExpression = (given: Tree, expression: string) =>
+  applySets(given, [{ kind: 'set', expression }], () => '');
 
-function findProblem(expression: string): Problem | undefined {
+function findProblem(given: Tree, expression: string): Problem | undefined {
   if (!expression.includes('=')) return { message: 'Write PATH=VALUE.' };
-  const { values, problems } = parseExpression(expression);
+  const { layers, problems } = parseExpression(given, expression);
+  const values = userValues(layers);
   const [problem] = [...problems, ...validateValues(values)];
   const [name = ''] = expression.split('=');
   const isList = Array.isArray(getNode(chartDefaults, parsePath(name) ?? []));

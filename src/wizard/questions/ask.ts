@@ -3,6 +3,7 @@ import { currentValues, forgetAnswers, type WizardState, withoutAnswers } from '
 import { askCallers, keyQuestion } from './ask-callers.ts';
 import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
+import { offerPreset } from './offer-preset.ts';
 import { type Decision, dependentIds, idsOf, lacksAddress } from './path.ts';
 
 /** Whether the decision has any effect, given the answers to the other questions. */
@@ -35,7 +36,9 @@ export async function askDecision(
   const answered = await askOption(state, decision);
   if (!answered || !isChanged(state, answered, decision)) return answered;
   // The dependent answers were given for the previous answer, and may not fit the new answer.
-  return forgetAnswers(answered, dependentIds(decision));
+  const changed = forgetAnswers(answered, dependentIds(decision));
+  if (!idsOf(decision).includes('backend')) return changed;
+  return (await offerPreset(changed)) ?? askDecision(state, decision);
 }
 
 /** Whether the user has changed the decision. */

@@ -1,3 +1,4 @@
+import { serverNames } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
 import {
@@ -7,11 +8,18 @@ import {
   type SessionFile,
 } from '../../files/session-files.ts';
 import type { Choices } from '../choices.ts';
+import { addEdits } from '../edits.ts';
 import { readSavedPipeline } from '../pipeline.ts';
-import { isScripted, type WizardState } from '../state.ts';
+import { decisionFor, findQuestion, idsOf } from '../questions/path.ts';
+import {
+  isScripted,
+  type Start,
+  type WizardState,
+  withAnswers,
+  withChoices,
+  withoutAnswers,
+} from '../state.ts';
 import { readFiles } from '../values-files.ts';
-
-type Start = Omit<WizardState, 'ui'>;
 
 /**
  * `--resume` continues the last session without asking, on its own cluster and release. Flags win over
@@ -49,11 +57,34 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
     files,
     pipeline: given.pipeline ?? saved.pipeline,
     resetValues,
-    answers: { ...saved.answers, ...given.answers },
-    edits: { ...saved.edits, ...given.edits },
     skips: { ...saved.skips, ...given.skips },
   };
-  return resumed({ ...start, choices, pipeline, files: read.files }, session);
+  return resumed(withFlagsOf(start, { ...start, choices, pipeline, files: read.files }), session);
+}
+
+/** Puts the flags of this start on top of the saved answers, as the user's latest choices. */
+function withFlagsOf({ choices: flags, secrets }: Start, saved: Start): Start {
+  // A server has one address, so a typed one replaces the saved one in any of its forms.
+  const addressIds = serverNames
+    .map((server) => idsOf(decisionFor(findQuestion(`${server}-url`))))
+    .filter((ids) =>
+      ids.some((id) => id in secrets || ![undefined, '', 'false'].includes(flags.answers[id])),
+    );
+  const answered = Object.entries(flags.answers).reduce(
+    (state, [id, text]) => withAnswers(state, { [id]: text }),
+    withoutAnswers(saved, addressIds.flat()),
+  );
+  const { edits, typed } = answered.choices;
+  const all = (key: 'presets' | 'answers' | 'edits') => [
+    ...new Set([typed, flags.typed].flatMap((one) => one?.[key] ?? [])),
+  ];
+  return withChoices(
+    { ...answered, secrets },
+    {
+      edits: addEdits(edits, flags.edits),
+      typed: { presets: all('presets'), answers: all('answers'), edits: all('edits') },
+    },
+  );
 }
 
 /** Finds the session to offer: one of this release, unless the user has chosen something else already. */

@@ -3,7 +3,7 @@ import { endSession, writeSession } from '../../files/session-files.ts';
 import { findCredentials } from '../../values/credentials.ts';
 import { isSecretName } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
-import { setNode, type TreeNode } from '../../values/tree.ts';
+import { leaves, setNode, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
 import type { WizardState } from '../state.ts';
 
@@ -70,7 +70,10 @@ function isHarmless([name, json]: readonly [string, string], edits: Choices['edi
   const path = parsePath(name);
   if (!path || hasPassword(json)) return false;
   const node = JSON.parse(json) as TreeNode;
-  if (typeof node === 'string' && node !== '' && isSecretName(String(path.at(-1)))) return false;
+  const texts = [...leaves(node, path)].filter(
+    (leaf) => typeof leaf.node === 'string' && leaf.node !== '',
+  );
+  if (texts.some((leaf) => isSecretName(String(leaf.path.at(-1))))) return false;
   // The name of an environment variable is a separate edit. If that edit is missing, the name comes
   // from a file and may be the name of a secret.
   if (/env\[\d+\]\.value$/i.test(name)) {

@@ -6,7 +6,7 @@ import { isMainThread } from 'node:worker_threads';
 import { expect, onTestFinished, vi } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
 import { ensureTools } from '../../../scripts/tools.mjs';
-import { withWizard } from '../../../src/cli/opens-wizard.ts';
+import { withoutWizard, withWizard } from '../../../src/cli/opens-wizard.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import * as connection from '../../../src/cluster/api/connection.ts';
@@ -67,7 +67,7 @@ export async function openLab(...history: readonly string[]) {
     cancel = new AbortController();
     const { signal } = cancel;
     const parsed = parseInvocation(args, { ...env, ...variables });
-    const invocation = user ? withWizard(parsed) : parsed;
+    const invocation = user ? withWizard(parsed) : withoutWizard(parsed);
     const said = { stdout: '', stderr: '', asked: '' };
     const sayOn = (stream: keyof typeof said) => (text: string) => {
       said[stream] += printed(text);
@@ -144,7 +144,12 @@ export async function openLab(...history: readonly string[]) {
     run: (line: string, answers?: readonly string[]) => start(line, answers),
     wizard: async (keys: User, line = '') => {
       const user = actAs(keys, () => cancel);
-      return { ...(await start(line, [], user)), screens: user.screens, last: user.screens.at(-1) };
+      return {
+        ...(await start(line, [], user)),
+        screens: user.screens,
+        pages: user.pages,
+        last: user.screens.at(-1),
+      };
     },
   };
 }

@@ -23,6 +23,8 @@ export type User = readonly string[] | ((screen: Seen) => string | undefined);
 
 export function actAs(user: User, cancellation: () => AbortController) {
   const screens: Seen[] = [];
+  /** The long texts that the user has opened, such as the review's details. */
+  const pages: string[] = [];
   const ask = async (screen: Partial<ChoiceScreen & TextScreen & ReviewScreen>): Promise<Reply> => {
     const { title, lines = [], options = [], actions = [], selected, ticked, verb } = screen;
     const cursor = options[indexOfValue(options, selected)];
@@ -65,8 +67,8 @@ export function actAs(user: User, cancellation: () => AbortController) {
       const { event, exitCode } = next.value;
       return { event, outcome: { outcome: event.outcome, exitCode } };
     },
-    read: async () => {},
+    read: async (_, text) => void pages.push(printed(text)),
     close: async () => {},
   };
-  return { ui, screens };
+  return { ui, screens, pages };
 }

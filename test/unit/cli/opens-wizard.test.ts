@@ -36,9 +36,9 @@ test.each([
 });
 
 test('refuses --resume and --fresh without the wizard', () => {
-  const problems = withoutWizard(parseInvocation(['install', '--resume', '--fresh'], {}));
-  expect(problems.map(({ where }) => where)).toEqual(['--resume', '--fresh']);
-  expect(withoutWizard(parseInvocation(['install'], {}))).toEqual([]);
+  const { problems } = withoutWizard(parseInvocation(['install', '--resume', '--fresh'], {}));
+  expect(problems.flatMap(({ where }) => where ?? [])).toEqual(['--resume', '--fresh']);
+  expect(withoutWizard(parseInvocation(['install'], {})).problems).toEqual([]);
 });
 
 test('the wizard refuses --rollback-on-failure, and says that it ignores the variable', () => {

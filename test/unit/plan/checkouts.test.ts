@@ -10,10 +10,12 @@ import type { CommandContext } from '../../../src/command-context.ts';
 import { plannedPipeline } from '../../../src/commands/plan-pipeline.ts';
 import { portablePath } from '../../../src/files/stored-path.ts';
 import { readSets } from '../../../src/plan/input/sets.ts';
+import { stackLayers } from '../../../src/plan/input/stack-layers.ts';
 import { chartDigest } from '../../../src/plan/plan-file/fingerprint.ts';
 import type { PlanFile } from '../../../src/plan/plan-file/schema.ts';
 import { describeEditedFile } from '../../../src/release/pipelines/own.ts';
 import { userValues } from '../../../src/values/layers.ts';
+import { withLiveLineEnds } from '../../../src/values/live-line-ends.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { printed } from '../../support/printed.ts';
 
@@ -42,6 +44,11 @@ async function noticesFor(text: string) {
   return (await describeEditedFile(target, own)).map((notice) => printed(notice));
 }
 
+async function valuesOfSets(context: CommandContext, live: Tree): Promise<Tree> {
+  const chosen = await readSets(context, []);
+  return userValues(withLiveLineEnds(stackLayers(chosen).layers, live, chosen.setFiles));
+}
+
 describe.each([
   ['LF', pipeline],
   ['CRLF', withCrlf(pipeline)],
@@ -57,7 +64,7 @@ describe.each([
   ])('in --set-file %s', async (_what, live, wanted) => {
     const file = `extraEnv[0].value=${await fileWith(text)}`;
     const context = contextOf('--set', 'extraEnv[0].name=NOTE', '--set-file', file);
-    expect(userValues(await readSets(context, [], [], live))).toEqual(withNote(wanted));
+    expect(await valuesOfSets(context, live)).toEqual(withNote(wanted));
   });
 
   test.each([
@@ -78,8 +85,8 @@ describe.each([
 
 test('line ends that a flag spells out are a change', async () => {
   const context = contextOf('--set-json', 'podAnnotations.note="a\\nb"');
-  const layers = await readSets(context, [], [], { podAnnotations: { note: 'a\r\nb' } });
-  expect(userValues(layers)).toEqual({ podAnnotations: { note: 'a\nb' } });
+  const values = await valuesOfSets(context, { podAnnotations: { note: 'a\r\nb' } });
+  expect(values).toEqual({ podAnnotations: { note: 'a\nb' } });
 });
 
 test('only a file with the same pipeline name is offered for a deploy', async () => {

@@ -177,6 +177,7 @@ describe('the questions before the review', () => {
     const seen = await answer(
       [/How do you want to run XERV/, titleOf('redis')],
       [/keep queued work/, 'Memory'],
+      [/Switch to the preset/, `Keep ${titleOf('redis')}`],
     );
     expect(seen.at(-1)?.answers.Replicas).toBe('1: Memory runs in one pod');
   });

@@ -11,8 +11,8 @@ const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 async function read(line: string, environment: Record<string, string> = {}) {
   const { flags } = parseInvocation(['install', ...line.split(' ')], environment);
   const problems: Problem[] = [];
-  const { layers } = await readValuesInput({ flags, packageRoot } as CommandContext, problems);
-  return { layers, problems };
+  const { input } = await readValuesInput({ flags, packageRoot } as CommandContext, problems);
+  return { layers: input.layers, problems };
 }
 
 describe('question flags as layers', () => {

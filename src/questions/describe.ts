@@ -1,7 +1,9 @@
+import { serverOf } from '../base/backends.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
+import { addressOf, encodeCredentials } from '../values/server-url.ts';
 import { areEqual, getNode, leaves, type Path, type Tree } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
 import { type Question, type Section, sections, yesNo } from './question.ts';
@@ -26,6 +28,14 @@ export function describeChoices(values: Values): readonly SectionSummary[] {
 const metricsText = ({ metrics }: Values) => ({
   metrics: metrics.enabled ? undefined : 'no metrics',
 });
+
+/** Shows only the host of the server's URL, because a masked URL still has the user name. */
+function hostText({ dispatch }: Values): Settings['texts'] {
+  const server = serverOf(dispatch.backend);
+  if (!server || dispatch[server].existingSecret) return {};
+  const address = addressOf(server, encodeCredentials(dispatch[server].url));
+  return address ? { [`${server}-url`]: address } : {};
+}
 
 /** The choices of a release. */
 export interface Settings {
@@ -89,7 +99,7 @@ export function reviewRows(
   values: Values,
   texts?: Settings['texts'],
 ): readonly Omit<SectionSummary, 'section'>[] {
-  const settings = { values, texts: { ...texts, ...metricsText(values) } };
+  const settings = { values, texts: { ...hostText(values), ...texts, ...metricsText(values) } };
   return rows.flatMap(({ label, has, off }) => {
     const text = join(answersOf(settings, has)) || off?.(values);
     return text ? [{ label, text }] : [];

@@ -12,7 +12,7 @@ import { unwrapOptional } from '../../facts/reads.ts';
 import { type ServiceAddress, servicesOf } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
-import { hasLogin, urlProblem } from '../../values/server-url.ts';
+import { addressOf, hasLogin, urlProblem } from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { fail, orPass, report, skip, unanswered, unknown, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
@@ -42,7 +42,7 @@ const schemeAdvice: Readonly<Record<ServerName, string>> = {
 
 /**
  * Checks the address of Redis or NATS in the values or in their Secret, as XERV will read it. Never quotes
- * a URL from a Secret.
+ * credentials.
  */
 export async function serverAddressProblems(input: Input, api: ReadApi): Promise<CheckResult[]> {
   const { target, effective, objects } = input;
@@ -86,7 +86,9 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
   });
   const unsupported = unsupportedScheme(text, image);
   const own = namesOf('Service', objects);
-  const { missing, unseen } = await findServices(api, text, { namespace: target.namespace, own });
+  // In the whole URL, a comma could make a part of the password look like a host.
+  const hosts = addressOf(server, text) ?? '';
+  const { missing, unseen } = await findServices(api, hosts, { namespace: target.namespace, own });
   return [
     ...(losesLogin ? [unusedLogin] : []),
     ...(unsupported === undefined
@@ -98,9 +100,7 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
             next: schemeAdvice[server],
           }),
         ]),
-    ...(isSecret ? missing.slice(0, 1) : missing).map((service) =>
-      judgeMissing(input, server, url, service),
-    ),
+    ...missing.map((service) => judgeMissing(input, server, url, service)),
     // The server's answer would quote a part of the URL.
     ...unseen.map((result) => (isSecret ? unknown(result.message) : result)),
   ];
@@ -147,9 +147,7 @@ function judgeMissing(
   service: ServiceAddress,
 ): CheckResult {
   const { product } = servers[server];
-  const message = isSecret
-    ? `${name} names a Service that does not exist.`
-    : `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`;
+  const message = `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`;
   const coming = awaited(input, { kind: 'Service', ...service }, message);
   if (coming) return coming;
   const evidence = [`No pod could reach ${product}.`];
@@ -213,7 +211,7 @@ export const serverAddressCheck: Check = {
   why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled.',
   reads:
-    'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, which is never shown; the Service of that name',
+    'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,

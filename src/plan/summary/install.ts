@@ -6,6 +6,7 @@ import type { Preview } from '../../release/preview.ts';
 import { defaultImage } from '../../release/rollout/causes/image.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
+import { readQueue } from './queue.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
 
 /**
@@ -13,19 +14,23 @@ import { settingsWithRoutes, workloadOf } from './settings.ts';
  * @param hasImage whether the cluster is known to run the default image, which may not be published
  */
 export async function describeInstall(
-  draft: Pick<Draft, 'chart' | 'effective' | 'running' | 'recorded'>,
+  draft: Draft,
   { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
   { data }: Pick<Preview, 'data'>,
   cluster: Cluster,
+  signal: AbortSignal,
   hasImage = false,
 ): Promise<ReturnType<typeof reviewRows>> {
-  const { chart, effective } = draft;
+  const { chart, effective, api, session, secrets: planned } = draft;
   if (!chart.bundled) return [];
   const { values, texts } = settingsWithRoutes(draft, { effective, objects });
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
   const text = usesDefault && (await describeDefaultClass(cluster));
+  const { namespace } = session.target;
+  const queue = await readQueue(values, { api, namespace, planned, signal });
   return reviewRows(values, {
     ...texts,
+    ...(queue?.place === 'own' && { backend: queue.text, [`${queue.server}-url`]: undefined }),
     ...(!hasImage &&
       texts?.image === defaultImage && { image: `${defaultImage} (may need building)` }),
     replicas: workloadOf(objects).replicas?.toString(),

@@ -148,7 +148,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
 
 /** Returns the parts of the review that only a first install has. */
 async function describeFirstInstall(
-  { env }: CommandContext,
+  { env, signal }: CommandContext,
   draft: Draft,
   plan: InstallPlan,
   preview: Preview,
@@ -162,6 +162,7 @@ async function describeFirstInstall(
       plan,
       preview,
       cluster,
+      signal,
       Boolean(env.XERV_PLAYGROUND || plan.unrecorded),
     ),
     ...(plan.unrecorded && {

@@ -45,16 +45,21 @@ test.each([
   ['', 'is empty'],
   ['nats://hunter2@here', 'is not a Redis URL'],
   ['redis://:hunter2/x@here', 'has a /, ? or # in its password'],
-  ['redis://:hunter2@gone', 'names a Service that does not exist'],
-])('the URL in a Secret is checked but never shown (%j)', async (stored, problem) => {
-  const found = await judge('redis', { existingSecret: 'login' }, stored);
-  expect(found.map(({ message }) => message)).toEqual(
-    problem === undefined ? [] : [expect.stringContaining(problem)],
-  );
-  if (problem) expectNoSecret(found, 'hunter2');
-  const isWrong = /empty|is not a|has a/.test(problem ?? '');
-  expect(found.every(({ status }) => status === 'warn')).toBe(!isWrong);
-});
+  ['redis://:hunter2@gone', 'names Service gone, which does not exist'],
+  ['redis://gone?password=a,hunter2', 'names Service gone,'],
+  ['redis://:a,hunter2,b@gone', 'names Service gone,'],
+])(
+  'the URL in a Secret is checked, and its password is never shown (%j)',
+  async (stored, problem) => {
+    const found = await judge('redis', { existingSecret: 'login' }, stored);
+    expect(found.map(({ message }) => message)).toEqual(
+      problem === undefined ? [] : [expect.stringContaining(problem)],
+    );
+    if (problem) expectNoSecret(found, 'hunter2');
+    const isWrong = /empty|is not a|has a/.test(problem ?? '');
+    expect(found.every(({ status }) => status === 'warn')).toBe(!isWrong);
+  },
+);
 
 test.each([
   ['redis', 'redis://:hunter2@here', undefined],

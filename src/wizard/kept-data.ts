@@ -15,9 +15,12 @@ export interface OwnData {
 const isOwn = ({ choices }: WizardState, { namespace, name }: KeptData): boolean =>
   namespace === choices.namespace && name === choices.release;
 
+export const findOwnVolumes = (state: WizardState): KeptData | undefined =>
+  state.cluster?.keptData.find((data) => isOwn(state, data));
+
 export async function findOwnData(state: WizardState): Promise<OwnData | undefined> {
   const { cluster, context } = state;
-  const kept = cluster?.keptData.find((data) => isOwn(state, data));
+  const kept = findOwnVolumes(state);
   if (!cluster || !kept) return undefined;
   const { valuesFile: path, values } = await findKeptValues(context, cluster.session.target);
   const answers = answersToMount(kept, values);

@@ -3,6 +3,7 @@ import { chartOf } from '../plan/input/chart.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
 import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
+import { warnOfUnknownValues } from './first-install/unknown-values.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
 import { writesMergedFile } from './values-files.ts';
@@ -21,7 +22,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
       chosen: { ...chosen, pipeline, setFiles: given.setFiles },
       layers,
       topmostFile: await readTopmostFile(state),
-      warnings: given.warnings ?? [],
+      warnings: [...(await warnOfUnknownValues(state)), ...(given.warnings ?? [])],
     },
     layers: typedLayers(choices, state),
     action: isChange ? 'upgrade' : 'install',

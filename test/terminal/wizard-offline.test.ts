@@ -11,7 +11,7 @@ it('without a cluster, the wizard keeps an existing file and says how to pass th
   await writeFile(join(directory, 'xerv-values.yaml'), 'replicaCount: 7\n');
   const wizard = runWizard({ env: { HOME: directory }, directory });
   await wizard.on(/There is no kubeconfig/, 'down', 'enter');
-  await wizard.on(/❯ Evaluation/, '3', 'enter');
+  await wizard.on(/❯ Open \.\/xerv-values\.yaml/, '4', 'enter');
   await wizard.on(/Where should XERV keep/, 'enter');
   await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
   await wizard.on(/What is the Redis URL\?/, 'redis://:hunter2@cache:6379', 'enter');
@@ -19,10 +19,7 @@ it('without a cluster, the wizard keeps an existing file and says how to pass th
   await wizard.on(/Use a service mesh\?/, 'enter');
   await wizard.on(/Use autoscaling\?/, 'enter');
   await wizard.on(/◆ Observability/, 'tab');
-  await wizard.on(
-    /xerv-values\.yaml exists\. It will be backed up and replaced\.[\s\S]*\by write/,
-    'y',
-  );
+  await wizard.on(/A copy stays in \.\/xerv-values\.yaml\.1\.[\s\S]*\by write/, 'y');
   expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
 
   const read = (name: string) => readFile(join(directory, name), 'utf8');

@@ -24,7 +24,13 @@ import {
   type GivenValues,
 } from './unwritten.ts';
 import { choosePath, describeOtherOwner, namedPath } from './values-path.ts';
-import { isOnlySaved, parseWritten, readWritten, type WrittenFile } from './written-file.ts';
+import {
+  isOnlySaved,
+  isUnowned,
+  parseWritten,
+  readWritten,
+  type WrittenFile,
+} from './written-file.ts';
 
 /** The values file to write, with notices for the user. */
 export interface PlannedValuesFile {
@@ -46,7 +52,7 @@ interface FileOptions {
   readonly complete?: readonly string[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
-  /** Whether other values replace a file that was saved but never applied, instead of joining it. */
+  /** Whether other values replace a file that was only saved or has no header, instead of joining it. */
   readonly replacesSaved?: boolean | undefined;
   readonly keepsRemoved?: FileChange['keepsRemoved'];
 }
@@ -97,7 +103,8 @@ export async function planValuesFile(
   const { topmostFile } = input;
   const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
   const change = { target, shown, live, values, isExact, isGiven, keepsRemoved };
-  const isReplaced = replacesSaved && isOnlySaved(old) && !isGiven && !areEqual(inFile, values);
+  const isUnapplied = isOnlySaved(old) || isUnowned(old);
+  const isReplaced = replacesSaved && isUnapplied && !isGiven && !areEqual(inFile, values);
   const planned = isReplaced
     ? await planReplacement(path, topmostFile, change)
     : await planText(context, { ...old, path }, topmostFile, change);
@@ -114,7 +121,7 @@ export async function planValuesFile(
   };
 }
 
-const describeCopy = async (path: string, shown: string): Promise<string> =>
+export const describeCopy = async (path: string, shown: string): Promise<string> =>
   `A copy stays in ${shown}.${await nextBackupNumber(path)}.`;
 
 /** Edits that the user saves during the review end up in the copy, too. */

@@ -29,6 +29,10 @@ export async function readWritten(context: CommandContext, path: string): Promis
 export const isOnlySaved = ({ owner, text }: WrittenFile): boolean =>
   owner !== undefined && !parseChecksums(text);
 
+/** Whether the file has values but no header: the user wrote it, or saved it without a cluster. */
+export const isUnowned = ({ owner, document }: WrittenFile): boolean =>
+  owner === undefined && Object.keys(document?.toTree() ?? {}).length > 0;
+
 /** Returns undefined for invalid YAML, a template, and a file that is only partly this chart's values. */
 export function parseWritten({ flags }: CommandContext, text: string): ValuesDocument | undefined {
   if (text.trim() === '') return undefined;
@@ -45,4 +49,18 @@ export async function readOwnFile(
   const file = await readWritten(context, path);
   if (!file.owner || describeOtherOwner(context, path, file.owner, target)) return undefined;
   return { ...file, shown: shownPath(path, context.workingDirectory) };
+}
+
+/** Reads a file without a header that lies where the release's values go. */
+export async function readUnownedFile(
+  context: CommandContext,
+  target: FileOwner,
+): Promise<(WrittenFile & { readonly shown: string }) | undefined> {
+  // Without a cluster, the name of a folder's second file lacks the context.
+  for (const owner of [target, { namespace: target.namespace, release: target.release }]) {
+    const { path } = await choosePath(context, owner);
+    const file = await readWritten(context, path);
+    if (isUnowned(file)) return { ...file, shown: shownPath(path, context.workingDirectory) };
+  }
+  return undefined;
 }

@@ -1,14 +1,14 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { describeDuration } from '../../base/text.ts';
-import { isOnlySaved, readOwnFile } from '../../plan/values-file/written-file.ts';
+import { isOnlySaved, readOwnFile, readUnownedFile } from '../../plan/values-file/written-file.ts';
 import type { OwnData } from '../kept-data.ts';
 import { findSession } from '../sessions/resume.ts';
-import { type WizardState, withAnswers } from '../state.ts';
+import { isScripted, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { readValues } from '../values-files.ts';
 import { startFrom } from './ask-files.ts';
-import { withFittingAnswers, withPresets } from './starting-points.ts';
+import { asReinstall, withFittingAnswers, withPresets } from './starting-points.ts';
 
 /** A row that continues from something that the user has left behind. */
 export interface LeftBehind {
@@ -42,9 +42,7 @@ async function keptDataRow(state: WizardState, { path, answers }: OwnData): Prom
   if (state.isReinstall) return [{ option, state }];
   const start = path === undefined ? withPresets(state, []) : await startFromFile(state, path);
   if (!start || !answers) return [];
-  const fitting = Object.entries(answers).filter(([id]) => !state.given.answers.includes(id));
-  const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
-  return [{ option, state: withAnswers(cleared, Object.fromEntries(fitting)) }];
+  return [{ option, state: asReinstall(state, start, answers) }];
 }
 
 async function sessionRow(state: WizardState): Promise<Dated[]> {
@@ -55,19 +53,27 @@ async function sessionRow(state: WizardState): Promise<Dated[]> {
 }
 
 async function savedFileRow(state: WizardState): Promise<Dated[]> {
-  const { context, cluster } = state;
-  const file =
-    cluster && !cluster.unrecorded && (await readOwnFile(context, cluster.session.target));
-  if (!file || !isOnlySaved(file)) return [];
+  const { context } = state;
+  const file = await findSavedFile(state);
+  if (!file) return [];
   const { mtimeMs: savedAt } = await stat(resolve(context.workingDirectory, file.shown));
   const option = {
     value: '(saved)',
-    label: `Install ${file.shown}`,
-    hint: `You saved it ${ago(savedAt)}.`,
+    label: `${state.cluster ? 'Install' : 'Open'} ${file.shown}`,
+    hint: file.owner ? `You saved it ${ago(savedAt)}.` : `Last changed ${ago(savedAt)}.`,
   } as const;
   // The review reads the file again, and reports an error that an edit has put into it.
   const start = startFrom(state, new Map([[file.shown, file.document?.toTree() ?? {}]]));
   return [{ option, savedAt, state: withFittingAnswers(state, start) }];
+}
+
+async function findSavedFile(state: WizardState) {
+  const { context, cluster, choices } = state;
+  if (cluster?.unrecorded) return undefined;
+  const own = cluster && (await readOwnFile(context, cluster.session.target));
+  if (own) return isOnlySaved(own) ? own : undefined;
+  if (isScripted(state)) return undefined;
+  return readUnownedFile(context, cluster?.session.target ?? choices);
 }
 
 async function startFromFile(state: WizardState, path: string): Promise<WizardState | undefined> {

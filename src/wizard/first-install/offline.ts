@@ -3,6 +3,7 @@ import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
 import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
 import { planOfflineFile } from '../../plan/values-file/offline-file.ts';
 import { describeHeldPasswords } from '../../plan/values-file/passwords.ts';
+import { describeCopy } from '../../plan/values-file/values-file.ts';
 import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import { userValues } from '../../values/layers.ts';
@@ -47,7 +48,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
     notice,
     old.exists &&
       old.text !== file.text &&
-      `${file.shown} exists. It will be backed up and replaced.`,
+      `This replaces ${file.shown}. ${await describeCopy(path, file.shown)}`,
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
     'No cluster was checked.',
     limitsNote(values),

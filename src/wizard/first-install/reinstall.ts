@@ -13,12 +13,14 @@ import { askText } from '../questions/ask-text.ts';
 import { findQuestion } from '../questions/path.ts';
 import type { Stop } from '../questions/walk.ts';
 import { currentValues, type WizardState, withChoices, withoutAnswers } from '../state.ts';
+import { unknownValuesStop } from './unknown-values.ts';
 
 /**
- * These stops ask for a URL with a password and for the pipeline: an uninstall deletes both, and no
- * values file holds them.
+ * These stops ask for what an uninstall deletes: the release's values if this folder lacks them, and
+ * a URL with a password and the pipeline, which no values file holds.
  */
 export const reinstallStops: readonly Stop[] = [
+  unknownValuesStop,
   ...serverNames.map(urlStop),
   {
     isAsked: async (state) => {
@@ -37,7 +39,11 @@ function isSecretMissing({ cluster }: WizardState, secret: string): boolean {
 
 function urlStop(server: ServerName): Stop {
   const question = findQuestion(`${server}-url`);
-  const note = `The uninstall deleted the Secret with the ${servers[server].product} URL.`;
+  const secretText = `the Secret with the ${servers[server].product} URL`;
+  const noteFor = ({ isReinstall }: WizardState) =>
+    isReinstall
+      ? `The uninstall deleted ${secretText}.`
+      : `The file holds no password, and ${secretText} is missing.`;
   return {
     isAsked: (state) => {
       if (state.given.answers.includes(question.id)) return false;
@@ -46,7 +52,7 @@ function urlStop(server: ServerName): Stop {
       const isUsed = dispatch.backend === server && !bundled.enabled;
       return isUsed && backendOfSecret(secret) === server && isSecretMissing(state, secret);
     },
-    ask: (state) => askText(state, question, { note }),
+    ask: (state) => askText(state, question, { note: noteFor(state) }),
   };
 }
 

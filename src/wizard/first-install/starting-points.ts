@@ -1,5 +1,5 @@
-import { pick } from '../choices.ts';
-import { forgetAnswers, type WizardState, withChoices } from '../state.ts';
+import { type Choices, pick } from '../choices.ts';
+import { forgetAnswers, type WizardState, withAnswers, withChoices } from '../state.ts';
 
 export function withPresets(state: WizardState, presets: readonly string[]): WizardState {
   return withFittingAnswers(state, {
@@ -22,4 +22,15 @@ export function withFittingAnswers(state: WizardState, chosen: WizardState): Wiz
   return state.hasSavedPipeline
     ? { ...withChoices(cleared, { pipeline: undefined }), pipeline: [], hasSavedPipeline: false }
     : cleared;
+}
+
+/** Turns a start into a reinstall, with the answers that lead to the kept volumes. Flags win. */
+export function asReinstall(
+  state: WizardState,
+  start: WizardState,
+  answers: Choices['answers'] = {},
+): WizardState {
+  const fitting = Object.entries(answers).filter(([id]) => !state.given.answers.includes(id));
+  const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
+  return withAnswers(cleared, Object.fromEntries(fitting));
 }

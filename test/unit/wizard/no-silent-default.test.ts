@@ -1,0 +1,117 @@
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { reviewRows } from '../../../src/questions/describe.ts';
+import { chartDefaults, typedValues } from '../../../src/values/chart-values.ts';
+import { coalesce } from '../../../src/values/merge.ts';
+import { openLab, raft } from '../../support/memory/lab.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
+
+const here = '--context lab';
+/** In the lab, the answers to --plain come from a pipe. */
+const piped = `${here} --plain`;
+
+describe('Reinstall without the release’s values', () => {
+  const question = 'What ran on this data?';
+  const bothUnknown = 'version and the settings of the earlier install are unknown';
+  const settingsUnknown = 'The settings of the earlier install are unknown';
+
+  async function withKeptData() {
+    const lab = await openLab(`${raft} --xerv-version 0.1.1`);
+    await lab.run('uninstall --keep-data --yes');
+    await rename(join(lab.directory, 'xerv-values.yaml'), join(lab.directory, 'old.yaml'));
+    return lab;
+  }
+
+  test.each([
+    { name: 'says so', keys: [], says: [bothUnknown] },
+    { name: 'takes a version', keys: ['Version', '0.1.2'], says: [':0.1.2', settingsUnknown] },
+    { name: 'takes a flag', line: `${here} --xerv-version 0.1.2`, says: [settingsUnknown] },
+    { name: 'only warns a script', line: piped, says: [':0.1.0', bothUnknown] },
+    {
+      name: 'drops the file for a version',
+      keys: ['Values file', './old.yaml', 'esc', 'Version', '0.1.2', 'tab'],
+      says: [':0.1.2', 'Raft', settingsUnknown],
+    },
+  ])('$name', async ({ keys = [], line = here, says }) => {
+    const { last } = await (await withKeptData()).wizard(['tab', ...keys], line);
+    for (const text of says) expect(last?.text).toContain(text);
+  });
+
+  test('takes a file', async () => {
+    const { last } = await (await withKeptData()).wizard(
+      ['tab', 'Values file', './old.yaml'],
+      here,
+    );
+    expect(last?.text).toContain(':0.1.1');
+    expect(last?.text).not.toContain('are unknown');
+  });
+
+  test('has no default version, and asks again after a resume', async () => {
+    const { wizard } = await withKeptData();
+    const { last } = await wizard(['tab', 'enter'], here);
+    expect(last).toMatchObject({ title: 'Which version?', value: '' });
+    expect(last?.check?.('')).toBeDefined();
+    expect((await wizard(['Resume'], here)).last?.title).toBe(question);
+  });
+});
+
+describe('a values file without a header', () => {
+  const row = 'Install ./xerv-values.yaml';
+  const saved = 'podLabels: {team: a}\n';
+
+  async function withFile(text: string) {
+    const lab = await openLab();
+    const path = join(lab.directory, 'xerv-values.yaml');
+    await writeFile(path, text);
+    return { ...lab, path };
+  }
+
+  test.each([
+    { name: 'is the first row', text: saved, line: here, index: 0 },
+    { name: 'is no row for a script', text: saved, line: piped, index: -1 },
+    { name: 'is no row if it is broken', text: 'a: [', line: here, index: -1 },
+    { name: 'is no row without values', text: '# Later.\n', line: here, index: -1 },
+  ])('$name', async ({ text, line, index }) => {
+    const { last } = await (await withFile(text)).wizard([], line);
+    expect(last?.options?.findIndex(({ label }) => label === row)).toBe(index);
+  });
+
+  test('is installed by its row', async () => {
+    const { wizard, api } = await withFile(saved);
+    expect((await wizard(['enter', 'y'], here)).last?.text).not.toMatch(/edit.* not run|replaces/);
+    expect(api.find('Deployment', 'xerv')?.spec.template.metadata.labels.team).toBe('a');
+  });
+
+  test('is kept as a copy after another choice', async () => {
+    const { wizard, path } = await withFile(saved);
+    expect((await wizard(['Evaluation', 'y'], here)).last?.text).toContain('xerv-values.yaml.1');
+    expect(parse(await readFile(path, 'utf8'))).not.toHaveProperty('podLabels');
+    expect(await readFile(`${path}.1`, 'utf8')).toBe(saved);
+  });
+
+  test('keeps its values after a command', async () => {
+    const { run, path } = await withFile(saved);
+    await run('install --preset evaluation --yes');
+    expect(parse(await readFile(path, 'utf8'))).toHaveProperty('podLabels');
+  });
+});
+
+test('the review shows the server’s host, and a saved file blames no uninstall', async () => {
+  const { wizard, directory } = await openLab();
+  const path = join(directory, 'own.yaml');
+  await writeFile(path, 'dispatch: {backend: redis, redis: {url: "redis://alice:hunter2@cahce"}}');
+  const { screens } = await wizard(['w', 'y'], `${here} -f ${path}`);
+  expect(screens[0]?.text).toMatch(/Backend +Redis at cahce/);
+  expect(screens[0]?.text).toContain('names Service cahce');
+  for (const secret of ['alice', 'hunter2']) expectNoSecret(screens[0]?.text, secret);
+  await rm(path);
+  expect((await wizard(['enter'], here)).last?.text).toContain('holds no password');
+});
+
+test('the rows of a review without a cluster have no login either', () => {
+  const dispatch = { backend: 'redis', redis: { url: 'redis://alice:hun#ter2@cache:6380' } };
+  const [backend] = reviewRows(typedValues(coalesce(chartDefaults, { dispatch })));
+  expect(backend?.text).toBe('Redis, cache:6380');
+});

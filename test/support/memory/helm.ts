@@ -133,7 +133,7 @@ export function addRevision(
   const version = recordsOf(api, name).length + 1;
   if (version > 1)
     editRecord(api, version - 1, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
-  const info = { status: 'deployed', last_deployed: new Date().toISOString() };
+  const info = { status: 'deployed', description: '', last_deployed: new Date().toISOString() };
   const chart = {
     metadata: { name: 'xerv', version: bundledChartVersion, appVersion: '0.1.0' },
     values: chartDefaults,

@@ -1,0 +1,105 @@
+import { expect, test } from 'vitest';
+import type { StepsInput } from '../../../../src/plan/steps-input.ts';
+import { type Change, dryRunOf, openChange, setReady } from '../../../support/memory/change.ts';
+import {
+  autoscaler,
+  deployment,
+  plannedSecret,
+  raftSet,
+  scaledObject,
+} from '../../../support/memory/manifests.ts';
+
+/** Expects exactly these steps. Each text is the beginning of a step's name. */
+function expectOrder(steps: ReturnType<Change['steps']>, names: readonly string[]): void {
+  expect(steps.map(({ step }, index) => step.slice(0, names[index]?.length))).toEqual(names);
+  // A step that claims to write nothing would run without consent.
+  for (const { step, writes } of steps) expect(writes, step).toBe(!step.startsWith('watch'));
+}
+
+const dryRuns = [
+  dryRunOf('PersistentVolumeClaim/data-xerv-0', 'growth'),
+  dryRunOf('StatefulSet/xerv', 'replacement'),
+];
+
+test('everything is prepared before helm, and pods are replaced only after it', async () => {
+  const { api, steps, pod, main } = await openChange({
+    from: [raftSet({ replicas: 5 })],
+    to: [raftSet()],
+    plan: {
+      createNamespace: true,
+      takesOver: true,
+      claimsToKeep: ['old'],
+      secrets: [plannedSecret('new'), { ...plannedSecret('api', true), isReplaced: true }],
+    },
+  });
+  setReady(api, 'xerv-0', false);
+  const pods = [pod('xerv-0')];
+  const chosen = steps({
+    dryRuns,
+    leftovers: pods,
+    endedTrials: pods,
+    superseded: ['spare'],
+    smallClaims: [{ name: 'data-xerv-0', wanted: '2Gi' }],
+    stops: { outdated: pods, surplus: [], growing: [] },
+    restarts: [{ kind: 'StatefulSet', name: 'xerv', live: main(), pods }],
+    pipelines: { returning: [], leftOut: [], hasStash: true, answered: [] },
+  });
+  expectOrder(chosen, [
+    'create namespace',
+    'take over',
+    'mark old',
+    'delete the old pod',
+    'delete the ended trial',
+    'create Secret',
+    'replace the API key',
+    'remove raft members',
+    'grow PVC',
+    'replace StatefulSet',
+    'helm upgrade',
+    'restart the pods',
+    'delete the unready',
+    'watch the pods',
+    'wait until the volumes',
+    'delete Secret xerv-saved-pipelines',
+    'delete Secret spare',
+  ]);
+  expectOrder(
+    chosen.filter(({ precondition }) => precondition),
+    ['helm upgrade', 'restart the pods', 'delete the unready', 'wait until the volumes'],
+  );
+});
+
+test('new members join only when the running ones have changed and are ready', async () => {
+  const { steps } = await openChange({ to: [raftSet({ replicas: 5 })] });
+  const objects: StepsInput['objects'] = [
+    {
+      object: 'StatefulSet/xerv',
+      action: 'changed',
+      changes: [{ kind: 'changed', path: 'spec.template.spec.affinity' }],
+    },
+  ];
+  expectOrder(steps({ dryRuns, objects }), [
+    'grow PVC',
+    'replace StatefulSet',
+    'helm upgrade --install xerv, still',
+    'watch these 3 pods',
+    'add raft members',
+    'helm upgrade --install xerv with all',
+    'watch the pods',
+  ]);
+});
+
+test('the record and the autoscalers are prepared before a rollback', async () => {
+  const { steps } = await openChange({
+    from: [deployment({ replicas: 3 }), autoscaler],
+    to: [deployment(), scaledObject],
+    plan: { action: 'rollback', revision: 1, lacksReplicas: true },
+  });
+  expectOrder(steps(), [
+    'add the number of pods',
+    'let KEDA',
+    'leave the number',
+    'helm rollback',
+    'watch',
+  ]);
+});

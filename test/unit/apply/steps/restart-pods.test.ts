@@ -1,0 +1,81 @@
+import { expect, test } from 'vitest';
+import type { Stored } from '../../../support/memory/api.ts';
+import { asUs, type Change, failed, openChange, setReady } from '../../../support/memory/change.ts';
+import { raftSet } from '../../../support/memory/manifests.ts';
+
+const open = (updateStrategy: Stored = { type: 'OnDelete' }) =>
+  openChange({ from: [raftSet({ updateStrategy })] });
+const restart = ({ api, run, main, pod }: Change) =>
+  run('restart the pods', {
+    restarts: [
+      { kind: 'StatefulSet', name: 'xerv', live: main(), pods: api.names('Pod').map(pod) },
+    ],
+  });
+
+test('a workload that rolls by itself only gets a new annotation', async () => {
+  const change = await open({});
+  expect(await restart(change)).toBeUndefined();
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(change.now()).toISOString() };
+  expect(change.sent).toEqual([
+    {
+      request: 'PATCH statefulsets/xerv',
+      query: asUs,
+      second: 0,
+      body: { spec: { template: { metadata: { annotations } } } },
+    },
+  ]);
+  expect(change.progress.podsNeedCreatedSecrets).toBe(true);
+});
+
+test.each([
+  { name: 'OnDelete', strategy: { type: 'OnDelete' } },
+  { name: 'a partition', strategy: { rollingUpdate: { partition: 1 } } },
+  { name: 'maxUnavailable 2', strategy: { rollingUpdate: { maxUnavailable: 2 } } },
+])(
+  'with $name, the unready pod goes first, and each waits for a ready replacement',
+  async ({ strategy }) => {
+    const change = await open(strategy);
+    const { api, at } = change;
+    setReady(api, 'xerv-1', false);
+    const evictions = ['xerv-1', 'xerv-2', 'xerv-0'].map((name, turn) => {
+      const old = api.find('Pod', name) ?? {};
+      const second = turn * 3;
+      at(second + 1, () =>
+        api.put({ ...old, metadata: { ...old.metadata, uid: `new-${name}` }, status: {} }),
+      );
+      at(second + 3, () => setReady(api, name, true));
+      return {
+        request: `POST pods/${name}/eviction`,
+        second,
+        body: { deleteOptions: { preconditions: { uid: old.metadata.uid } } },
+      };
+    });
+    expect(await restart(change)).toBeUndefined();
+    expect(change.sent).toMatchObject(evictions);
+  },
+);
+
+test('no other pod stops if the first one does not return', async () => {
+  const change = await open();
+  expect(await restart(change)).toMatchObject(failed);
+  expect(change.requests()).toEqual(['POST pods/xerv-2/eviction']);
+});
+
+test('a disruption budget is asked again, and never bypassed', async () => {
+  const change = await open();
+  change.api.refuse(/eviction/, 429);
+  expect(await restart(change)).toMatchObject({
+    problem: { message: expect.stringContaining('disruption budget') },
+  });
+  expect(change.requests()).toEqual(Array(20).fill('POST pods/xerv-2/eviction'));
+});
+
+test.each(['OnDelete', 'RollingUpdate'])(
+  'with %s, a refusal ends the restart at once',
+  async (type) => {
+    const change = await open({ type });
+    change.api.refuse(/^(POST|PATCH)/);
+    expect(await restart(change)).toMatchObject(failed);
+    expect(change.sent).toHaveLength(1);
+  },
+);

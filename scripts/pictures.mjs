@@ -31,9 +31,7 @@ const install = [
 /** @type {readonly Scene[]} */
 const upgrade = [
   [/xerv runs XERV[\s\S]*❯ Upgrade/, 4, enter],
-  [/Which version\?/, 2, down],
-  [/❯ Another version/, 1, enter],
-  [/Type a tag/, 1, '0.2.0'],
+  [/Type a tag/, 2, '0.2.0'],
   [/0\.2\.0/, 1, enter],
   [/\by upgrade/, 5, 'y'],
 ];

@@ -1,5 +1,6 @@
 import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
 import type { Target } from '../release/target.ts';
+import { briefEvidence } from './brief-evidence.ts';
 import { hanging, indented } from './indented.ts';
 import type { Palette } from './palette.ts';
 import { formatProblems } from './problems.ts';
@@ -125,15 +126,12 @@ function formatOutcome(
  * The cause in one sentence, then the evidence, then the next step.
  * @param headline what the reader knows already; if it ends with the cause, only the object is named
  */
-export function formatDiagnosis(
-  { object, message, evidence, next }: Diagnosis,
-  palette: Palette,
-  headline = '',
-): string[] {
+export function formatDiagnosis(diagnosis: Diagnosis, palette: Palette, headline = ''): string[] {
+  const { object, message, next } = diagnosis;
   return [
     '',
     `  ${palette.strong(headline.endsWith(message) ? object : message)}`,
-    ...evidence.map((line) => palette.faint(`    | ${line}`)),
+    ...briefEvidence(diagnosis).map((line) => palette.faint(`    | ${line}`)),
     ...indented(next, 4),
   ];
 }

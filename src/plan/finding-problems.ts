@@ -41,10 +41,21 @@ export function describeFindings(findings: readonly Finding[]): string[] {
   });
 }
 
+/** Stored releases hold this text, so it must not change. */
+const skipsMark = 'Skipped checks: ';
+
 /** Describes the skipped checks for helm's record. Returns undefined if there are none. */
 export function recordSkips(findings: readonly Finding[]): string | undefined {
   const skipped = findings.flatMap(({ check, skippedBecause }) =>
     skippedBecause === undefined ? [] : [`${check} (${skippedBecause})`],
   );
-  return skipped.length === 0 ? undefined : `Skipped checks: ${[...new Set(skipped)].join(', ')}`;
+  return skipped.length === 0 ? undefined : `${skipsMark}${[...new Set(skipped)].join(', ')}`;
+}
+
+/** Reads the reason for a skipped check from a revision's description, as `recordSkips` wrote it. */
+export function recordedReason(description: string, check: Finding['check']): string | undefined {
+  const [, skips = ''] = description.split(skipsMark);
+  // A reason may itself contain commas and brackets.
+  const entry = skips.split(/, (?=XV-\d+ \()/).find((skip) => skip.startsWith(`${check} (`));
+  return entry?.slice(`${check} (`.length, entry.lastIndexOf(')'));
 }

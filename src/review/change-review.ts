@@ -2,7 +2,7 @@
 
 import { needsOwnRow } from '../apply/steps/step-kind.ts';
 import { counted, cut } from '../base/text.ts';
-import { byCause } from '../checks/causes.ts';
+import { byCause, isLimit } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
@@ -166,7 +166,8 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   const { preview, notices, findings, earlierWarnings = [] } = plan;
   const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
-  const earlierCount = byCause(earlierWarnings).length;
+  // The install showed XERV's limits as a note, so the user never saw them as warnings.
+  const earlierCount = byCause(earlierWarnings).filter((finding) => !isLimit(finding)).length;
   const passed = describePassed(plan);
   const remains = `${counted(earlierCount, 'earlier warning')} ${earlierCount === 1 ? 'remains' : 'remain'}`;
   // Below the warning of a forgotten file, "Everything else stays" would read as an all-clear.

@@ -9,6 +9,7 @@ import { useLiveState } from './use-live-state.ts';
 
 interface TextInputProps {
   readonly value?: string | undefined;
+  readonly isDefault?: boolean | undefined;
   /** It may hold a password: what is typed appears as dots. */
   readonly isSecret?: boolean | undefined;
   /**
@@ -28,7 +29,10 @@ interface TextInputProps {
 /** One line to type into; every printable key is text. */
 export function TextInput(props: TextInputProps) {
   const { value = '', isSecret = false, isHidden, onTab, onChange, onKey, onSubmit } = props;
-  const [field, newest, setField] = useLiveState<Field>(fieldWith(value));
+  const [field, newest, setField] = useLiveState<Field>({
+    ...fieldWith(value),
+    isDefault: props.isDefault,
+  });
   const change = (next: Field) => {
     const isEdited = next.text !== newest().text;
     setField(next);
@@ -51,7 +55,7 @@ export function TextInput(props: TextInputProps) {
   return (
     <Text>
       <Text color="cyan">❯ </Text>
-      <FieldText text={shown} cursor={field.cursor} />
+      <FieldText text={shown} cursor={field.cursor} isDefault={field.isDefault} />
     </Text>
   );
 }

@@ -54,6 +54,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
     >
       <TextInput
         value={value}
+        isDefault={screen.isDefault}
         isSecret={isSecret}
         onTab={onTab}
         onChange={(text) => {

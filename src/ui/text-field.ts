@@ -5,6 +5,8 @@ import type { KeyAction } from '../wizard/ui.ts';
 export interface Field {
   readonly text: string;
   readonly cursor: number;
+  /** Whether the text is an untouched default. Typing replaces it, and an editing key keeps it. */
+  readonly isDefault?: boolean | undefined;
 }
 
 export function fieldWith(text: string): Field {
@@ -44,7 +46,10 @@ const ctrlEdits: Readonly<Record<string, Edit>> = {
   w: (field) => withStart(field, dropLast(field, /\s/, /\S/)),
 };
 const altEdits: Readonly<Record<string, Edit>> = {
-  b: (field) => ({ ...field, cursor: dropLast(field, /[^\p{L}\p{N}]/u, /[\p{L}\p{N}]/u).length }),
+  b: (field) => ({
+    text: field.text,
+    cursor: dropLast(field, /[^\p{L}\p{N}]/u, /[\p{L}\p{N}]/u).length,
+  }),
   f: ({ text, cursor }) => {
     const [word = ''] = /^[^\p{L}\p{N}]*[\p{L}\p{N}]*/u.exec(text.slice(cursor)) ?? [];
     return { text, cursor: cursor + word.length };
@@ -71,5 +76,7 @@ export function typeInto(field: Field, input: string, key: Partial<Key>): Field 
   if (key.meta) return altEdits[input]?.(field) ?? field;
   if (key.return || key.tab) return field;
   // A paste may hold line ends and other control characters.
-  return withStart(field, before(field) + input.replace(/\p{Cc}/gu, ''));
+  const typed = input.replace(/\p{Cc}/gu, '');
+  if (typed === '') return field;
+  return field.isDefault ? fieldWith(typed) : withStart(field, before(field) + typed);
 }

@@ -1,3 +1,4 @@
+import { defaultNamespace, defaultRelease } from '../cli/flag-table/target.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { type FoundReleases, findReleases } from '../plan/find-releases.ts';
 import { findFolderReleases } from '../plan/values-file/folder-releases.ts';
@@ -176,30 +177,39 @@ async function askNewTarget(
 ): Promise<WizardState | undefined> {
   let state = start;
   for (;;) {
-    const placed = await askName(state, 'namespace');
+    const placed = await askName(state, 'namespace', { isDefault: state === start });
     if (!placed) return undefined;
     const taken = releases.filter(({ namespace }) => namespace === placed.choices.namespace);
-    const named = await askName(
-      placed,
-      'release',
-      taken.map(({ name }) => name),
-      typedName,
-    );
+    const named = await askName(placed, 'release', {
+      taken: taken.map(({ name }) => name),
+      typed: typedName,
+      isDefault: true,
+    });
     if (named) return named;
     state = placed;
   }
+}
+
+const defaultNames = { namespace: defaultNamespace, release: defaultRelease };
+
+interface NameOptions {
+  readonly taken?: readonly string[];
+  /** The name that the user has already typed on a list. */
+  readonly typed?: string | undefined;
+  /** Whether the current name is only a suggestion, which typing replaces. */
+  readonly isDefault?: boolean;
 }
 
 /** Asks for the namespace or the name of the release, without connecting to it. */
 export async function askName(
   state: WizardState,
   what: 'namespace' | 'release',
-  taken: readonly string[] = [],
-  typed?: string,
+  { taken = [], typed, isDefault }: NameOptions = {},
 ): Promise<WizardState | undefined> {
   const reply = await takeOrAsk(state.ui, typed, {
     title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
     value: state.choices[what],
+    isDefault: isDefault ?? state.choices[what] === defaultNames[what],
     check: (text) => {
       const name = text.trim();
       if (taken.includes(name))

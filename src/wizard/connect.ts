@@ -275,7 +275,7 @@ function describeConnection({ session: { target }, facts: { server } }: Connecte
   ].join(' · ');
 }
 
-function contextNames(context: CommandContext): readonly string[] {
+export function contextNames(context: CommandContext): readonly string[] {
   const found = listContexts(context.flags.text('kubeconfig'), context);
   return found.contexts.map(({ name }) => name);
 }

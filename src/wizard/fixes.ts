@@ -1,10 +1,19 @@
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, withoutOr } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
+import { recordedReason } from '../plan/finding-problems.ts';
+import { readRecords } from '../plan/rollback/history.ts';
 import { overlap } from '../values/path.ts';
 import { toEdits } from './edits.ts';
 import { replicasOf } from './fitting-replicas.ts';
-import { type WizardState, withAnswers, withChoices, withEdits, writtenPaths } from './state.ts';
+import {
+  isScripted,
+  type WizardState,
+  withAnswers,
+  withChoices,
+  withEdits,
+  writtenPaths,
+} from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 interface Chosen {
@@ -87,6 +96,7 @@ export async function act(
     if (replicas) return withAnswers(state, { replicas: String(replicas) });
     return withEdits(state, toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value])));
   }
+  const earlier = isScripted(state) ? undefined : await findEarlierSkip(state, finding);
   const reply = await state.ui.type({
     title: `Why skip ${finding.check}?`,
     lines: [
@@ -94,12 +104,34 @@ export async function act(
       ...(makesRevision
         ? [{ text: 'The reason is kept in the command and in helm’s record.' }]
         : []),
+      ...(earlier
+        ? [
+            {
+              text: `Revision ${earlier.revision} skipped it for this reason. Enter uses it again.`,
+            },
+          ]
+        : []),
     ],
+    ...(earlier && { value: earlier.reason, isDefault: true }),
     check: (text) => (text.trim() === '' ? { message: 'Give a reason.' } : undefined),
   });
   if (reply.kind !== 'chosen') return undefined;
   const skips = { ...state.choices.skips, [finding.check]: reply.value.trim() };
   return withChoices(state, { skips });
+}
+
+/** Searches all revisions, because a rollback records no skips. */
+async function findEarlierSkip({ ui, cluster, context }: WizardState, { check }: Finding) {
+  const { session, history } = cluster ?? {};
+  if (!session || !history) return undefined;
+  const revisions = await ui.busy('Reading the earlier revisions', () =>
+    readRecords(session, history, context.signal),
+  );
+  for (const { revision, record } of revisions.toReversed()) {
+    const reason = record && recordedReason(record.description, check);
+    if (reason) return { revision, reason };
+  }
+  return undefined;
 }
 
 function revertsAnswer(

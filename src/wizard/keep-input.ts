@@ -17,7 +17,13 @@ export function keepingInput(ui: Ui): Ui {
     type: (screen) =>
       screen.isSecret || screen.problem
         ? ui.type(screen)
-        : ask(screen.title, screen.value ?? '', (value) => ui.type({ ...screen, value })),
+        : ask(screen.title, screen.value ?? '', (value) =>
+            ui.type({
+              ...screen,
+              value,
+              ...(screen.isDefault && { isDefault: value === screen.value }),
+            }),
+          ),
     choose: (screen) =>
       screen.ticked
         ? ask(screen.title, screen.ticked.join(), (ticks) =>

@@ -152,6 +152,8 @@ export interface ChoiceScreen extends Screen {
 /** A screen on which the user types a text. */
 export interface TextScreen extends Screen {
   readonly value?: string;
+  /** Whether `value` is a default that the user has not chosen, so that typing replaces it. */
+  readonly isDefault?: boolean;
   readonly placeholder?: string;
   /** Whether the text may hold a password. Line mode does not echo it, and screens mask it. */
   readonly isSecret?: boolean;
@@ -223,7 +225,9 @@ export async function takeOrAsk(
 ): Promise<Reply> {
   if (typed === undefined) return ui.type(screen);
   const problem = screen.check(typed);
-  return problem ? ui.type({ ...screen, value: typed, problem }) : { kind: 'chosen', value: typed };
+  return problem
+    ? ui.type({ ...screen, value: typed, isDefault: false, problem })
+    : { kind: 'chosen', value: typed };
 }
 
 /** The end of a change that the screen has followed. */

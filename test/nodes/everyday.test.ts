@@ -89,9 +89,7 @@ describeCluster('with real containers', (cluster) => {
     const wizard = runWizard(place, [], { columns: 80, rows: 24 });
     const upgradeTo = async (tag: string) => {
       await wizard.open('Upgrade');
-      await wizard.on(/Which version\?[\s\S]*Another version/, 'up');
-      await wizard.on(/❯ Another version/, 'enter');
-      await wizard.on(/Type a tag/, tag, 'enter');
+      await wizard.on(/Which version\?/, ...tag, 'enter');
     };
 
     await upgradeTo('0.1.1');

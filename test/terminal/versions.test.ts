@@ -54,7 +54,10 @@ describeCluster('another version of XERV', (cluster) => {
 
     const wizard = runWizard(place);
     await wizard.on(/❯ Upgrade/, 'enter');
-    await wizard.on(/Which version\?[\s\S]*❯ 0\.10[\s\S]*ran in revision 1/, 'up', 'enter');
+    await wizard.on(
+      /Which version\?[\s\S]*0\.10[\s\S]*ran in revision 1[\s\S]*❯ Another version/,
+      'enter',
+    );
     await wizard.on(/Type a tag of registry\.example:5000\/xerv/, 'v0.11', 'enter');
     await wizard.on(/\by upgrade/, 'y');
     await wizard.on(/Upgraded to v0\.11\.[\s\S]*❯ Upgrade/, 'escape');

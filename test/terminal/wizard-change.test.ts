@@ -86,7 +86,7 @@ describeCluster('the wizard on an installed release', (cluster) => {
     expect((await place.run(['install', '--preset', 'evaluation', '--yes'])).code).toBe(0);
     const wizard = runWizard(place);
     await wizard.open('Upgrade');
-    await wizard.on(/Which version\?/, 'enter');
+    await wizard.on(/Which version\?/, ...'0.1.0', 'enter');
     await wizard.on(/Already up to date[\s\S]*❯ Upgrade/);
     await wizard.quit();
     expect(await wizard.exit).toMatchObject({ code: 130 });
@@ -99,7 +99,7 @@ describeCluster('the wizard on an installed release', (cluster) => {
     await plainHelm(cluster, place, ['install', 'xerv', chart]);
     const wizard = runWizard(place, [], { rows: 45 });
     await wizard.open('Upgrade');
-    await wizard.on(/Which version\?/, 'enter');
+    await wizard.on(/Which version\?/, ...'0.1.0', 'enter');
     const review = await wizard.on(/Type xerv to upgrade:/, 'yes', 'enter');
     expect(review).toMatch(/chart 9\.8\.7[\s\S]*npx create-xerv-deploy@latest/);
     await wizard.on(/That is not xerv\. Nothing has changed\./, 'escape');

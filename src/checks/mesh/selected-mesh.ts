@@ -40,6 +40,6 @@ export function isSplit(values: Values): boolean {
 }
 
 export const withoutMesh: Remedy = {
-  ...orElse('install without a mesh.'),
+  ...orElse('run without a mesh.'),
   changes: [{ path: ['serviceMesh', 'enabled'], value: false }],
 };

@@ -97,6 +97,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
   const makesRevision = steps.some(isHelm);
   const change = await describeChange(draft, plan, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
+  const passwords = describeTaken(draft.taken);
   const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
   const { choices, ...installNotes } = await describeFirstInstall(
     context,
@@ -118,7 +119,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
         makesRevision,
       ),
     },
-    choices: [...choices, ...described.rows],
+    choices: [...choices, ...passwords.rows, ...described.rows],
     summary: change.summary,
     risks,
     otherValues: otherValues(draft, live && describeTransition),
@@ -139,7 +140,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
       ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
       ...draft.overrides.notices,
       ...input.input.warnings.map(({ message }) => message),
-      ...describeTaken(draft.taken),
+      ...passwords.notices,
       ...(planned.written?.notices ?? []),
       ...described.notices,
     ],
@@ -231,10 +232,18 @@ function describeBase(
   ];
 }
 
-function describeTaken(taken: ExtractedSecrets['taken']): string[] {
-  return taken.map(({ backend, origin }) =>
-    origin.kind === 'live'
-      ? `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`
-      : `The ${servers[backend].product} URL has a password: it goes into a Secret, not into the values.`,
-  );
+/** A password that goes into a Secret needs a warning only if helm's record already holds it. */
+function describeTaken(taken: ExtractedSecrets['taken']) {
+  const recorded = taken.filter(({ origin }) => origin.kind === 'live');
+  const given = taken.filter(({ origin }) => origin.kind !== 'live');
+  return {
+    rows: given.map(({ backend }) => ({
+      label: 'Password',
+      text: `the ${servers[backend].product} URL goes into a Secret, not into the values`,
+    })),
+    notices: recorded.map(
+      ({ backend }) =>
+        `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`,
+    ),
+  };
 }

@@ -1,5 +1,5 @@
 import { counted } from '../../base/text.ts';
-import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
+import type { ContainerStatus, PersistentVolumeClaim, Pod } from '../../cluster/objects/objects.ts';
 import { isOutdated, type PodState } from '../events.ts';
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
@@ -13,9 +13,14 @@ const ordinaryWaits: Readonly<Record<string, string>> = {
 const outdatedMark = '(earlier revision)';
 
 /** Describes a pod in a few words. `now` is milliseconds since the epoch. */
-export function describePod(pod: Pod, current: boolean, now: number): PodState {
+export function describePod(
+  pod: Pod,
+  current: boolean,
+  now: number,
+  claims: readonly PersistentVolumeClaim[] = [],
+): PodState {
   const { metadata, spec } = pod;
-  const { state, reason } = judgePod(pod);
+  const { state, reason } = judgePod(pod, claims);
   return {
     name: metadata.name,
     state,
@@ -34,27 +39,42 @@ export function describeReason(pod: PodState): string {
   return pod[isOutdated] ? outdatedMark : '';
 }
 
-function judgePod(pod: Pod): Pick<PodState, 'state' | 'reason'> {
+function judgePod(
+  pod: Pod,
+  claims: readonly PersistentVolumeClaim[],
+): Pick<PodState, 'state' | 'reason'> {
   if (pod.metadata.deletionTimestamp) return { state: 'terminating', reason: 'stopping' };
   if (isPodReady(pod)) return { state: 'ready', reason: 'ready' };
   if (hasEnded(pod)) return { state: 'failing', reason: endReason(pod) };
   const failing = containersOf(pod).map(failureOf).find(Boolean);
   if (failing) return { state: 'failing', reason: failing };
   const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
-  if (!pod.spec.nodeName && scheduled?.status !== 'True') return pendingState(scheduled);
+  if (!pod.spec.nodeName && scheduled?.status !== 'True')
+    return pendingState(scheduled, hasBoundClaims(pod, claims));
   return { state: 'starting', reason: startingReason(pod) };
+}
+
+function hasBoundClaims({ spec }: Pod, claims: readonly PersistentVolumeClaim[]): boolean {
+  const names = spec.volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
+  const bound = claims
+    .filter(({ status }) => status.phase === 'Bound')
+    .map(({ metadata }) => metadata.name);
+  return names.length > 0 && names.every((name) => bound.includes(name));
 }
 
 function pendingState(
   scheduled:
     | { reason?: string | null | undefined; message?: string | null | undefined }
     | undefined,
+  isBound: boolean,
 ): Pick<PodState, 'state' | 'reason'> {
   if (scheduled?.reason === 'SchedulingGated')
     return { state: 'pending', reason: 'held back by a scheduling gate' };
   if (scheduled?.reason !== 'Unschedulable')
     return { state: 'pending', reason: 'waiting for a node' };
   const waitsForClaim = /persistentvolumeclaim|persistent volumes/i.test(scheduled.message ?? '');
+  // The scheduler's message stays until its next attempt, which can be minutes after the PVC is bound.
+  if (waitsForClaim && isBound) return { state: 'pending', reason: 'waiting for a node' };
   return {
     state: 'pending',
     reason: waitsForClaim ? 'waiting for its PVC' : 'fits on no node yet',

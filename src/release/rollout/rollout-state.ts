@@ -45,7 +45,11 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
     pods: snapshot.workloads
       .flatMap((workload) =>
         workload.pods.map((pod) =>
-          withKubeletMessage(describePod(pod, !isKnownOld(workload, pod), now), pod, snapshot),
+          withKubeletMessage(
+            describePod(pod, !isKnownOld(workload, pod), now, snapshot.claims),
+            pod,
+            snapshot,
+          ),
         ),
       )
       .sort((one, other) => compareNames(one.name, other.name)),

@@ -6,6 +6,7 @@ import { describeOtherData, findOwnData, type OwnData } from '../kept-data.ts';
 import { lacksServer } from '../questions/path.ts';
 import { summarise, topics } from '../questions/topics.ts';
 import { currentValues, isScripted, liveOf, type WizardState } from '../state.ts';
+import { canSwitchContext, contextKey, switchContext } from '../switch-context.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
 import { askFiles } from './ask-files.ts';
 import { findLeftBehind, type LeftBehind } from './left-behind.ts';
@@ -127,11 +128,18 @@ function startScreen(
     lines: text ? [{ text }] : [],
     backLabel: cluster?.unrecorded && !state.isResumed ? 'back' : 'quit',
     offersReview: true,
-    actions: cluster ? [switchKey] : [],
+    actions: placeKeys(state, switchKey),
     preview: (value) => previewOf(state, left, value),
     footer: limits ? [{ text: limits, sign: 'warning' }] : [],
     options: startOptions(state, left),
   };
+}
+
+function placeKeys(state: WizardState, switchKey: KeyAction): readonly KeyAction[] {
+  if (!canSwitchContext(state)) return state.cluster ? [switchKey] : [];
+  // With the shorter label, all keys fit in 80 columns.
+  const shortKey = switchKey === releasesKey ? { ...releasesKey, label: 'releases' } : switchKey;
+  return state.cluster ? [shortKey, contextKey] : [contextKey];
 }
 
 function startOptions(state: WizardState, left: readonly LeftBehind[]): readonly Option[] {
@@ -194,17 +202,17 @@ function currentStart(state: WizardState, left: readonly LeftBehind[]): string |
   return choices.presets.length > 1 ? morePresets : choices.presets[0];
 }
 
-function changePlace(state: WizardState, actionId: string): Promise<WizardState | undefined> {
-  return actionId === releasesKey.id ? switchRelease(state) : changeNamespace(state);
-}
-
-/**
- * Asks for a namespace and connects to it. The user's flags still count, unless XERV already runs
- * there.
- */
 async function changeNamespace(state: WizardState): Promise<WizardState | undefined> {
   const named = await askName(state, 'namespace');
-  const connected = named && (await connect(named, 'back'));
+  return named && connect(named, 'back');
+}
+
+/** In another namespace or context, the user's flags still count, unless XERV already runs there. */
+async function changePlace(state: WizardState, actionId: string): Promise<WizardState | undefined> {
+  if (actionId === releasesKey.id) return switchRelease(state);
+  const connected = await (actionId === contextKey.id
+    ? switchContext(state)
+    : changeNamespace(state));
   if (!connected) return undefined;
   if (liveOf(connected)) return withoutChoices(connected);
   return { ...withPresets(connected, []), isCustom: false, isResumed: false };

@@ -1,19 +1,34 @@
 import { compareOwnFile, countEdits } from '../../plan/values-file/edits.ts';
-import { valueBefore, withEdits } from '../../values/file/drift.ts';
+import type { UnfinishedChange } from '../../release/record/unfinished-change.ts';
+import type { Difference } from '../../values/diff.ts';
+import { valueAfter, valueBefore, withEdits } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
 import { contextFor } from '../context-for.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { type WizardState, withChoices } from '../state.ts';
+import { isScripted, type WizardState, withChoices } from '../state.ts';
 
 async function compareValuesFile({ context, cluster, choices }: WizardState) {
   return cluster && compareOwnFile(contextFor(context, choices), cluster.session);
 }
 
 /** Says for the home screen that the values file has edits that do not run yet. */
-export async function findEdits(state: WizardState): Promise<string | undefined> {
+export async function findEdits(
+  state: WizardState,
+  unfinished: UnfinishedChange,
+): Promise<string | undefined> {
   const file = await compareValuesFile(state);
-  return file?.edits.length ? `${countEdits(file, file.edits)}.` : undefined;
+  if (!file) return undefined;
+  const edits = isScripted(state)
+    ? file.edits
+    : file.edits.filter((edit) => !isPartOf(unfinished, edit));
+  return edits.length > 0 ? `${countEdits(file, edits)}.` : undefined;
+}
+
+/** A change writes the file first, so the values of a stopped change look like edits. */
+function isPartOf({ replicas, size }: UnfinishedChange, edit: Difference): boolean {
+  const wanted: Record<string, unknown> = { replicaCount: replicas, 'storage.size': size };
+  return edit.kind !== 'removed' && wanted[printPath(edit.path)] === valueAfter(edit);
 }
 
 /**

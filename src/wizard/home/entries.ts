@@ -75,6 +75,7 @@ export function suggestedRepair({ status }: ReleaseOverview): string | undefined
 }
 
 const draftLabel = 'Review my changes';
+const finishLabel = 'Finish the change';
 const mergeLabel = 'Merge my files';
 
 const needsRepair = ({ status }: Situation): boolean =>
@@ -114,6 +115,13 @@ export const entries: readonly Entry[] = [
       const asked = opensApi(state) ? await askCallers(state) : state;
       return asked && reviewPlan(asked);
     },
+  },
+  {
+    label: finishLabel,
+    hint: 'from where it stopped',
+    isOffered: (situation) => situation.isUnfinished && !situation.isScripted,
+    blocked: whyNoChange,
+    run: (state) => reviewPlan(state),
   },
   {
     label: 'Apply my edits',
@@ -248,7 +256,7 @@ export function firstChoice(situation: Situation): string | undefined {
 /** Puts the user's changes first, and then what the failure screen offered. */
 function inOrder(situation: Situation): readonly Entry[] {
   if (situation.isScripted) return entries;
-  const labels = [draftLabel, suggestedRepair(situation)];
+  const labels = [draftLabel, finishLabel, suggestedRepair(situation)];
   const first = entries.filter(
     (entry) => labels.includes(entry.label) || repairEntries.includes(entry),
   );

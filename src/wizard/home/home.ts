@@ -6,6 +6,7 @@ import { recover } from '../recover.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type ConnectedCluster, type WizardState, withChoices } from '../state.ts';
+import { contextKey, switchContext } from '../switch-context.ts';
 import type { Followed } from '../ui.ts';
 import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
@@ -86,7 +87,15 @@ function lookAtRelease(state: ConnectedState): Promise<ReleaseOverview> {
 }
 
 /** The refresh key needs no case here, because the next round reads the release again. */
-async function handleKey(home: Home, id: string, overview: ReleaseOverview): Promise<Home> {
+async function handleKey(
+  home: Home,
+  id: string,
+  overview: ReleaseOverview,
+): Promise<Home | ReleaseResult> {
+  if (id === contextKey.id) {
+    const switched = await switchContext(withoutChoices({ ...home.base, cluster: home.cluster }));
+    return switched ? { kind: 'switched', state: switched } : home;
+  }
   if (id === discardKey.id) return withoutDraft(home);
   if (id === detailsKey.id) {
     const status = { ...overview.status, notices: noticesOf(overview) };

@@ -1,6 +1,7 @@
 import { withLeftRoutes } from '../../checks/network/left-routes.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
@@ -13,6 +14,7 @@ import {
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
+import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import { listAddresses } from '../../release/status/next-steps.ts';
 import { readAddresses } from '../../release/status/read-addresses.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
@@ -31,6 +33,8 @@ export interface ReleaseOverview {
   /** The addresses of the API. The address inside the cluster comes first. */
   readonly addresses: readonly string[];
   readonly pipeline: OwnPipeline | undefined;
+  /** Whether a change of the members or volumes has stopped halfway. */
+  readonly isUnfinished: boolean;
   /** The notice that the values file has edits that do not run yet. */
   readonly edits: string | undefined;
   /** The notice that the user's own files differ from the release. */
@@ -69,13 +73,16 @@ export async function readOverview(
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
     findUnmergedFiles({ ...state, cluster: { ...state.cluster, history } }),
   ]);
+  const [main] = workloadsOf(workloads.ok ? workloads.value : []);
+  const unfinished = history ? unfinishedChange(main?.object, history.newest.revision) : {};
   return {
     status,
     history,
     unrecorded,
     addresses: listAddresses(objects, target, { addresses }),
     pipeline,
-    edits: await findEdits(state),
+    isUnfinished: Object.keys(unfinished).length > 0,
+    edits: await findEdits(state, unfinished),
     unmergedFiles,
     keptData: describeOtherData(state),
   };

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
 import { isAnyChosen } from '../sessions/resume.ts';
 import { isScripted } from '../state.ts';
+import { canSwitchContext, contextKey } from '../switch-context.ts';
 import type { ChoiceScreen, KeyAction, Reply } from '../ui.ts';
 import { firstChoice, menuOptions } from './entries.ts';
 import {
@@ -44,12 +45,14 @@ export async function showHome(
     isScripted: isScripted(state),
   };
   const selected = opening.selected ?? firstChoice({ ...opening.overview, ...local });
+  const contextKeys = canSwitchContext(state) ? [contextKey] : [];
   const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
     panel: panelOf(overview, news),
     options: menuOptions({ ...overview, ...local }),
     actions: [
+      ...contextKeys,
       detailsKey,
       // Only numbered lines need this key, because a drawn screen refreshes itself.
       ...(context.terminal.draws ? [] : [refreshKey]),

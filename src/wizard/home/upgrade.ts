@@ -4,9 +4,9 @@ import { isBareVersion, isTag, joinImage, splitImage } from '../../values/image-
 import { findQuestion } from '../questions/path.ts';
 import type { Ending, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { currentValues, type WizardState, withAnswers } from '../state.ts';
-import { type Option, takeOrAsk, type Ui } from '../ui.ts';
-import { imageOf, versionOptions } from './version-options.ts';
+import { currentValues, isScripted, type WizardState, withAnswers } from '../state.ts';
+import { type Option, takeOrAsk } from '../ui.ts';
+import { imageOf, type VersionOption, versionOptions } from './version-options.ts';
 
 const versionField: Option = { value: 'other', label: 'Another version…', isField: true };
 
@@ -29,7 +29,7 @@ export async function upgradeFlow(start: WizardState): Promise<Ending | UpToDate
       ]),
     );
     const options = versionOptions(planned, status, revisions);
-    chosen = await askVersion(ui, options, planned, chosen);
+    chosen = await askVersion(state, options, planned, chosen);
     if (chosen === undefined) return undefined;
     const result = await reviewPlan(withImage(state, planned, chosen));
     if (result.kind !== 'back') return result;
@@ -43,17 +43,24 @@ export async function upgradeFlow(start: WizardState): Promise<Ending | UpToDate
  * @returns the image, or undefined if the user goes back
  */
 async function askVersion(
-  ui: Ui,
-  options: readonly Option[],
+  state: WizardState,
+  options: readonly VersionOption[],
   planned: string,
   earlier: string | undefined,
 ): Promise<string | undefined> {
   const { repository } = splitImage(planned);
   const isListed = options.some(({ value }) => value === (earlier ?? planned));
   const typed = earlier === undefined || isListed ? '' : earlier.replace(`${repository}:`, '');
-  let selected = isListed ? (earlier ?? planned) : versionField.value;
+  // Enter on a version that changes nothing would answer "Already up to date", as if no newer one existed.
+  const idle = isScripted(state)
+    ? undefined
+    : options.find(({ value, isIdle }) => isIdle && value === planned);
+  if (idle && options.length === 1)
+    return typeVersion(state, repository, { value: typed, current: idle.label });
+  let selected = earlier ?? planned;
+  if (!isListed || (idle && earlier === undefined)) selected = versionField.value;
   for (;;) {
-    const reply = await ui.choose({
+    const reply = await state.ui.choose({
       title: 'Which version?',
       options: [...options, { ...versionField, hint: typed || 'type it' }],
       selected,
@@ -61,18 +68,38 @@ async function askVersion(
     if (reply.kind !== 'chosen') return undefined;
     if (reply.value !== versionField.value) return reply.value;
     selected = versionField.value;
-    const answer = await takeOrAsk(ui, reply.typed, {
-      title: 'Which version?',
-      lines: [{ text: `Type a tag of ${repository}, or the name of another image.` }],
-      value: typed,
-      placeholder: '0.1.2',
-      check: (text) => {
-        const written = findQuestion('image').write(completeImage(text.trim(), repository));
-        return written.ok ? undefined : { ...written.problem, message: 'That is not a version' };
-      },
-    });
-    if (answer.kind === 'chosen') return completeImage(answer.value.trim(), repository);
+    const image = await typeVersion(state, repository, { value: typed, typed: reply.typed });
+    if (image !== undefined) return image;
   }
+}
+
+interface VersionField {
+  readonly value: string;
+  /** The text that the user has already typed on the list. */
+  readonly typed?: string | undefined;
+  /** The version that runs, if no list has shown it. */
+  readonly current?: string;
+}
+
+async function typeVersion(
+  { ui }: WizardState,
+  repository: string,
+  { value, typed, current }: VersionField,
+): Promise<string | undefined> {
+  const answer = await takeOrAsk(ui, typed, {
+    title: 'Which version?',
+    lines: [
+      ...(current ? [{ text: `The current version is ${current}.` }] : []),
+      { text: `Type a tag of ${repository}, or the name of another image.` },
+    ],
+    value,
+    placeholder: '0.1.2',
+    check: (text) => {
+      const written = findQuestion('image').write(completeImage(text.trim(), repository));
+      return written.ok ? undefined : { ...written.problem, message: 'That is not a version' };
+    },
+  });
+  return answer.kind === 'chosen' ? completeImage(answer.value.trim(), repository) : undefined;
 }
 
 /** Puts the repository before a tag or a digest that comes alone. */

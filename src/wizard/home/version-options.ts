@@ -25,6 +25,11 @@ const maxOptions = 8;
 
 const stateHints = { ran: 'ran in', failed: 'failed in', unknown: 'was in' };
 
+export interface VersionOption extends Option {
+  /** Whether the version already runs, and keeping it has nothing to finish or upgrade. */
+  readonly isIdle?: boolean;
+}
+
 /**
  * Returns the versions on offer, each with its image as the value. The current version comes first.
  * @param chosen the image of the user's choices so far, whose repository stays
@@ -34,7 +39,7 @@ export function versionOptions(
   chosen: string,
   { version, health, release }: Pick<ReleaseStatus, 'version' | 'health' | 'release'>,
   revisions: readonly { revision: number; state: RevisionState; record: Stored | undefined }[],
-): readonly Option[] {
+): readonly VersionOption[] {
   const { repository } = splitImage(chosen);
   const past = revisions
     .toReversed()
@@ -58,7 +63,7 @@ export function versionOptions(
   ];
   const currentHint = ['keep it', ...tasks.filter(Boolean)].join(', ');
   const options = [
-    { value: current, hint: currentHint, note: 'current' },
+    { value: current, hint: currentHint, note: 'current', isIdle: !tasks.some(Boolean) },
     { value: `${repository}:${bundledServerVersion}`, hint: 'comes with this program' },
     ...(past.some(({ value }) => value === chosen) ? [] : [{ value: chosen, hint: 'your choice' }]),
     ...past.map(({ value, hint }) => ({ value, hint })),

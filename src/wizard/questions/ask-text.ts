@@ -2,7 +2,13 @@ import type { Problem } from '../../base/errors.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { Question } from '../../questions/question.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
-import { currentValues, type WizardState, withAnswers, withoutAnswers } from '../state.ts';
+import {
+  currentValues,
+  type WizardState,
+  withAnswers,
+  withChoices,
+  withoutAnswers,
+} from '../state.ts';
 import { takeOrAsk } from '../ui.ts';
 
 interface TextOptions {
@@ -33,12 +39,25 @@ export async function askText(
       ...(question.ifEmpty ? [{ text: `Leave it empty for ${question.ifEmpty}.` }] : []),
     ],
     value: state.secrets[question.id]?.reveal() ?? value ?? question.read(values) ?? '',
+    isDefault: value === undefined && hasDefault(state, question),
     placeholder: question.example ?? question.placeholder,
     isSecret,
     check: (text) => problemOf(state, question, text.trim()),
   });
   if (reply.kind !== 'chosen') return undefined;
   return withText(state, question, reply.value.trim());
+}
+
+/** Whether the current answer comes from the chart or a preset, and not from the user. */
+function hasDefault(state: WizardState, question: Question): boolean {
+  if (question.id in state.choices.answers || question.id in state.secrets) return false;
+  const onlyPresets = withChoices(
+    { ...state, cluster: undefined, secrets: {} },
+    { files: [], answers: {}, edits: {} },
+  );
+  return (
+    question.read(currentValues(state).values) === question.read(currentValues(onlyPresets).values)
+  );
 }
 
 /** Returns the problem of a typed answer, or undefined if the answer is valid. */

@@ -5,6 +5,7 @@ import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.
 import { findReleased } from '../../../src/checks/storage/released-volumes.ts';
 import { type Pod, persistentVolume } from '../../../src/cluster/objects/objects.ts';
 import { describeLeftovers } from '../../../src/release/pods/leftovers.ts';
+import { describePod } from '../../../src/release/rollout/pod-state.ts';
 import { diagnose } from '../../support/diagnose.ts';
 import { endings } from '../../support/pods.ts';
 import { printed } from '../../support/printed.ts';
@@ -107,6 +108,9 @@ describe('Released volumes', () => {
       { message: 'xerv-0 is not ready: waiting for its PVC' },
     ]);
     expect(diagnose(snapshot, { target, now })[0]?.message).toContain('no free PersistentVolume');
+    expect(describePod(pod, true, now, [makeClaim('a', { phase: 'Bound' })]).reason).toBe(
+      'waiting for a node',
+    );
   });
 
   test('end an uninstall with the ways to erase and to reuse them', () => {

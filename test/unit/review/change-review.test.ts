@@ -22,7 +22,7 @@ const preview = {
 } as unknown as Preview;
 
 test('the screen of a change ends with every new risk, and counts the earlier warnings', () => {
-  const earlier = warning('XV-210');
+  const earlier = warning('XV-205');
   const fresh = ['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5', 'XV-6'].map((check) => warning(check));
   const manifest = { objects: [] };
   const plan = {

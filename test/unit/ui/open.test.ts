@@ -286,3 +286,20 @@ test('Enter on a review names the key that agrees', async () => {
   stdin.write('\u001b');
   expect(await reply).toEqual({ kind: 'back' });
 });
+
+test.each([
+  ['typing replaces a default', true, 'team', 'team'],
+  ['a paste replaces a default', true, '\u001b[200~team\u001b[201~', 'team'],
+  ['Enter keeps a default', true, '', 'xerv'],
+  ['End lets the user add to a default', true, `${end}-2`, 'xerv-2'],
+  ['typing adds to the user’s own text', false, '-2', 'xerv-2'],
+])('in a field, %s', async (_, isDefault, keys, value) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const screen = { title: 'Which namespace?', value: 'xerv', isDefault, check: () => undefined };
+  const reply = keepingInput(ui).type(screen);
+  await untilDrawn('Which namespace?');
+
+  stdin.write(`${keys}\r`);
+
+  expect(await reply).toEqual({ kind: 'chosen', value });
+});

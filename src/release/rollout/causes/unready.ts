@@ -20,7 +20,9 @@ export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCaus
   );
   // Such as "Readiness probe failed: …".
   const [, probe] = /^(\w+) probe/.exec(probes.at(-1)?.message ?? '') ?? [];
-  const state = probe ? `its ${probe.toLowerCase()} probe fails` : describePod(pod, true, 0).reason;
+  const state = probe
+    ? `its ${probe.toLowerCase()} probe fails`
+    : describePod(pod, true, 0, context.snapshot.claims).reason;
   return [
     {
       key: `${uid}/unready`,

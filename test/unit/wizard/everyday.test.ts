@@ -1,0 +1,140 @@
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import type { Finding } from '../../../src/checks/types.ts';
+import { recordSkips } from '../../../src/plan/finding-problems.ts';
+import { changeNote } from '../../../src/release/record/unfinished-change.ts';
+import { editRecord } from '../../support/memory/helm.ts';
+import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import type { Seen } from '../../support/memory/user.ts';
+
+const here = '--context lab';
+const piped = `${here} --plain`;
+const rows = (screen: Seen | undefined) => screen?.options?.map(({ label }) => label) ?? [];
+const keys = (screen: Seen | undefined) => screen?.actions?.map(({ key }) => key);
+
+describe('Upgrade', () => {
+  test.each([
+    { starts: 'in the field', history: [], line: here, cursor: undefined },
+    { starts: 'on the current version for a script', history: [], line: piped, cursor: '0.1.0' },
+    {
+      starts: 'on the version of a flag',
+      history: [],
+      line: `${here} --xerv-version 0.1.1`,
+      cursor: '0.1.1',
+    },
+    {
+      starts: 'in the field below earlier versions',
+      history: ['upgrade --xerv-version 0.1.1'],
+      line: here,
+      cursor: 'Another version…',
+    },
+  ])('starts $starts', async ({ history, line, cursor }) => {
+    const { last } = await (await openLab('install', ...history)).wizard(['Upgrade'], line);
+    expect(last).toMatchObject({ title: 'Which version?', cursor });
+  });
+
+  test('takes no empty version', async () => {
+    const { last } = await (await openLab('install')).wizard(['Upgrade'], here);
+    expect(last?.check?.('')?.message).toBe('That is not a version');
+  });
+
+  test('can keep the version, which saves no answers', async () => {
+    const lab = await openLab('install');
+    const { last, text } = await lab.wizard(['Upgrade', 'esc', 'Upgrade', '0.1.0', 'esc'], here);
+    expect(last?.panel?.notes[0]?.text).toContain('Already up to date');
+    expect(text).not.toContain('saved');
+  });
+});
+
+test('a stopped growth is a change to finish, and no edit', async () => {
+  const lab = await openLab();
+  await lab.run(`${raft} --yes`);
+  const file = join(lab.directory, 'xerv-values.yaml');
+  await writeFile(
+    file,
+    (await readFile(file, 'utf8')).replace('replicaCount: 3', 'replicaCount: 5'),
+  );
+  const metadata = lab.api.find('StatefulSet', 'xerv')?.metadata;
+  Object.assign(metadata?.annotations ?? {}, changeNote({ replicas: 5 }, 1));
+
+  const {
+    screens: [home, versions],
+  } = await lab.wizard(['Upgrade'], here);
+  expect(home?.cursor).toBe('Finish the change');
+  expect(rows(home)).not.toContain('Apply my edits');
+  expect(versions?.cursor).toBe('0.1.0');
+  expect((await lab.wizard([], piped)).last?.cursor).toBe('Apply my edits');
+
+  await appendFile(file, 'podLabels: {team: a}\n');
+  const { screens, last } = await lab.wizard(['enter'], here);
+  expect(JSON.stringify(screens[0]?.panel)).toContain('has 1 edit');
+  expect(last?.text).toContain('This continues the change to 5 raft members.');
+  expect(last?.refusal).toBeUndefined();
+});
+
+test('an earlier skip is offered, but not applied unasked, and not to a script', async () => {
+  const lab = await openLab('install');
+  // The helm of the lab stores no descriptions.
+  const skips = [
+    { check: 'XV-501', skippedBecause: 'soon(really)' },
+    { check: 'XV-801', skippedBecause: 'a, b' },
+  ] as unknown as Finding[];
+  editRecord(lab.api, 1, ({ info }) => Object.assign(info, { description: recordSkips(skips) }));
+  const flag = '--mesh istio';
+  const { screens, last } = await lab.wizard(['enter', 's', 'enter'], `${here} ${flag}`);
+  expect(screens[1]?.refusal).toContain('skip XV-501');
+  expect(screens[2]).toMatchObject({ value: 'soon(really)', isDefault: true });
+  expect(last?.text).toContain('XV-501 skipped: soon(really)');
+  expect((await lab.wizard(['enter', 's'], `${piped} ${flag}`)).last?.value).toBeUndefined();
+});
+
+const toImage = ['e', 'Image', 'Which image?'];
+
+test.each([
+  { field: 'the default namespace', steps: ['n'], isDefault: true },
+  { field: 'a typed namespace', steps: ['n', 'team', 'n'], isDefault: false },
+  { field: 'the default image', steps: ['Evaluation', ...toImage], isDefault: true },
+  {
+    field: 'a typed image',
+    steps: ['Evaluation', ...toImage, 'a.example/b:1', ...toImage],
+    isDefault: false,
+  },
+])('typing replaces $field: $isDefault', async ({ steps, isDefault }) => {
+  expect((await (await openLab()).wizard(steps, here)).last).toMatchObject({ isDefault });
+});
+
+test.each([
+  { screen: 'the first screen', history: [], steps: ['Evaluation'] },
+  { screen: 'the home', history: ['install'], steps: ['Upgrade', '0.1.1'] },
+])('$screen switches the context', async ({ history, steps }) => {
+  const lab = await openLab(...history);
+  expect(keys((await lab.wizard([], piped)).last)).not.toContain('c');
+  const { last } = await lab.wizard(['c', 'esc', 'c', 'prod', ...steps], here);
+  expect(last?.title).toContain('on prod?');
+});
+
+describe('the text', () => {
+  test('counts no limit of XERV as an earlier warning', async () => {
+    const lab = await openLab('install --preset production-raft');
+    const { text } = await lab.run('upgrade --xerv-version 0.1.1 --dry-run');
+    expect(text).toContain('Everything else stays.');
+  });
+
+  test('does not warn of a password that goes into a Secret', async () => {
+    const url = 'XERV_DEPLOY_REDIS_URL=redis://:pw123@cache.example.com:6379';
+    const { text } = await (await openLab()).run(`install --backend redis ${url} --dry-run`);
+    expect(text).toMatch(/Password +the Redis URL goes into a Secret/);
+    expect(text).not.toContain('has a password');
+  });
+
+  test.each([
+    { command: 'install', history: [] },
+    { command: 'upgrade', history: [raft] },
+  ])('of a failed $command names the image once', async ({ command, history }) => {
+    const { text } = await (await openLab(...history)).run(`${command} ${unpullable} --yes`);
+    expect(text.slice(text.lastIndexOf('\n✗')).match(/example\/unpullable:1/g), text).toHaveLength(
+      1,
+    );
+  });
+});

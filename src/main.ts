@@ -99,7 +99,14 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const openUi = async () => {
     const { stdin, stdout, env } = proc;
     const interrupt = cancellation.cancel;
-    const common = { stdin, folders: context, signal, interrupt };
+    const folders = {
+      homeDirectory: context.homeDirectory,
+      // A resumed session can move the wizard to another folder.
+      get workingDirectory() {
+        return proc.cwd();
+      },
+    };
+    const common = { stdin, folders, signal, interrupt };
     if (!terminal.draws) return openPlainUi({ ...common, say: show, palette });
     if (!terminal.colors) env.FORCE_COLOR = '0';
     const { openInkUi } = await import('./ui/open.tsx');

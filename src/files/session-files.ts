@@ -19,6 +19,18 @@ const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
 const texts = z.record(z.string(), z.string());
 const names = z.readonly(z.array(z.string()));
 
+const unsavedUrl = z.object({
+  /** The scheme and the address, if they are known. */
+  address: z.optional(z.string()),
+  /** The part that the user must type again. A login is a user name with its password. */
+  lacks: z.enum(['password', 'login', 'url']),
+});
+/** What held a password: URLs by server, the ids of other answers, and the paths of edits. */
+const unsaved = z.object({ urls: z.record(z.string(), unsavedUrl), answers: names, edits: names });
+
+export type UnsavedUrl = z.infer<typeof unsavedUrl>;
+export type Unsaved = z.infer<typeof unsaved>;
+
 const fileSchema = z.object({
   /** Milliseconds since the epoch. */
   savedAt: z.number(),
@@ -41,6 +53,9 @@ const fileSchema = z.object({
       typed: z.optional(z.object({ presets: names, answers: names, edits: names })),
       skips: texts,
     }),
+    /** The working directory. Sessions of 0.8.0 and older lack it, and `unsaved` too. */
+    folder: z.optional(z.string()),
+    unsaved: z.optional(unsaved),
     isAtReview: z.optional(z.boolean()),
     skipsToReview: z.optional(z.boolean()),
   }),
@@ -85,20 +100,16 @@ export async function writeSession(
     if (last && !isSessionOf(last, session.draft))
       await rename(path, join(directory, setAsideName(last.draft)));
     await writeFileAtomically(path, text, { mode: 0o600, backup: false, cleanup: home.cleanup });
+    // An earlier session of this release may name another folder, which must no longer offer it.
+    await rm(join(directory, setAsideName(session.draft)), { force: true });
   } catch {}
 }
 
 /** Deletes the session of a release, because a change or a values file has taken its place. */
 export async function endSession(home: Home, owner: Owner): Promise<void> {
   const own = (await readSessions(home)).filter((session) => isSessionOf(session, owner));
-  await remove(own.map(({ path }) => path));
+  await Promise.allSettled(own.map(({ path }) => rm(path)));
 }
-
-export async function endAllSessions(home: Home): Promise<void> {
-  await remove(await listFiles(home));
-}
-
-const remove = (paths: readonly string[]) => Promise.allSettled(paths.map((path) => rm(path)));
 
 const directoryOf = (home: Home): string => stateDirectory({ ...home, platform: process.platform });
 

@@ -86,6 +86,7 @@ export function openPlainUi(options: PlainUiOptions): Ui {
     const { title, lines, check, complete, isSecret, isPath, trail } = screen;
     let { value = '' } = screen;
     open(title, lines, trail);
+    if (screen.problem) print([{ text: screen.problem.message, sign: 'warning' }]);
     if (complete) say('Type part of it to see the matches.\n');
     if (isPath) say('To complete a path, press Tab and then Enter.\n');
     // Enter alone keeps the value.

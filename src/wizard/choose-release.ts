@@ -166,6 +166,7 @@ export function withoutChoices(state: WizardState): WizardState {
     },
     secrets: {},
     files: {},
+    onSaved: state.onSaved,
     isSwitched: true,
   };
 }

@@ -5,6 +5,7 @@ import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
 import { warnOfUnknownValues } from './first-install/unknown-values.ts';
 import { withCurrentPipeline } from './pipeline.ts';
+import { warningsOf } from './sessions/unsaved.ts';
 import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
 import { writesMergedFile } from './values-files.ts';
 import { typedLayers } from './values-of.ts';
@@ -22,7 +23,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
       chosen: { ...chosen, pipeline, setFiles: given.setFiles },
       layers,
       topmostFile: await readTopmostFile(state),
-      warnings: [...(await warnOfUnknownValues(state)), ...(given.warnings ?? [])],
+      warnings: [...(await warnOfUnknownValues(state)), ...warningsOf(state)],
     },
     layers: typedLayers(choices, state),
     action: isChange ? 'upgrade' : 'install',

@@ -19,11 +19,14 @@ import { withFewerReplicasFirst } from './fitting-replicas.ts';
 import { act, actionsFor, fixOf, isFixedByKey, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { planInput } from './plan-input.ts';
+import { askDecision } from './questions/ask.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
+import { decisionFor, findQuestion } from './questions/path.ts';
 import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
+import { serverToAsk } from './sessions/unsaved.ts';
 import { isRetrying, type WizardState } from './state.ts';
 import type { KeyAction } from './ui.ts';
 import { withCurrentFiles, writesMergedFile } from './values-files.ts';
@@ -59,6 +62,11 @@ export async function reviewPlan(start: WizardState): Promise<ReviewResult> {
 /** Makes one plan, shows it, and acts on the user's reply. */
 async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   await start.remember?.(start);
+  const server = serverToAsk(start);
+  if (server) {
+    const answered = await askDecision(start, decisionFor(findQuestion(`${server}-url`)));
+    return answered ? replan(answered) : { kind: 'back', state: start };
+  }
   const { state, problems } = await withCurrentFiles(start);
   if (problems.length > 0) return showProblems(state, problems);
   const { ui, cluster, choices } = state;

@@ -6,6 +6,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import type { Cluster } from '../facts/reads.ts';
+import type { Unsaved } from '../files/session-files.ts';
 import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import type { Session } from '../plan/session.ts';
 import { questions } from '../questions/catalogue.ts';
@@ -83,11 +84,19 @@ export interface WizardState {
   readonly isSwitched?: boolean;
   /** The choices come from a saved session. */
   readonly isResumed?: boolean;
+  /** The folder of the resumed session. */
+  readonly savedIn?: string | undefined;
+  /** What the resumed session left out because of a password. */
+  readonly unsaved?: Unsaved | undefined;
+  /** The wizard has opened on this target, and the user has not chosen another. */
+  readonly isFirstTarget?: boolean;
+  /** Tells the ending which session is this wizard's. Another terminal may save one, too. */
+  readonly onSaved?: ((choices: Choices) => void) | undefined;
   /** The user has asked for the review, so only questions that still need an answer are asked. */
   readonly skipsToReview?: boolean;
   /** The user has reached the review of a first install, and has not gone back. */
   readonly isAtReview?: boolean;
-  /** Saves the session of a first install. */
+  /** Saves the session of a first install or of a change. */
   readonly remember?: (state: WizardState) => Promise<void>;
   /** The user wants to try a failed change again, even with the same values. */
   readonly isRetry?: boolean;

@@ -3,9 +3,9 @@ import { refuseProblems } from '../base/refuse.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
-import { readSessions } from '../files/session-files.ts';
 import { planUninstall } from '../plan/uninstall.ts';
-import { chooseRelease, offerFolderRelease } from './choose-release.ts';
+import type { Choices } from './choices.ts';
+import { chooseRelease, offerFolderRelease, withoutChoices } from './choose-release.ts';
 import { connect } from './connect.ts';
 import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
@@ -15,6 +15,7 @@ import { keepingInput } from './keep-input.ts';
 import { readStart } from './read-start.ts';
 import { recover } from './recover.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
+import { dropSessions, resumeFlags } from './sessions/offer.ts';
 import { resumeAsFlagged } from './sessions/resume.ts';
 import { isScripted, liveOf, type WizardState } from './state.ts';
 import type { Ui } from './ui.ts';
@@ -29,17 +30,21 @@ export async function wizard(
 ): Promise<ExitCode> {
   const start = await resumeAsFlagged(await readStart(context));
   const ui = await openUi();
-  const openedAt = Date.now();
-  let state: WizardState = { ...start, ui: isScripted(start) ? ui : keepingInput(ui) };
+  let saved: Choices | undefined;
+  const onSaved = (choices: Choices) => {
+    saved = choices;
+  };
+  let state: WizardState = { ...start, onSaved, ui: isScripted(start) ? ui : keepingInput(ui) };
   let ending: Ending | Quit;
   try {
     const connected = await connect(state);
     if (connected) state = connected;
     const confirmed = connected && (await confirmRelease(state));
+    if (confirmed && context.flags.isOn('fresh')) await dropSessions(confirmed);
     let result: ReleaseResult = confirmed ? { kind: 'switched', state: confirmed } : quit;
     while (result.kind === 'switched') {
       state = result.state;
-      result = await guide(state);
+      result = await guide({ ...state, isFirstTarget: state === connected });
     }
     ending = result;
   } catch (error) {
@@ -48,14 +53,16 @@ export async function wizard(
   } finally {
     await ui.close();
     await state.cluster?.session.close();
-    const [saved] = state.ended.length === 0 ? await readSessions(context) : [];
-    if (saved && saved.savedAt >= openedAt)
-      context.show('Your answers are saved. To continue, start again with --resume.\n');
+    const flags = saved && state.ended.length === 0 && (await resumeFlags(context, saved));
+    if (flags) context.show(`Your answers are saved. To continue, start again with ${flags}\n`);
   }
   // Without a cluster the wizard has not asked about HELM_NAMESPACE, so it warns instead.
   const { helmNamespace } = context.invocation;
   if (helmNamespace && !state.cluster && state.choices.namespace === defaultNamespace)
     context.showOnStderr(`${helmNamespaceWarning(helmNamespace)}\n`);
+  const folder = state.context.workingDirectory;
+  if (folder !== context.workingDirectory)
+    context.show(`The files of this session are in ${folder}. Run further commands there.\n`);
   const { exitCode, lines } = completeEnding(state, ending);
   context.show(`${lines.join('\n')}\n`);
   return exitCode;
@@ -73,7 +80,12 @@ async function guide(state: WizardState): Promise<ReleaseResult> {
   if (state.choices.intent === 'uninstall') return guideUninstall(state);
   // A resumed session continues its take-over.
   if (liveOf(state) || (state.cluster?.unrecorded && !state.isResumed)) return runHome(state);
-  return installFlow(state);
+  if (!state.isResumed || state.choices.intent !== 'change') return installFlow(state);
+  // A change holds only what differs from its release, so an install would get defaults for the rest.
+  const fresh = withoutChoices(state);
+  const message = 'Your saved change is not used, because the wizard did not find its release.';
+  const warnings = [{ message }, ...(state.given.warnings ?? [])];
+  return installFlow({ ...fresh, given: { ...fresh.given, warnings } });
 }
 
 async function guideUninstall(state: WizardState): Promise<Ending | Quit> {

@@ -77,6 +77,7 @@ describeCluster('leaving the wizard', (cluster) => {
     const next = runWizard(place);
     await next.on(/Resume your last session\?[\s\S]*Redis\s+Replicas +3\n[\s\S]*❯ Resume/, 'enter');
     // The URL has a password, so it is asked again; the answers before it are there.
+    await next.on(/password of redis:\/\/redis.data:6379/, 'escape');
     await next.on(/Where is Redis\?/, 'escape');
     await next.on(/Where should XERV keep/, 'escape');
     await next.on(/How do you want to run XERV\?[\s\S]*❯ High throughput with Redis/, 'ctrl-c');

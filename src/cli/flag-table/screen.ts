@@ -12,7 +12,7 @@ export const screenFlags = [
     name: 'fresh',
     kind: 'boolean',
     group: 'wizard',
-    help: 'start over, and drop the last session',
+    help: 'start over, and drop the sessions of this release and folder',
   },
   {
     name: 'interactive',

@@ -7,6 +7,7 @@ import { type Stop, walk } from '../questions/walk.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { withSaving } from '../sessions/saved-session.ts';
+import { serverToAsk } from '../sessions/unsaved.ts';
 import { currentValues, isScripted, type WizardState } from '../state.ts';
 import type { Ui } from '../ui.ts';
 import { reinstallStops } from './reinstall.ts';
@@ -39,7 +40,8 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
     ),
   ];
   // On its way back to the review, a resumed session asks only for the password that it lacks.
-  const asksOnlyPassword = start.isAtReview && lacksServer(currentValues(start));
+  const asksOnlyPassword =
+    start.isAtReview && (lacksServer(currentValues(start)) || serverToAsk(start) !== undefined);
   const first = withSaving(asksOnlyPassword ? { ...start, skipsToReview: true } : start);
   const ending = await walk<Ending | Quit>(first, stops, async (state) => {
     const result = await reviewPlan({ ...state, isAtReview: true });
@@ -71,7 +73,8 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
     const decision = decisionFor(findQuestion(id));
     const { server, section } = decision;
     const isLacking = (state: WizardState) =>
-      server !== undefined && lacksAddress(server, currentValues(state));
+      server !== undefined &&
+      (lacksAddress(server, currentValues(state)) || serverToAsk(state) === server);
     return {
       isAsked: (state) => {
         // Skipping to the review must not skip the question about an open API.

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { describeDuration } from '../../base/text.ts';
 import { isOnlySaved, readOwnFile, readUnownedFile } from '../../plan/values-file/written-file.ts';
 import type { OwnData } from '../kept-data.ts';
-import { findSession } from '../sessions/resume.ts';
+import { findOffers } from '../sessions/offer.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { readValues } from '../values-files.ts';
@@ -12,7 +12,7 @@ import { asReinstall, withFittingAnswers, withPresets } from './starting-points.
 
 /** A row that continues from something that the user has left behind. */
 export interface LeftBehind {
-  readonly option: Option & { readonly value: '(reinstall)' | '(resume)' | '(saved)' };
+  readonly option: Option & { readonly value: '(reinstall)' | `(resume)${string}` | '(saved)' };
   readonly state: WizardState;
 }
 
@@ -27,7 +27,7 @@ export async function findLeftBehind(
 ): Promise<readonly LeftBehind[]> {
   const [kept, ...dated] = await Promise.all([
     data ? keptDataRow(state, data) : [],
-    sessionRow(state),
+    findOffers(state),
     savedFileRow(state),
   ]);
   return [...kept, ...dated.flat().sort((a, b) => b.savedAt - a.savedAt)];
@@ -43,13 +43,6 @@ async function keptDataRow(state: WizardState, { path, answers }: OwnData): Prom
   const start = path === undefined ? withPresets(state, []) : await startFromFile(state, path);
   if (!start || !answers) return [];
   return [{ option, state: asReinstall(state, start, answers) }];
-}
-
-async function sessionRow(state: WizardState): Promise<Dated[]> {
-  const session = await findSession(state);
-  if (!session) return [];
-  const hint = `Continue where you quit ${ago(session.savedAt)}.`;
-  return [{ ...session, option: { value: '(resume)', label: 'Resume', hint } }];
 }
 
 async function savedFileRow(state: WizardState): Promise<Dated[]> {

@@ -1,3 +1,4 @@
+import { serverNames, urlKey } from '../../base/backends.ts';
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
 import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
@@ -17,6 +18,7 @@ import { changeSetting } from '../questions/settings.ts';
 import { recover } from '../recover.ts';
 import type { Back, Ending } from '../results.ts';
 import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
+import { warningsOf } from '../sessions/unsaved.ts';
 import { currentValues, targetOf, type WizardState } from '../state.ts';
 import { typedLayers } from '../values-of.ts';
 
@@ -44,7 +46,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       layers: typedLayers(choices, state),
       values: given,
     }),
-    ...(state.given.warnings ?? []).map(({ message }) => message),
+    ...warningsOf(state).map(({ message }) => message),
     notice,
     old.exists &&
       old.text !== file.text &&
@@ -73,7 +75,12 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'action') return reviewOffline((await changeSetting(state)) ?? state);
   const release = { target: targetOf(state), values: given, objects: [], pending };
-  const secrets = pending.map(
+  // The answer that a server needs a password names its Secret, without a URL to put into it.
+  const named = serverNames
+    .map((server) => ({ server, name: `${choices.release}-${server}`, key: urlKey }))
+    .filter(({ server }) => server === values.dispatch.backend)
+    .filter(({ server, name }) => choices.answers[`${server}-secret`] === name);
+  const secrets = [...pending, ...named].map(
     ({ name, key }): UsedSecret => ({
       name,
       namespace: choices.namespace,

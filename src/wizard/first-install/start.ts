@@ -3,8 +3,9 @@ import type { Choices } from '../choices.ts';
 import { askName, chooseRelease, switchRelease, withoutChoices } from '../choose-release.ts';
 import { connect } from '../connect.ts';
 import { describeOtherData, findOwnData, type OwnData } from '../kept-data.ts';
-import { lacksServer } from '../questions/path.ts';
 import { summarise, topics } from '../questions/topics.ts';
+import { acceptOffer } from '../sessions/offer.ts';
+import { describeUnsaved } from '../sessions/unsaved.ts';
 import { currentValues, isScripted, liveOf, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey, switchContext } from '../switch-context.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
@@ -36,7 +37,7 @@ type StartResult =
   | { readonly kind: 'chosen' | 'moved'; readonly state: WizardState }
   | { readonly kind: 'quit' };
 
-const isSession = ({ option }: LeftBehind) => option.value === '(resume)';
+const isSession = ({ option }: LeftBehind) => option.value.startsWith('(resume)');
 
 /** Asks how to run XERV: from what the user left behind, a preset, each setting, or a values file. */
 export async function askStart(state: WizardState): Promise<StartResult> {
@@ -50,7 +51,7 @@ export async function askStart(state: WizardState): Promise<StartResult> {
   const reply = await state.ui.choose(resumeScreen(session, others));
   if (reply.kind !== 'chosen') return { kind: 'quit' };
   const row = left.find(({ option }) => option.value === reply.value);
-  if (row) return continueFrom(row);
+  if (row) return continueFrom(state, row);
   return chooseStart(
     state,
     ownData,
@@ -59,23 +60,26 @@ export async function askStart(state: WizardState): Promise<StartResult> {
   );
 }
 
-const continueFrom = (row: LeftBehind): StartResult => ({
-  kind: isSession(row) ? 'moved' : 'chosen',
-  state: row.state,
-});
+async function continueFrom(state: WizardState, row: LeftBehind): Promise<StartResult> {
+  if (!isSession(row)) return { kind: 'chosen', state: row.state };
+  const resumed = await acceptOffer(row.state);
+  return resumed ? { kind: 'moved', state: resumed } : askStart(state);
+}
 
 function resumeScreen({ state, option }: LeftBehind, others: readonly LeftBehind[]): ChoiceScreen {
-  const chosen = currentValues(state);
-  const { pipeline } = state.choices;
+  const { pipeline, intent } = state.choices;
+  // The other settings of a change come from its release, which the wizard has not read yet.
+  const answers = intent === 'change' ? [] : summarise(currentValues(state));
+  const unsaved = describeUnsaved(state);
   const startOver = { value: 'fresh', label: 'Start over' };
   const more = others.map((row) => row.option);
   return {
     title: 'Resume your last session?',
     backLabel: 'quit',
     lines: [
-      ...summarise(chosen).map(({ label, answer }) => ({ label, text: answer })),
+      ...answers.map(({ label, answer }) => ({ label, text: answer })),
       ...(pipeline ? [{ label: 'Pipeline', text: pipeline }] : []),
-      ...(lacksServer(chosen) ? [{ text: '' }, { text: 'Passwords were not saved.' }] : []),
+      ...(unsaved.length > 0 ? ['', ...unsaved] : []).map((text) => ({ text })),
     ],
     options: isScripted(state) ? [option, startOver, ...more] : [option, ...more, startOver],
   };
@@ -105,7 +109,7 @@ async function chooseStart(
       continue;
     }
     const session = left.find((row) => isSession(row) && row.option.value === selected);
-    if (session) return continueFrom(session);
+    if (session) return continueFrom(state, session);
     const chosen = await completeStart(state, left, reply);
     if (chosen) return { kind: 'chosen', state: chosen };
   }

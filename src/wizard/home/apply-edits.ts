@@ -55,6 +55,7 @@ export async function applyEdits(state: WizardState): Promise<ReviewResult | und
     files: { [shown]: withEdits(live.values, edits) },
     editedFile: shown,
     secrets: {},
+    unsaved: undefined,
     pipeline: [],
   });
 }

@@ -1,3 +1,4 @@
+import { endSession } from '../../files/session-files.ts';
 import type { Line } from '../../plain/line.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { withoutChoices } from '../choose-release.ts';
@@ -5,7 +6,9 @@ import { checkAgain } from '../connect.ts';
 import { recover } from '../recover.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { type ConnectedCluster, type WizardState, withChoices } from '../state.ts';
+import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
+import { isSavedChange, withSaving } from '../sessions/saved-session.ts';
+import { type ConnectedCluster, isScripted, type WizardState, withChoices } from '../state.ts';
 import { contextKey, switchContext } from '../switch-context.ts';
 import type { Followed } from '../ui.ts';
 import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
@@ -22,6 +25,8 @@ interface Home {
   readonly base: WizardState;
   /** The base with the settings that the user has changed but not applied. */
   readonly draft: WizardState;
+  /** The sessions that earlier starts have left. */
+  readonly offers: readonly SessionOffer[];
   /** The label of the entry under the cursor. */
   readonly selected?: string | undefined;
   /** The overview of the last round, which lets the screen open at once. A change clears it. */
@@ -40,7 +45,8 @@ interface Home {
 export async function runHome(start: WizardState): Promise<ReleaseResult> {
   if (!start.cluster) return quit;
   const base = withChoices(start, { intent: 'change' });
-  let home: Home = { kind: 'home', cluster: start.cluster, base, draft: base, news: [] };
+  const offers = isScripted(start) || start.cluster.unrecorded ? [] : await findOffers(start);
+  let home: Home = { kind: 'home', cluster: start.cluster, base, draft: base, offers, news: [] };
   for (;;) {
     const result: Home | ReleaseResult = await runRound(home);
     if (result.kind !== 'home') return result;
@@ -60,6 +66,7 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
   const repair = home.hasFailed ? suggestedRepair(opening) : undefined;
   const { reply, shown } = await showHome(state, {
     overview: opening,
+    offers: home.offers,
     isStale: home.cachedOverview !== undefined,
     selected: repair ?? home.selected,
     news: home.upToDateNews ?? home.news,
@@ -78,6 +85,9 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
     ending: undefined,
   };
   if (reply.kind === 'action') return handleKey(current, reply.id, overview);
+  const offer = home.offers.find(({ option }) => option.value === reply.value);
+  const resumed = offer && (await acceptOffer({ ...offer.state, cluster: current.cluster }));
+  if (resumed) return { kind: 'switched', state: resumed };
   const entry = entries.find(({ label }) => label === reply.value);
   return entry ? handleEntry({ ...current, upToDateNews: undefined }, entry, overview) : current;
 }
@@ -96,7 +106,10 @@ async function handleKey(
     const switched = await switchContext(withoutChoices({ ...home.base, cluster: home.cluster }));
     return switched ? { kind: 'switched', state: switched } : home;
   }
-  if (id === discardKey.id) return withoutDraft(home);
+  if (id === discardKey.id) {
+    if (isSavedChange(home.draft)) await endSession(home.draft.context, home.draft.choices);
+    return withoutDraft(home);
+  }
   if (id === detailsKey.id) {
     const status = { ...overview.status, notices: noticesOf(overview) };
     await showStatus(home.draft, status, home.upToDateNews ?? home.news);
@@ -109,7 +122,8 @@ async function handleEntry(
   entry: Entry,
   overview: ReleaseOverview,
 ): Promise<Home | ReleaseResult> {
-  const state = { ...(entry.keepsDraft ? before.draft : before.base), cluster: before.cluster };
+  const start = entry.keepsDraft ? before.draft : before.base;
+  const state = { ...(isScripted(start) ? start : withSaving(start)), cluster: before.cluster };
   const earlierChanges = state.ended.length;
   const result = await runEntry(entry, state, overview);
   // An entry may have run changes whatever its result is: the user can go back after a failure.
@@ -153,7 +167,8 @@ function afterChange(home: Home, { outcome, message, problems }: Followed['event
     { text: message, sign: 'done', tone: 'strong' },
     ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
   ];
-  return { ...home, cachedOverview: undefined, hasFailed: false, news };
+  const offers = home.offers.filter(({ isOfTarget }) => !isOfTarget);
+  return { ...home, offers, cachedOverview: undefined, hasFailed: false, news };
 }
 
 function withoutNews(home: Home): Home {

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
-import { isAnyChosen } from '../sessions/resume.ts';
+import type { SessionOffer } from '../sessions/offer.ts';
+import { hasChoices } from '../sessions/resume.ts';
 import { isScripted } from '../state.ts';
 import { canSwitchContext, contextKey } from '../switch-context.ts';
 import type { ChoiceScreen, KeyAction, Reply } from '../ui.ts';
@@ -26,6 +27,7 @@ interface Shown {
 
 interface Opening extends Shown {
   readonly selected: string | undefined;
+  readonly offers: readonly SessionOffer[];
   readonly news: readonly Line[];
 }
 
@@ -37,20 +39,25 @@ export async function showHome(
   state: ConnectedState,
   opening: Opening,
 ): Promise<{ readonly reply: Reply; readonly shown: Shown }> {
-  const { ui, context, choices, secrets } = state;
-  const hasDraft = isAnyChosen(choices) || choices.resetValues || Object.keys(secrets).length > 0;
+  const { ui, context, choices } = state;
+  const hasDraft = hasChoices(state) || choices.resetValues;
+  const offers = hasDraft ? [] : opening.offers;
+  // The repair of a failing release comes before an unfinished change.
+  const isHealthy = opening.overview.status.health === 'healthy';
+  const unfinished = offers.find(({ isOfTarget }) => isOfTarget && isHealthy);
   const local = {
     hasDraft,
     folder: basename(context.workingDirectory),
     isScripted: isScripted(state),
   };
-  const selected = opening.selected ?? firstChoice({ ...opening.overview, ...local });
+  const selected =
+    opening.selected ?? unfinished?.option.value ?? firstChoice({ ...opening.overview, ...local });
   const contextKeys = canSwitchContext(state) ? [contextKey] : [];
   const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
     panel: panelOf(overview, news),
-    options: menuOptions({ ...overview, ...local }),
+    options: [...offers.map(({ option }) => option), ...menuOptions({ ...overview, ...local })],
     actions: [
       ...contextKeys,
       detailsKey,

@@ -2,14 +2,25 @@ import { defaultPort, type ServerName, servers } from '../../base/backends.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';
-import { currentValues, type WizardState, withAnswers, withoutAnswers } from '../state.ts';
+import { describeUnsavedUrl, missingUrl, serverToAsk } from '../sessions/unsaved.ts';
+import {
+  currentValues,
+  isScripted,
+  type WizardState,
+  withAnswers,
+  withoutAnswers,
+} from '../state.ts';
 import { takeOrAsk } from '../ui.ts';
 import { askOption } from './ask-option.ts';
+import { askPassword, askUnsaved, askWhetherPassword } from './ask-password.ts';
 import { askText, withText } from './ask-text.ts';
 import { decisionOn, findQuestion, lacksAddress } from './path.ts';
 
 /** The ways to name a server. Each has a question of its own, such as `redis-url`. */
 const sources = ['bundled', 'secret', 'url'] as const;
+
+/** Without a cluster, a password has nowhere to go. A script still sends its line for it. */
+const takesPassword = (state: WizardState) => state.cluster !== undefined || isScripted(state);
 
 /**
  * Asks where Redis or NATS is.
@@ -21,21 +32,26 @@ export async function askServer(
   title: string,
 ): Promise<WizardState | undefined> {
   const { cluster, choices, ui } = state;
+  const unsaved = isScripted(state) ? undefined : missingUrl(state, server);
+  const completed = unsaved && (await askUnsaved(state, server, unsaved));
+  if (completed) return completed;
   const chosen = currentValues(state);
-  const current = lacksAddress(server, chosen)
-    ? undefined
-    : sources.find(
-        (source) =>
-          !['', 'false'].includes(findQuestion(`${server}-${source}`).read(chosen.values) ?? ''),
-      );
+  const current =
+    unsaved || lacksAddress(server, chosen)
+      ? undefined
+      : sources.find(
+          (source) =>
+            !['', 'false'].includes(findQuestion(`${server}-${source}`).read(chosen.values) ?? ''),
+        );
   const hintOf = (source: string, hint: string) =>
     source === current ? answerOf(findQuestion(`${server}-${source}`), chosen.values) : hint;
-  let selected: string | undefined = current;
+  let selected: string | undefined = unsaved ? 'url' : current;
   await refreshFacts(state, ['knownServices']);
   for (;;) {
     const hosts = cluster ? await findServerHosts(cluster.reads, server, choices.namespace) : [];
     const reply = await ui.choose({
       title,
+      lines: unsaved ? [{ text: describeUnsavedUrl(server, unsaved) }] : [],
       options: [
         ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
         {
@@ -47,13 +63,18 @@ export async function askServer(
         {
           value: 'host',
           label: 'Type its host…',
-          hint: 'then its password, if it has one',
+          hint: takesPassword(state)
+            ? 'then its password, if it has one'
+            : 'or say that it needs a password',
           isField: true,
         },
         {
           value: 'url',
           label: 'Type its URL…',
-          hint: hintOf('url', 'a password goes into a Secret'),
+          hint: hintOf(
+            'url',
+            takesPassword(state) ? 'a password goes into a Secret' : 'if it has no password',
+          ),
           isField: true,
           isSecret: true,
         },
@@ -109,11 +130,14 @@ async function askSource(
     }
     case 'url':
       return askText(unbundled, findQuestion(`${server}-url`), {
-        value: lacksAddress(server, before) ? '' : undefined,
+        value: lacksAddress(server, before) || serverToAsk(state) ? '' : undefined,
         typed,
       });
     case 'host':
-      return askHost(unbundled, server, typed);
+      if (takesPassword(state)) return askHost(unbundled, server, typed);
+      return askWhetherPassword(unbundled, server, servers[server].product, () =>
+        askHost(unbundled, server, typed),
+      );
     default:
       return askPassword(unbundled, server, source);
   }
@@ -140,29 +164,9 @@ async function askHost(
     });
     if (reply.kind !== 'chosen') return undefined;
     host = reply.value.trim();
+    if (!takesPassword(state))
+      return withText(state, findQuestion(`${server}-url`), `${server}://${host}`);
     const answered = await askPassword(state, server, host);
     if (answered) return answered;
   }
-}
-
-async function askPassword(
-  state: WizardState,
-  server: ServerName,
-  host: string,
-): Promise<WizardState | undefined> {
-  const { takesToken } = servers[server];
-  const reply = await state.ui.type({
-    title: `What is the password of ${host}?`,
-    lines: [
-      ...(takesToken ? [{ text: 'Type USER:PASSWORD, or a token.' }] : []),
-      { text: 'It goes into a Secret. Leave it empty if there is none.' },
-    ],
-    isSecret: true,
-    check: () => undefined,
-  });
-  if (reply.kind !== 'chosen') return undefined;
-  const encoded = encodeURIComponent(reply.value);
-  const login = takesToken ? encoded.replace('%3A', ':') : `:${encoded}`;
-  const url = `${server}://${encoded === '' ? '' : `${login}@`}${host}`;
-  return withText(state, findQuestion(`${server}-url`), url);
 }

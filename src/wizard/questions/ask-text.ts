@@ -1,15 +1,17 @@
 import type { Problem } from '../../base/errors.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
+import { unsupportedScheme } from '../../checks/backend/unspoken-scheme.ts';
 import type { Question } from '../../questions/question.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import {
   currentValues,
+  isScripted,
   type WizardState,
   withAnswers,
   withChoices,
   withoutAnswers,
 } from '../state.ts';
-import { takeOrAsk } from '../ui.ts';
+import { type TextScreen, takeOrAsk } from '../ui.ts';
 
 interface TextOptions {
   /** The field's initial text. The default is the current answer. */
@@ -31,7 +33,7 @@ export async function askText(
 ): Promise<WizardState | undefined> {
   const { values } = currentValues(state);
   const isSecret = question.kind === 'secret';
-  const reply = await takeOrAsk(state.ui, typed, {
+  const screen: TextScreen = {
     title: question.title,
     lines: [
       ...(note ? [{ text: note }] : []),
@@ -43,9 +45,20 @@ export async function askText(
     placeholder: question.example ?? question.placeholder,
     isSecret,
     check: (text) => problemOf(state, question, text.trim()),
-  });
-  if (reply.kind !== 'chosen') return undefined;
-  return withText(state, question, reply.value.trim());
+  };
+  const checksScheme = question.section === 'connection' && isSecret && !isScripted(state);
+  let reply = await takeOrAsk(state.ui, typed, screen);
+  let warnedOf: string | undefined;
+  while (reply.kind === 'chosen') {
+    const text = reply.value.trim();
+    const message = checksScheme && unsupportedScheme(text, values.image);
+    // The user may choose an image that supports the scheme, so a second Enter keeps the URL.
+    if (!message || text === warnedOf) return withText(state, question, text);
+    warnedOf = text;
+    const problem = { message, next: 'Change the URL, or press Enter to keep it.' };
+    reply = await state.ui.type({ ...screen, value: text, problem });
+  }
+  return undefined;
 }
 
 /** Whether the current answer comes from the chart or a preset, and not from the user. */

@@ -1,35 +1,75 @@
+import { isDeepStrictEqual } from 'node:util';
+import { serverNames } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
-import { endSession, writeSession } from '../../files/session-files.ts';
+import { endSession, type Unsaved, writeSession } from '../../files/session-files.ts';
 import { findCredentials } from '../../values/credentials.ts';
 import { isSecretName } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
 import { leaves, setNode, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
-import type { WizardState } from '../state.ts';
+import { currentValues, liveValuesOf, type WizardState } from '../state.ts';
+import { describeUnsaved, listOf, missingUrl, missingValues, withoutLogin } from './unsaved.ts';
 
-type Progress = Pick<WizardState, 'context' | 'choices' | 'isAtReview' | 'skipsToReview'>;
+type Progress = Pick<
+  WizardState,
+  'context' | 'choices' | 'secrets' | 'unsaved' | 'isAtReview' | 'skipsToReview'
+>;
 
 /** Saves a session without its secrets. */
-export function saveSession({
-  context,
-  choices,
-  isAtReview,
-  skipsToReview,
-}: Progress): Promise<void> {
+export function saveSession(state: Progress): Promise<void> {
+  const { context, choices, isAtReview, skipsToReview } = state;
+  const draft = withoutSecrets(choices);
   return writeSession(context, {
     version: 1,
-    draft: withoutSecrets(choices),
+    draft,
+    folder: context.workingDirectory,
+    unsaved: leftOut(state, draft),
     isAtReview,
     skipsToReview,
   });
 }
 
+/** Lists what the draft leaves out, and what has been missing since an earlier resume. */
+function leftOut(state: Progress, draft: Choices): Unsaved {
+  const { choices, secrets } = state;
+  const urls: Unsaved['urls'] = {};
+  for (const server of serverNames) {
+    const typed = secrets[`${server}-url`]?.reveal();
+    const url = typed ? withoutLogin(server, typed) : missingUrl(state, server);
+    if (url) urls[server] = url;
+  }
+  const urlIds = Object.keys(urls).map((server) => `${server}-url`);
+  const answers = Object.keys({ ...choices.answers, ...secrets }).filter(
+    (id) => !(id in draft.answers) && !urlIds.includes(id),
+  );
+  const edits = Object.keys(choices.edits).filter((path) => !(path in draft.edits));
+  const earlier = missingValues(state);
+  return { urls, answers: [...earlier.answers, ...answers], edits: [...earlier.edits, ...edits] };
+}
+
+/** Whether the choices only repeat what the release has, which leaves nothing to resume. */
+export function changesNothing(state: WizardState): boolean {
+  const { intent, pipeline } = state.choices;
+  if (intent !== 'change' || pipeline || describeUnsaved(state).length > 0) return false;
+  return isDeepStrictEqual(currentValues(state).values, liveValuesOf(state));
+}
+
+/** Whether the draft of a change has a session. */
+export const isSavedChange = ({ choices, isResumed, remember }: WizardState): boolean =>
+  choices.intent === 'change' && (isResumed === true || remember !== undefined);
+
 /** Returns a state that saves each later choice. Flags alone make no session. */
 export function withSaving(start: WizardState): WizardState {
-  let saved = start.isResumed ? start.choices : undefined;
+  let saved = start.isResumed || isSavedChange(start) ? start.choices : undefined;
   const remember = async (state: WizardState) => {
     const { context, choices } = state;
     if (choices === start.choices && !saved) return;
+    // The values file keeps its own edits, and the home screen offers them again.
+    if (state.editedFile) return;
+    if (changesNothing(state)) {
+      if (saved) await endSession(context, saved);
+      return;
+    }
     // The session follows an install that the user moves to another target.
     const hasMoved = (['context', 'namespace', 'release'] as const).some(
       (key) => saved?.[key] !== choices[key],
@@ -37,6 +77,7 @@ export function withSaving(start: WizardState): WizardState {
     if (saved && hasMoved) await endSession(context, saved);
     saved = choices;
     await saveSession(state);
+    state.onSaved?.(choices);
   };
   return { ...start, remember };
 }
@@ -58,7 +99,6 @@ function withoutSecrets(choices: Choices): Choices {
  * would install an empty password.
  */
 function harmlessEdits(edits: Choices['edits']): Choices['edits'] {
-  const listOf = (name: string) => name.replace(/\[\d+\].*/, '');
   const entries = Object.entries(edits);
   const secretLists = entries
     .filter((edit) => !isHarmless(edit, edits))

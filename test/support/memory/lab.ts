@@ -139,6 +139,8 @@ export async function openLab(...history: readonly string[]) {
     api,
     env,
     directory: folders.workingDirectory,
+    /** Starts the later commands in another folder. */
+    moveTo: (workingDirectory: string) => void Object.assign(folders, { workingDirectory }),
     pressCtrlC: () => cancel.abort(),
     /** @param answers the lines that the user types; without them, there is no terminal */
     run: (line: string, answers?: readonly string[]) => start(line, answers),

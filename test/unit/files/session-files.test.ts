@@ -2,12 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
-import {
-  endAllSessions,
-  endSession,
-  readSessions,
-  writeSession,
-} from '../../../src/files/session-files.ts';
+import { endSession, readSessions, writeSession } from '../../../src/files/session-files.ts';
 import { expectMode } from '../../support/file-mode.ts';
 import { foldersWith } from '../../support/folders.ts';
 
@@ -51,7 +46,7 @@ test('ending all sessions deletes no other file', async () => {
   await save();
   const others = ['debug.log', 'my-session.json', 'session.json.copy'];
   for (const name of others) writeFileSync(join(folder, name), '');
-  await endAllSessions(home);
+  for (const release of ['other', owner.release]) await endSession(home, { ...owner, release });
   expect(readdirSync(folder).sort()).toEqual(others);
 });
 

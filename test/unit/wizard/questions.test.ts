@@ -127,33 +127,31 @@ describe('the questions before the review', () => {
     expect(seen.at(-1)?.answers.Observability).toBe('Dashboard');
   });
 
-  it('build a URL from host and password, replacing the bundled server', async () => {
+  it('build a URL from a host, replacing the bundled server', async () => {
     const seen = await answer(
       ...toReplicas,
       [/How many replicas/, 'back'],
       [/Where is Redis/, 'Type its host…'],
+      [/need a password/, 'No'],
       [/host/, 'cache:6380'],
-      [/password/, 'p@ss/word'],
       [/How many replicas/, 'back'],
       [/Where is Redis/, ''],
     );
-    expect(seen.at(-1)?.current).toBe('redis://:p%40ss%2Fword@cache:6380');
-    expect(seen.at(-1)?.answers.Backend).toMatch(/^Redis at redis:.*@cache:6380$/);
-    expectNoSecret(seen.at(-1)?.answers.Backend, 'p@ss', 'word');
+    expect(seen.at(-1)?.current).toBe('redis://cache:6380');
   });
 
-  it.each<[string, ...Steps]>([
-    ['cache:6380', [/password of cache:6380/, '']],
-    ['redis://cache:6380'],
-  ])('take %s, typed on the list of servers', async (typed, ...rest) => {
-    const seen = await answer(
-      [/How do you want to run XERV/, titleOf('redis')],
-      [/Where should XERV keep queued work/, ''],
-      [/Where is Redis/, `type ${typed}`],
-      ...rest,
-    );
-    expect(seen.at(-1)?.answers.Backend).toBe('Redis at redis://cache:6380');
-  });
+  it.each<[string, ...Steps]>([['cache:6380', [/need a password/, 'No']], ['redis://cache:6380']])(
+    'take %s, typed on the list of servers',
+    async (typed, ...rest) => {
+      const seen = await answer(
+        [/How do you want to run XERV/, titleOf('redis')],
+        [/Where should XERV keep queued work/, ''],
+        [/Where is Redis/, `type ${typed}`],
+        ...rest,
+      );
+      expect(seen.at(-1)?.answers.Backend).toBe('Redis at redis://cache:6380');
+    },
+  );
 
   it('say why a values file cannot be read', async () => {
     const { context } = await stateWith(followScript([]).ui);

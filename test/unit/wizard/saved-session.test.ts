@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { CommandContext } from '../../../src/command-context.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
-import { endAllSessions, readSessions } from '../../../src/files/session-files.ts';
+import { endSession, readSessions } from '../../../src/files/session-files.ts';
 import { stateDirectory } from '../../../src/files/state-directory.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
 import { saveSession } from '../../../src/wizard/sessions/saved-session.ts';
@@ -43,18 +43,19 @@ test('opens a session of release 0.2.0 until a newer one is saved', async () => 
   await writeFile(join(directory, 'session-4711-mxskjr0k.json'), JSON.stringify(saved));
   expect(await readSession(context)).toEqual(choices);
 
-  await saveSession({ context, choices: { ...choices, release: 'newer' } });
+  await saveSession({ context, secrets: {}, choices: { ...choices, release: 'newer' } });
   expect(await readSession(context)).toMatchObject({ release: 'newer' });
 
-  await endAllSessions(context);
+  for (const release of ['xerv', 'newer']) await endSession(context, { ...choices, release });
   expect(await readdir(directory)).toEqual([]);
 });
 
 test('keeps one session of a release, and no secret in it', async () => {
   const { context, directory } = await newUser();
-  await saveSession({ context, choices: { ...choices, presets: [] } });
+  await saveSession({ context, secrets: {}, choices: { ...choices, presets: [] } });
   await saveSession({
     context,
+    secrets: {},
     choices: {
       ...choices,
       answers: { replicas: '5', 'redis-url': 'redis://user:s3cret@redis:6379' },
@@ -81,13 +82,17 @@ test.each<Record<string, string>>([
     'initContainers[0].env[0].name': '"A"',
     'initContainers[0].env[0].value': '"b"',
   };
-  await saveSession({ context, choices: { ...choices, edits: { ...edits, ...harmless } } });
+  await saveSession({
+    context,
+    secrets: {},
+    choices: { ...choices, edits: { ...edits, ...harmless } },
+  });
   expect((await readSession(context))?.edits).toEqual(harmless);
 });
 
 test('ignores a session that cannot be read, or is older than a month', async () => {
   const { context, directory } = await newUser();
-  await saveSession({ context, choices });
+  await saveSession({ context, secrets: {}, choices });
   const path = join(directory, 'session.json');
   const saved = JSON.parse(await readFile(path, 'utf8'));
   for (const text of ['{', JSON.stringify({ ...saved, savedAt: Date.now() - 31 * 86_400_000 })]) {

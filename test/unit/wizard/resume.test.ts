@@ -90,8 +90,9 @@ test.runIf(isMainThread)('--resume reads the file in the folder of its session',
   await wizard(['Production Raft cluster', 'tab', 'w', 'y'], here);
   await wizard(['enter'], here);
   const { workingDirectory } = await foldersWith();
-  await writeFile(join(workingDirectory, 'xerv-values.yaml'), 'replicaCount: 1');
   moveTo(workingDirectory);
+  expect((await wizard([], resume)).last?.verb).toBe('install');
+  await writeFile(join(workingDirectory, 'xerv-values.yaml'), 'replicaCount: 1');
   const { last } = await wizard([], resume);
   expect(last?.text).toMatch(/Backend +Raft/);
   expect(last?.text).toContain(directory);

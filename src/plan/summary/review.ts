@@ -119,7 +119,8 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
         makesRevision,
       ),
     },
-    choices: [...choices, ...passwords.rows, ...described.rows],
+    // The review of a change lists a new Secret among its steps.
+    choices: [...choices, ...(live ? [] : passwords.rows), ...described.rows],
     summary: change.summary,
     risks,
     otherValues: otherValues(draft, live && describeTransition),

@@ -41,3 +41,7 @@ interface Typed {
 /** Returns the answers or edits with these keys, in their own order. */
 export const pick = (record: Readonly<Record<string, string>>, keys: readonly string[] = []) =>
   Object.fromEntries(Object.entries(record).filter(([key]) => keys.includes(key)));
+
+/** Returns the ids of the questions that flags answer. The key's Secret also says who may call the API. */
+export const answeredBy = (flags: Choices['answers']): readonly string[] =>
+  flags['api-key-secret'] ? [...Object.keys(flags), 'require-api-key'] : Object.keys(flags);

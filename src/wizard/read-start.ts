@@ -9,6 +9,7 @@ import { readSkips } from '../plan/input/skips.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { readValuesInput } from '../plan/input/values-input.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
+import { answeredBy } from './choices.ts';
 import { editsIn } from './edits.ts';
 import type { Start } from './state.ts';
 
@@ -38,8 +39,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
     context,
     given: {
       start: presets.length > 0 || files.length > 0,
-      // Naming the key's Secret also says who may call the API.
-      answers: answers['api-key-secret'] ? [...typed.answers, 'require-api-key'] : typed.answers,
+      answers: answeredBy(answers),
       setFiles,
       warnings: conflicts.map(({ where, message }) => ({
         message: `${where} is not used. ${message}`,

@@ -3,7 +3,7 @@ import { serverNames, serverOf } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
 import { readSessions, type SessionFile } from '../../files/session-files.ts';
-import type { Choices } from '../choices.ts';
+import { answeredBy, type Choices, pick } from '../choices.ts';
 import { addEdits } from '../edits.ts';
 import { readSavedPipeline } from '../pipeline.ts';
 import { decisionFor, findQuestion, idsOf, lacksAddress } from '../questions/path.ts';
@@ -109,13 +109,25 @@ export async function sessionsFor(start: Start): Promise<readonly SessionFile[]>
 }
 
 export function resumed<State extends Start>(state: State, session: SessionFile): State {
-  const { presets, files, answers } = state.choices;
+  const { presets, files, answers, typed } = state.choices;
   const { isAtReview = false, skipsToReview = false } = isScripted(state) ? {} : session;
   const hasBegun = isAtReview || Object.keys(answers).length > 0;
   const isCustom = presets.length === 0 && files.length === 0 && hasBegun;
   const unsaved = unsavedOf(state, session);
   const savedIn = session.folder;
-  return { ...state, isResumed: true, isCustom, isAtReview, skipsToReview, unsaved, savedIn };
+  // As in the first start, the wizard does not ask what a flag has answered.
+  const byFlags = isScripted(state) ? [] : answeredBy(pick(answers, typed?.answers));
+  const given = { ...state.given, answers: [...state.given.answers, ...byFlags] };
+  return {
+    ...state,
+    given,
+    isResumed: true,
+    isCustom,
+    isAtReview,
+    skipsToReview,
+    unsaved,
+    savedIn,
+  };
 }
 
 /** A session of 0.8.0 or older dropped a URL with a password without a trace. */

@@ -95,6 +95,13 @@ describe('a typed flag in the wizard', () => {
     expect(values.ingress).toEqual({ enabled: true, hosts: ['a.test'] });
   });
 
+  test('is not asked for again after a resume', async () => {
+    const { wizard } = await openLab();
+    await wizard(['Production Raft cluster', 'enter'], `--context lab ${ingress}`);
+    const { last } = await wizard(['tab'], '--context lab --resume');
+    expect(last?.title).toBe('Install XERV on lab?');
+  });
+
   test('loses to a later choice, also after a resume, and wins if it is typed again', async () => {
     for (const again of ['', ingress]) {
       const lab = await openLab();

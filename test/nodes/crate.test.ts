@@ -22,7 +22,7 @@ async function inXerv({ kubectl }: Workplace, ...command: string[]): Promise<str
 }
 
 describeCluster('the server of the crate', (cluster) => {
-  it.concurrent('answers as the simulation’s stand-in does, and its log is readable', async ({
+  it.concurrent('answers as the simulation’s stand-in does, has a readable log, and status reports its end', async ({
     expect,
     onTestFinished,
   }) => {
@@ -46,6 +46,18 @@ describeCluster('the server of the crate', (cluster) => {
     const { stdout } = await place.run(['logs']);
     expect(stdout).toMatch(/^\[xerv-\S+] \S+Z +INFO \S+ Pipeline deployed pipeline_id=hello@v1$/m);
     expect(stdout).not.toContain('u001b');
+
+    // The node starts XERV again in the same pod, which then looks healthy.
+    await inXerv(place, 'sh', '-c', 'kill -INT 1');
+    const restarted = '--for=jsonpath={.status.containerStatuses[0].restartCount}=1';
+    for (const condition of [restarted, '--for=condition=Ready'])
+      expect(
+        await place.kubectl('wait', 'pods', '--all', condition, '--timeout=60s'),
+      ).toMatchObject({ code: 0 });
+    expect(await place.run(['status'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/ended .* ago .* exit code \d+.*loses posted pipelines/),
+    });
   });
 
   it.concurrent('keeps the release’s pipeline and its write-ahead log through every change', async ({

@@ -21,6 +21,7 @@ const containerState = z.looseObject({
       reason: optionalText,
       message: optionalText,
       startedAt: optionalText,
+      finishedAt: optionalText,
       containerID: optionalText,
     }),
   ),

@@ -31,7 +31,7 @@ export async function readPosted(
   { target: { namespace }, pods = [], own }: Omit<AtRiskInput, 'wanted'>,
   signal?: AbortSignal,
 ): Promise<HeldPipelines> {
-  const read = await readHeld(access, namespace, pods.filter(forgets), signal);
+  const read = await readHeld(access, namespace, pods.filter(forgetsPipelines), signal);
   // Most pods load the same Secret.
   const api = shareReads(access.api);
   const posted = await inParallel(read.held, 16, async (one) => {
@@ -46,7 +46,7 @@ export async function readPosted(
 }
 
 /** The running version decides, not the one being deployed. */
-function forgets(pod: Pod): boolean {
+export function forgetsPipelines(pod: Pod): boolean {
   const { tag } = splitImage(xervContainerOf(pod.spec)?.image ?? '');
   return !hasFeature('keptPipelines', { tag: tag || 'latest' });
 }

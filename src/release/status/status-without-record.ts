@@ -15,6 +15,7 @@ import { versionIn } from '../xerv-version.ts';
 import { callersOf } from './callers.ts';
 import { judgeHealth } from './health.ts';
 import { readAddresses } from './read-addresses.ts';
+import { describeRecentEnds } from './recent-ends.ts';
 import type { ReleaseStatus } from './release-status.ts';
 import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
@@ -81,7 +82,7 @@ async function readWithoutRecord(
     summary: `${describeRollout(rollout, judged)}.`,
     xerv,
     outdated,
-    notices: [...outdated, ...running.notices],
+    notices: [...describeRecentEnds(snapshot, target, now), ...outdated, ...running.notices],
     problems,
   };
 }

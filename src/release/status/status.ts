@@ -35,6 +35,7 @@ import { handOverNotice } from './hand-over-notice.ts';
 import { judgeHealth } from './health.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
+import { describeRecentEnds } from './recent-ends.ts';
 import type { ReleaseStatus } from './release-status.ts';
 import {
   describeRollout,
@@ -221,6 +222,7 @@ async function readRecordedRelease(
       ...recoveryNotices(revisions, target, now),
       ...latest.notices,
       ...(health === 'failing' ? adviseUpgrade(latest.rollout, running.diagnoses, target) : []),
+      ...describeRecentEnds(snapshot, target, now),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),
       ...(short && short.state !== 'scaling' ? [short.message] : []),

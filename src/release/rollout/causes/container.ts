@@ -111,11 +111,8 @@ function memoryCause(
 ): PossibleCause | undefined {
   const ended = lastEnd(status);
   if (ended?.reason !== 'OOMKilled' || status.ready) return undefined;
-  const limit = allContainersOf(pod.spec).find(({ name }) => name === status.name)?.resources.limits
-    .memory;
-  const values = valuesOfContainer(pod, status.name, context);
-  const isMain = [xervContainer, bundledServerOf(pod)].includes(status.name);
-  const killed = `${isMain ? '' : `Container ${status.name} of `}${pod.metadata.name}`;
+  const limit = memoryLimitOf(pod, status.name);
+  const killed = describeContainer(pod, status.name);
   return {
     key: `${pod.metadata.uid}/memory`,
     group: `out-of-memory ${status.name}`,
@@ -125,15 +122,33 @@ function memoryCause(
       object: `Pod ${pod.metadata.name}`,
       message: `${killed} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       evidence: endEvidence(pod, status, context),
-      [containerValues]: values,
-      next: values
-        ? advise(
-            'Allow it more memory',
-            upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
-          )
-        : describeInjected(status.name, 'memory'),
+      [containerValues]: valuesOfContainer(pod, status.name, context),
+      next: adviseMoreMemory(pod, status.name, context),
     },
   };
+}
+
+export const memoryLimitOf = (pod: Pod, container: string) =>
+  allContainersOf(pod.spec).find(({ name }) => name === container)?.resources.limits.memory;
+
+/** Names a container at the start of a sentence. The pod's name is enough for its main container. */
+export function describeContainer(pod: Pod, container: string): string {
+  const isMain = [xervContainer, bundledServerOf(pod)].includes(container);
+  return isMain ? pod.metadata.name : `Container ${container} of ${pod.metadata.name}`;
+}
+
+export function adviseMoreMemory(pod: Pod, container: string, context: CauseContext): string {
+  const values = valuesOfContainer(pod, container, context);
+  if (!values) return describeInjected(container, 'memory');
+  return advise(
+    'Allow it more memory',
+    upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
+  );
+}
+
+export function advisePreviousLog(container: string, { target }: CauseContext): string {
+  const flags = container === xervContainer ? [] : ['-c', container];
+  return advise('See why it exited', ownCommand(target, 'logs', '--previous', ...flags));
 }
 
 function crashCause(
@@ -159,15 +174,7 @@ function crashCause(
       object: `Pod ${name}`,
       message: `${name} keeps restarting (${countRestarts(restarts)}${code === undefined || code === null ? '' : `, exit code ${explainExit(code)}`})`,
       evidence: endEvidence(pod, status, context),
-      next: advise(
-        'See why it exited',
-        ownCommand(
-          context.target,
-          'logs',
-          '--previous',
-          ...(status.name === xervContainer ? [] : ['-c', status.name]),
-        ),
-      ),
+      next: advisePreviousLog(status.name, context),
     },
   };
 }
@@ -177,7 +184,7 @@ function lastEnd(status: ContainerStatus) {
 }
 
 /** Exit codes as defined by POSIX shells and container runtimes. */
-function explainExit(code: number): string {
+export function explainExit(code: number): string {
   if (code === 126) return '126: the program is not executable';
   if (code === 127) return '127: the program was not found in the image';
   if (code === 137) return '137: killed by a failed liveness probe, or out of memory';

@@ -22,6 +22,8 @@ export interface CommandContext {
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: {
     readonly isTerminal: boolean;
+    /** Whether standard error goes to the same place, where a text on both would show twice. */
+    readonly sharesStderr: boolean;
     /** Aborts when nobody reads any more, as after `| head`. */
     readonly closed: AbortSignal;
     /** Waits while a slow reader is behind. Long output must, or it piles up in memory. */

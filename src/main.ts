@@ -19,6 +19,7 @@ import { openDebugFile, openDebugLog } from './commands/open-debug-log.ts';
 import { reportFailure, reportForcedExit } from './commands/report-failure.ts';
 import { createCleanup } from './files/cleanup.ts';
 import { describeFileProblem, errorCode } from './files/file-problem.ts';
+import { goToSamePlace } from './files/same-place.ts';
 import { createAsk } from './plain/ask.ts';
 import { createLineAsk } from './plain/line-ask.ts';
 import { drainOf, printOn, printYamlOn, sayOn } from './plain/output.ts';
@@ -80,6 +81,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     stdin: proc.stdin,
     stdout: {
       isTerminal: proc.stdout.isTTY === true,
+      sharesStderr: goToSamePlace(proc.stdout, proc.stderr),
       closed: output.signal,
       drained: drainOf(proc.stdout, AbortSignal.any([signal, output.signal])),
     },

@@ -24,6 +24,7 @@ import {
 } from './helm/operands.ts';
 import { impliesReuse, readValuesAsHelm } from './helm/values.ts';
 import { readHelmVariables } from './helm/variables.ts';
+import { warnOfMistypedVariables } from './mistyped-variables.ts';
 import { findFlagsTakenByNpm } from './npm-flags.ts';
 import { commandTarget, startedAs, typedCommand } from './own-command.ts';
 import { type CommandScope, readOptions } from './read-options.ts';
@@ -86,7 +87,7 @@ function parseArguments(
   hasChart: HasChart,
 ): Invocation & { readonly isCutByNpm: boolean } {
   const problems: Problem[] = [...findPasswordsInArguments(given)];
-  const notices: string[] = [];
+  const notices = warnOfMistypedVariables(environment);
   const args = given.map((argument) => withPlainDashes(argument, problems));
   const { options, words } = readTokens(args);
   const { command, rest, isDryRun } = readCommand(words, problems);
@@ -121,6 +122,9 @@ function parseArguments(
   for (const [name, value] of helm.followed) values.set(name, value);
   const fromEnvironment = new Set([...values.keys()].filter((name) => !typed.has(name)));
   notices.push(...resolveFlagConflicts(values, fromEnvironment, problems), ...helm.notices);
+  const flagValues = readFlagValues(values);
+  if (command === 'check' && typed.get('dry-run')?.at(-1) === true && !flagValues.isOn('fix'))
+    notices.push('Warning: --dry-run has no effect: check uses it only with --fix.');
   // These commands would fail at the file only after their review.
   if (['install', 'upgrade'].includes(command) && values.get('dry-run')?.at(-1) !== true) {
     const content = findHiddenContent(String(values.get('values-out')?.at(-1)));
@@ -133,7 +137,7 @@ function parseArguments(
     operands: operands.own.map(({ value }) => value),
     chart,
     helmNamespace: helm.undecided,
-    flags: readFlagValues(values),
+    flags: flagValues,
     program,
     fromEnvironment,
     typed,

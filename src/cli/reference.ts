@@ -33,7 +33,7 @@ export function commandLinePage(): string {
     'variable, the flag wins, except between `--delete-data` and `--keep-data`.',
     '',
     '`XERV_DEPLOY_HELM` and `XERV_DEPLOY_KUBECTL` have no flag. They name the helm and kubectl to use instead of',
-    'those on the `PATH`.',
+    'those on the `PATH`. An unknown `XERV_DEPLOY_` variable that resembles a known one gets a warning.',
     '',
     '## Printed commands',
     '',

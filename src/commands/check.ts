@@ -81,11 +81,15 @@ async function findAndFix(
  * @throws DeployError if the file cannot be written
  */
 async function saveFacts(
-  { cleanup, showOnStderr }: CommandContext,
+  { cleanup, flags, showOnStderr }: CommandContext,
   target: Target,
   cluster: Cluster,
   path: string,
 ): Promise<void> {
+  if (flags.isOn('fix') && flags.isOn('dry-run')) {
+    showOnStderr('Dry run: the cluster facts are not saved.\n');
+    return;
+  }
   const { context, server, identity, namespace, release } = target;
   const savedReads = allReads.filter(({ isSaved }) => isSaved !== false);
   await writeFactsFile(

@@ -54,7 +54,12 @@ export async function fixValues(
   for (const notice of notices) context.showOnStderr(`${notice}\n`);
   if (!file) return undefined;
   if (file.path === '-') context.printYaml(file.text);
-  else {
+  else if (context.flags.isOn('dry-run')) {
+    context.showOnStderr(
+      `Dry run: ${file.shown} is not written, so the checks judge the values without these fixes.\n\n`,
+    );
+    return undefined;
+  } else {
     await writeAndReport(context, file);
     context.showOnStderr('\n');
   }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { constants, rmSync } from 'node:fs';
 import {
+  access,
   chmod,
   copyFile,
   open,
@@ -13,7 +14,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { DeployError } from '../base/errors.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { findHiddenContent } from '../base/hidden-content.ts';
 import type { Cleanup } from './cleanup.ts';
@@ -90,6 +91,19 @@ export async function writeFileAtomically(
     }
   } catch (error) {
     throw new DeployError(exitCodes.failure, describeWriteProblem(path, error));
+  }
+}
+
+/** Finds out, without writing, why {@link writeFileAtomically} would fail. It misses a full disk. */
+export async function findWriteProblem(path: string): Promise<Problem | undefined> {
+  try {
+    const target = await followLink(path);
+    if (await isSpecial(target)) return undefined;
+    await readIfExists(target);
+    await access(dirname(target), constants.W_OK);
+    return undefined;
+  } catch (error) {
+    return describeWriteProblem(path, error);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
+import type { OutcomeEvent } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';
 import { briefEvidence } from './brief-evidence.ts';
 import { hanging, indented } from './indented.ts';
@@ -119,6 +120,25 @@ function formatOutcome(
     ...diagnoses.flatMap((diagnosis) => formatDiagnosis(diagnosis, palette, event.message)),
     ...formatProblems(problems, palette),
     ...(next.length > 0 ? ['', ...next.flatMap((line) => indented(line, 2))] : []),
+  ];
+}
+
+/** A failed outcome as one error: what failed, why, and the state of the cluster. It has no advice. */
+export function formatCause(
+  { message, state, diagnoses, problems }: OutcomeEvent,
+  palette: Palette,
+): string[] {
+  const details = [
+    ...diagnoses.flatMap((diagnosis) => [
+      diagnosis.message,
+      ...briefEvidence(diagnosis).map((line) => `| ${line}`),
+    ]),
+    ...problems.flatMap((problem) => [problem.message, problem.why ?? '']),
+    state,
+  ].filter((text) => text !== '' && !message.includes(text));
+  return [
+    ...formatProblems([{ message }], palette),
+    ...details.flatMap((text) => indented(text, 4)),
   ];
 }
 

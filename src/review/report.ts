@@ -1,6 +1,6 @@
 import type { ExitCode } from '../base/exit-codes.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { describeTarget } from '../plain/event-lines.ts';
+import { describeTarget, formatCause } from '../plain/event-lines.ts';
 import { formatLines, type Line } from '../plain/line.ts';
 import { createJsonReporter, createTextReporter, type Reporter } from '../plain/reporter.ts';
 import type { Action, ReleaseEvent } from '../release/events.ts';
@@ -9,15 +9,24 @@ import type { Target } from '../release/target.ts';
 
 /**
  * Reports events as lines, or as NDJSON on stdout. If stdout receives the values file, lines go to stderr.
+ * The cause of a failure also goes to stderr, because a script may discard stdout.
  */
 export function createReporter(
   context: CommandContext,
   format?: (event: ReleaseEvent) => string[],
 ): Reporter {
   if (wantsJson(context)) return createJsonReporter(context.print);
-  const write = context.flags.text('values-out') === '-' ? context.showOnStderr : context.show;
+  const usesStderr = context.flags.text('values-out') === '-';
+  const write = usesStderr ? context.showOnStderr : context.show;
   const reporter = createTextReporter(write, context.palette, format);
-  return { event: (event) => reporter.event(forTour(context, event)) };
+  return {
+    event: (event) => {
+      reporter.event(forTour(context, event));
+      const hasFailed = event.type === 'outcome' && event.outcome === 'failed';
+      if (hasFailed && !usesStderr && !context.stdout.sharesStderr)
+        context.showOnStderr(`${formatCause(event, context.palette).join('\n')}\n`);
+    },
+  };
 }
 
 /** After a success, `npm start` prints the playground's next commands, which replace ours. */

@@ -15,8 +15,8 @@ import { reviewLines } from './review.ts';
 /** Shows the review of a command, as text or as events. */
 export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan): void {
   const isIdle = !writesToCluster(plan.steps);
-  // A script may read only standard error. On a terminal, the review already shows the warning.
-  if (plan.resetWarning && !context.stdout.isTerminal)
+  // A script may read only standard error. The review has the warning, too.
+  if (plan.resetWarning && !context.stdout.sharesStderr)
     context.showOnStderr(`Warning: ${plan.resetWarning}\n`);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else

@@ -38,6 +38,12 @@ export const checkFlags = [
     help: 'write values that fix the failures to the values file, after showing them',
   },
   {
+    name: 'dry-run',
+    kind: 'boolean',
+    group: 'judging',
+    help: 'with --fix: show the fixes, and write no file',
+  },
+  {
     name: 'verbose',
     kind: 'boolean',
     group: 'findings',

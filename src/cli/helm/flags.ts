@@ -77,7 +77,12 @@ export const helmFlags: readonly HelmFlag[] = [
 
   // Flags of ours that stay in a line when it is run with a command that only reads.
   { names: ['yes'] },
-  { names: ['dry-run', 'rollback-on-failure', 'cleanup-on-fail'], commands: previews },
+  {
+    names: ['dry-run'],
+    commands: ['plan', 'render'],
+    warning: 'this command never changes the cluster, and still writes a file that you name.',
+  },
+  { names: ['rollback-on-failure', 'cleanup-on-fail'], commands: previews },
   { names: ['timeout', 'history-max', 'description'], hasValue: true, commands: previews },
   { names: ['kubeconfig', 'context', 'as', 'as-group'], hasValue: true, commands: ['render'] },
 

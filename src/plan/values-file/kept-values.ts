@@ -1,8 +1,10 @@
 import { dirname, join } from 'node:path';
 import { type KeptValues, keptClaims, removesPipeline } from '../../apply/uninstall/messages.ts';
 import type { UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import { ownCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
+import { findWriteProblem } from '../../files/write-file.ts';
 import type { Line } from '../../plain/line.ts';
 import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
@@ -47,7 +49,8 @@ export async function planKeptValues(
     };
   }
   const [usual, spare] = await readCandidateFiles(context, target);
-  if (!usual || !spare) return {};
+  if (!usual || !spare)
+    return { unsaved: 'The values are not saved, because --values-out names no file.' };
   const stored = release.values as Tree;
   const isCurrent = usual.isOwn && !spare.isOwn && areEqual(usual.document?.toTree(), stored);
   // The printed command gives --pipeline, which replaces the name of the deleted Secret.
@@ -69,6 +72,11 @@ export async function planKeptValues(
     const unsaved = 'The values hold a password, so they are not saved to a file.';
     return { unsaved: [unsaved, ...outdated].join(' ') };
   }
+  const problem = await findWriteProblem(path);
+  if (problem)
+    return {
+      unsaved: `The values cannot be saved to ${shown}. ${problem.why} An install on the kept data needs them. Uninstall from another folder, or print them first: ${ownCommand(target, 'get', 'values')}`,
+    };
   const header = headerFor(target, shown, checksumsOf(values, release.revision));
   const text = document
     ? withHeader(document.with(values).toString(), header)

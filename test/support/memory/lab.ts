@@ -58,6 +58,7 @@ export async function openLab(...history: readonly string[]) {
     XERV_DEPLOY_HELM: process.execPath,
     XERV_DEPLOY_KUBECTL: process.execPath,
   };
+  const streams = { sharesStderr: false };
   let cancel = new AbortController();
 
   async function start(line: string, answers?: readonly string[], user?: ReturnType<typeof actAs>) {
@@ -94,7 +95,7 @@ export async function openLab(...history: readonly string[]) {
       env,
       packageRoot: root,
       stdin: Object.assign(Readable.from([]), { isTTY: draws }) as never,
-      stdout: { isTerminal: false, closed: signal, drained: () => undefined },
+      stdout: { ...streams, isTerminal: false, closed: signal, drained: () => undefined },
       print: sayOn('stdout'),
       printYaml: sayOn('stdout'),
       show: sayOn('stdout'),
@@ -138,6 +139,7 @@ export async function openLab(...history: readonly string[]) {
   return {
     api,
     env,
+    streams,
     directory: folders.workingDirectory,
     /** Starts the later commands in another folder. */
     moveTo: (workingDirectory: string) => void Object.assign(folders, { workingDirectory }),

@@ -42,6 +42,12 @@ test('a password from a flag is not copied into the file along with the fix', as
 test.each([
   { when: '--fix is not given', flags: '' },
   { when: 'there is nothing to fix', flags: '--fix --no-persistence' },
+  { when: 'it is a dry run', flags: '--fix --dry-run' },
+  { when: 'a variable asks for a dry run', flags: '--fix XERV_DEPLOY_DRY_RUN=1' },
+  {
+    when: 'a dry run names files',
+    flags: '--fix --dry-run --values-out a.yaml --facts-out a.json',
+  },
   { when: 'the values are printed', flags: '--fix --values-out -' },
   { when: 'another file is named', flags: '--fix --values-out new.yaml', added: ['new.yaml'] },
   { when: 'it would need a password', flags: `--fix ${setPassword}`, name: 'xerv-values.yaml' },

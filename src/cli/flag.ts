@@ -1,3 +1,4 @@
+import { maskValue } from '../base/suspected-passwords.ts';
 import { maskSet } from '../values/set-literal.ts';
 import type { FlagGroup } from './command-table.ts';
 
@@ -31,7 +32,13 @@ export function flagArguments(
 ): readonly string[] {
   if (typeof value === 'boolean') return [value ? `--${name}` : `--no-${name}`];
   // An empty value, or one with a leading dash, must be attached with "=".
-  if (value === '' || /^-./.test(value) || name === 'confirm') return [`--${name}=${value}`];
+  if (value === '' || /^-./.test(value) || name === 'confirm')
+    return [`--${name}=${maskValue(value)}`];
+  // Its value is a path, whatever the key is called.
+  if (name === 'set-file') return ['--set-file', value];
   const isSet = ['set', 'set-string', 'set-json', 'set-literal'].includes(name);
-  return [short ? `-${short}` : `--${name}`, isSet ? maskSet(`--${name}`, value, sets) : value];
+  return [
+    short ? `-${short}` : `--${name}`,
+    isSet ? maskSet(`--${name}`, value, sets) : maskValue(value),
+  ];
 }

@@ -1,3 +1,4 @@
+import { maskArgument } from '../base/suspected-passwords.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import {
   type CommandTarget,
@@ -175,7 +176,7 @@ export function ownCommand(
 /** A command of this program, started as the user did. */
 export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
   const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
-  return pack([{ ...start, args: [...start.args, ...args.map(maskUrl)] }]);
+  return pack([{ ...start, args: [...start.args, ...args.map(maskArgument)] }]);
 }
 
 const separator = ': ';

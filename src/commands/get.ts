@@ -17,6 +17,7 @@ import { isInstalled } from '../release/record/release-state.ts';
 import { readRevisions, stateOf } from '../release/record/working-revisions.ts';
 import type { Target } from '../release/target.ts';
 import { ValuesDocument } from '../values/file/document.ts';
+import { recognised } from '../values/mask.ts';
 import { maskManifest, maskValues } from '../values/masked-manifest.ts';
 import { coalesce } from '../values/merge.ts';
 import { areEqual, type Tree } from '../values/tree.ts';
@@ -39,12 +40,12 @@ type Read = (record: StoredRelease, context: CommandContext, reader: Reader) => 
 const readers: Readonly<Record<keyof typeof releaseParts, Read>> = {
   async values({ values, chartValues }, { flags }) {
     const shown = coalesce(flags.isOn('all') ? (chartValues as Tree) : {}, values as Tree);
-    const masked = maskValues(shown);
+    const masked = maskValues(shown, recognised);
     const yaml = ValuesDocument.of(masked).toString();
     return { yaml, json: () => masked, isMasked: !areEqual(masked, shown) };
   },
   async manifest({ manifest }) {
-    const yaml = maskManifest(manifest.text);
+    const yaml = maskManifest(manifest.text, recognised);
     const json = () => ({ apiVersion: 'v1', kind: 'List', items: readYaml(yaml).filter(Boolean) });
     return { yaml, json, isMasked: yaml !== manifest.text };
   },

@@ -1,5 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { maskFixValues } from '../base/suspected-passwords.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
@@ -63,7 +64,7 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
   const { palette } = context;
   if (wantsJson(context)) {
     const values = maskValues(draft.values);
-    return `${JSON.stringify({ version: 1, ...preview, values, noEffect, findings })}\n`;
+    return `${JSON.stringify({ version: 1, ...preview, values, noEffect, findings }, maskFixValues)}\n`;
   }
   const taken = describeTakenSettings(plan.takenSettings);
   const lines = [

@@ -16,6 +16,7 @@ import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/mis
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import { planOfflineFile } from '../plan/values-file/offline-file.ts';
+import { describeSuspected } from '../plan/values-file/passwords.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeOtherOwner, namedPath } from '../plan/values-file/values-path.ts';
 import type { ReleaseName } from '../release/target.ts';
@@ -80,6 +81,8 @@ export async function render(context: CommandContext): Promise<ExitCode> {
       `Warning: there is a password at ${printPath(path)}, and it is rendered. Keep the output out of version control, or ${otherWay}.\n`,
     );
   }
+  for (const warning of describeSuspected('The output', values))
+    context.showOnStderr(`Warning: ${warning}\n`);
   const text = ValuesDocument.of(values).toString();
   context.printYaml(`${asComments(text)}${manifest}`);
   return exitCodes.done;
@@ -117,6 +120,8 @@ async function writeNamedFile(
     return showOnStderr(
       `Warning: ${other} It stays as it is. Name another file with --values-out.\n`,
     );
+  for (const warning of describeSuspected(file.shown, values))
+    showOnStderr(`Warning: ${warning}\n`);
   await writeAndReport(context, file);
 }
 

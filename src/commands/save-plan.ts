@@ -11,8 +11,10 @@ import type { DraftPlan } from '../plan/plan.ts';
 import { chartDigest, digestOf, fingerprintOf } from '../plan/plan-file/fingerprint.ts';
 import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
 import { formatPlanFile } from '../plan/plan-file/store.ts';
+import { describeSuspected } from '../plan/values-file/passwords.ts';
+import { findCredentials } from '../values/credentials.ts';
 import { diffTrees } from '../values/diff.ts';
-import { maskNode } from '../values/mask.ts';
+import { maskNode, recognised } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
 import { savedPipeline } from './plan-pipeline.ts';
@@ -29,6 +31,7 @@ export async function savePlan(
   path: string,
 ): Promise<void> {
   refuseSecrets(plan.values);
+  warnOfPasswords(context, plan.values);
   const text = formatPlanFile(await toPlanFile(context, plan, request));
   if (path === '-') {
     context.print(text);
@@ -105,9 +108,19 @@ async function toPlanFile(
   };
 }
 
-/** Backend URLs are in Secrets by now. A plan file holds no other secret either. */
+/** Scripts save plans with suspected passwords and with the data of Secrets, so those only get a warning. */
+function warnOfPasswords({ showOnStderr }: CommandContext, values: Tree): void {
+  const held = findCredentials(values).map(({ path }) => printPath(path));
+  if (held.length > 0)
+    showOnStderr(
+      `Warning: The plan holds secret data: ${held.join(', ')}. Keep the plan private, or create the Secret outside the values.\n`,
+    );
+  for (const text of describeSuspected('The plan', values)) showOnStderr(`Warning: ${text}\n`);
+}
+
+/** Backend URLs are in Secrets by now. This refuses other URLs with a password, and names such as API_TOKEN. */
 function refuseSecrets(values: Tree): void {
-  const secret = diffTrees(values, maskNode(values) as Tree);
+  const secret = diffTrees(values, maskNode(values, undefined, recognised) as Tree);
   if (secret.length === 0) return;
   throw new DeployError(
     exitCodes.usage,

@@ -1,3 +1,4 @@
+import { maskFixValues } from '../base/suspected-passwords.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { createEventFormatter } from './event-lines.ts';
 import type { Palette } from './palette.ts';
@@ -24,5 +25,7 @@ export function createTextReporter(
 
 /** One JSON document a line; the last one is the outcome. */
 export function createJsonReporter(write: Write): Reporter {
-  return { event: (event) => write(`${JSON.stringify({ ...event, brief: undefined })}\n`) };
+  return {
+    event: (event) => write(`${JSON.stringify({ ...event, brief: undefined }, maskFixValues)}\n`),
+  };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { maskUrl } from '../base/url-credentials.ts';
+import { maskMessage } from '../base/suspected-passwords.ts';
 import { oldestHelm } from '../base/versions.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { commandTarget, typedCommand } from '../cli/own-command.ts';
@@ -65,7 +65,7 @@ export async function openSession(
   };
   try {
     const helmEnv = { ...env, ...(historyMax && { HELM_MAX_HISTORY: historyMax }) };
-    const helmDependencies = { path: helmPath, exec, access, env: helmEnv, redact: maskUrl };
+    const helmDependencies = { path: helmPath, exec, access, env: helmEnv, redact: maskMessage };
     const helm = createHelm(helmDependencies);
     const given = commandTarget(
       { ...invocation, flags },

@@ -1,5 +1,5 @@
 import { serverOf } from '../base/backends.ts';
-import { maskUrl } from '../base/url-credentials.ts';
+import { maskValue } from '../base/suspected-passwords.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
@@ -216,7 +216,7 @@ function summaryOf(question: Question, values: Values): string | undefined {
 /** The option's label, or the typed answer with passwords masked. None has a label, too: `none`, `any`. */
 export function answerOf(question: Question, values: Values): string {
   const answer = question.read(values) ?? '';
-  if (question.kind !== 'choice' && answer !== '') return maskUrl(answer);
+  if (question.kind !== 'choice' && answer !== '') return maskValue(answer);
   // These have the same labels on every cluster.
   const options = question.options?.({ values, facts: {} }) ?? [];
   return options.find(({ value }) => value === answer)?.label ?? answer;

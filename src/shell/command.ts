@@ -1,4 +1,4 @@
-import { maskUrl } from '../base/url-credentials.ts';
+import { maskArgument } from '../base/suspected-passwords.ts';
 
 /** One program of a command line. */
 export interface Call {
@@ -75,7 +75,7 @@ export function mapCalls(command: Command, change: (call: Call) => Call): Comman
 
 /** A program with its arguments. Passwords in URLs are masked. */
 export function commandOf(program: string, ...args: readonly string[]): Command {
-  return pack([{ program, args: args.map(maskUrl) }]);
+  return pack([{ program, args: args.map(maskArgument) }]);
 }
 
 /**

@@ -1,9 +1,10 @@
 import { serverNames } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
+import { hasSuspectedForm, isSuspectedVariable } from '../base/suspected-passwords.ts';
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
-import { definesSecretVariable, isSecretName } from './mask.ts';
+import { definesSecretVariable, isSecretName, isSuspectedKey } from './mask.ts';
 import { printPath, upToList } from './path.ts';
 import { definesSecretData, isSecretData } from './secret-objects.ts';
 import { getNode, leaves, type Path, type Tree, type TreeNode } from './tree.ts';
@@ -18,13 +19,32 @@ export interface Credential {
   readonly kind: 'url' | 'variable' | 'secret';
 }
 
-/** Finds credentials in plain text. The result has only their paths, not the credentials. */
+/** Finds recognised credentials in plain text. The result has only their paths, not the credentials. */
 export function findCredentials(values: Tree): readonly Credential[] {
   return [...leaves(values)].flatMap(({ path, node }) => {
     const kind = kindOfCredential(values, path, node);
     return kind ? [{ path, kind }] : [];
   });
 }
+
+/** Names the values that only the wider test finds, such as `DB_PASS (extraEnv[0].value)`. */
+export function nameSuspected(values: Tree): readonly string[] {
+  return [...leaves(values)].flatMap(({ path, node }) => {
+    if (typeof node === 'object') return [];
+    const text = String(node);
+    const key = String(path.at(-1));
+    const name = key === 'value' ? getNode(values, path.with(-1, 'name')) : undefined;
+    const isVariable = typeof name === 'string';
+    const hasName = isVariable ? isSuspectedVariable(name, text) : isSuspectedKey(key, text);
+    if (!hasName && !hasSuspectedForm(text)) return [];
+    if (kindOfCredential(values, path, node)) return [];
+    return isVariable ? `${name} (${printPath(path)})` : printPath(path);
+  });
+}
+
+/** Whether the values hold a recognised or a suspected password. */
+export const mayHoldPassword = (values: Tree): boolean =>
+  findCredentials(values).length > 0 || nameSuspected(values).length > 0;
 
 function kindOfCredential(
   values: Tree,

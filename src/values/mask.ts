@@ -1,4 +1,12 @@
 import { servers } from '../base/backends.ts';
+import {
+  hasSuspectedForm,
+  isInCapitals,
+  isSuspectedName,
+  isSuspectedVariable,
+  maskMessage,
+  maskValue,
+} from '../base/suspected-passwords.ts';
 import { decode, findUserInfo, hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
 import type { SecretMaterial } from './secret-material.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';
@@ -12,7 +20,7 @@ import { isList, isTree, type TreeNode } from './tree.ts';
 export function redact(text: string, secrets: readonly (string | SecretMaterial)[]): string {
   const forms = new Set(secrets.flatMap((secret) => formsOf(toText(secret))));
   const longestFirst = [...forms].sort((a, b) => b.length - a.length);
-  return maskUrl(
+  return maskMessage(
     longestFirst.reduce((redacted, form) => redacted.replaceAll(form, secretMask), text),
   );
 }
@@ -49,6 +57,43 @@ export function isSecretName(name: string): boolean {
   return secretName.test(name) && !/^existing/i.test(name);
 }
 
+/** Decides what counts as a password. SECURITY.md describes the two kinds. */
+export interface PasswordTest {
+  readonly isVariable: (name: string, value: TreeNode) => boolean;
+  readonly isKey: (key: string, text: string) => boolean;
+  readonly maskText: (text: string) => string;
+}
+
+/** The test for refusals, and for output that scripts use again. A wider one would break them. */
+export const recognised: PasswordTest = {
+  isVariable: isSecretName,
+  isKey: isSecretName,
+  maskText: maskUrl,
+};
+
+/** The test for everything that is only shown. */
+export const recognisedOrSuspected: PasswordTest = {
+  isVariable: (name, value) =>
+    isSecretName(name) || (typeof value !== 'object' && isSuspectedVariable(name, String(value))),
+  isKey: (key, text) => isSecretName(key) || isSuspectedKey(key, text),
+  maskText: maskValue,
+};
+
+/** A key counts only if it is written like a variable, as in a ConfigMap for `envFrom`. */
+export const isSuspectedKey = (key: string, text: string): boolean =>
+  isInCapitals(key) && isSuspectedVariable(key, text);
+
+const suggestsPassword = (name: string): boolean => isSecretName(name) || isSuspectedName(name);
+
+/**
+ * Whether a path may set the password in an entry with a `name` and a `value`.
+ * @param name undefined if it comes from a file or the release, so that it may be any name
+ */
+export function maySetPassword(path: string, name: string | undefined): boolean {
+  if (name === undefined) return /(?:envs?|vars|headers)(?:\[\d+\]|\.\d+)\.value$/i.test(path);
+  return path.endsWith('.value') && suggestsPassword(name);
+}
+
 /** Whether an object that is given as text sets a variable with a name such as API_TOKEN. */
 export function definesSecretVariable(text: string): boolean {
   const variables = text.matchAll(/\bname"?: *["']?([\w-]+)["',\s]+value"?:(?! *(?:""|''))/g);
@@ -66,27 +111,44 @@ export function maskExpression(
 ): string {
   const isSecret = secretKeysOf(expression);
   const isSecretPath = (path: string) =>
-    isSecret(/[^.\]]*$/.exec(path)?.[0] ?? '') || leadsToSecret(path, allExpressions);
+    isSecret(path.split(/[.\]]/).at(-1) ?? '') || leadsToSecret(path, allExpressions);
+  const quotedMask = `"${secretMask}"`;
+  const isSuspected = (value: string) => hasSuspectedForm(withoutEscapes(value));
   return maskUrl(maskObjects(expression, allExpressions))
-    .replace(/([^=,]*)=((?:\\[\s\S]|[^,\\])*)/g, (whole, path: string, value: string) =>
+    .replace(jsonText, (text) => (isSuspected(text.slice(1, -1)) ? quotedMask : text))
+    .replace(assignmentWithCommas, (whole, path: string, value: string) =>
+      isSecretPath(path) || isSuspected(value) ? `${path}=${secretMask}` : whole,
+    )
+    .replace(assignment, (whole, path: string, value: string) =>
       value !== '' && isSecretPath(path) ? `${path}=${secretMask}` : whole,
     )
     .replace(/"([^"\\]+)"(\s*:\s*)"(?:[^"\\]|\\[\s\S])+"/g, (whole, key: string, colon: string) =>
-      isSecret(key) ? `"${key}"${colon}"${secretMask}"` : whole,
+      isSecret(key) ? `"${key}"${colon}${quotedMask}` : whole,
+    )
+    .replace(assignment, (whole, path: string, value: string) =>
+      isSuspected(value) ? `${path}=${secretMask}` : whole,
     );
 }
+
+const jsonText = /(?<!\\)"(?:[^"\\]|\\[\s\S])*"/g;
+const assignment = /(?<![^=,])([^=,]*)=((?:\\[\s\S]|[^,\\])*)/g;
+/** A text in JSON and a list in braces do not end at a comma. */
+const assignmentWithCommas = /(?<![^,])([^=,]*)=("(?:[^"\\]|\\[\s\S])+"|\{[^{}"]+\})(?=,|$)/g;
+
+const withoutEscapes = (text: string): string =>
+  text.replace(/\\u[\da-f]{4}|\\[nrt]/g, (code) => JSON.parse(`"${code}"`)).replace(/\\(.)/g, '$1');
 
 /** Whether an assignment to this path sets a secret variable, or the data of what may be a Secret. */
 function leadsToSecret(path: string, allExpressions: readonly string[]): boolean {
   const assigned = (to: string) =>
     allExpressions
       .flatMap((expression) => expression.split(','))
-      .findLast((assignment) => assignment.startsWith(`${to}=`))
+      .findLast((part) => part.startsWith(`${to}=`))
       ?.slice(to.length + 1)
       .replaceAll('"', '');
   const [, object] = dataAssignment.exec(`${path}=`) ?? [];
   if (object !== undefined) return (assigned(`${object}.kind`) ?? 'Secret') === 'Secret';
-  return path.endsWith('.value') && isSecretName(assigned(path.replace(/value$/, 'name')) ?? '');
+  return path.endsWith('.value') && maySetPassword(path, assigned(path.replace(/value$/, 'name')));
 }
 
 /** Masks JSON or a template with a Secret up to the expression's end, because it may hold commas. */
@@ -104,8 +166,11 @@ function maskObjects(expression: string, allExpressions: readonly string[]): str
 /** Returns a test of whether a key in this expression has a secret value. */
 function secretKeysOf(expression: string): (key: string) => boolean {
   const names = [...expression.matchAll(/\bname"?\s*[=:]\s*"?([\w-]+)/g)];
-  const isSecretVariable = names.some(([, name = '']) => isSecretName(name));
-  return (key) => isSecretName(key) || (isSecretVariable && key === 'value');
+  const isSecretVariable = names.some(([, name = '']) => suggestsPassword(name));
+  return (key) =>
+    isSecretName(key) ||
+    (isInCapitals(key) && isSuspectedName(key)) ||
+    (isSecretVariable && key === 'value');
 }
 
 const serverScheme = new RegExp(
@@ -151,18 +216,23 @@ function plainLength(expression: string): number {
  *
  * @param key the value's own key, if known
  */
-export function maskNode(node: TreeNode, key?: string): TreeNode {
+export function maskNode(node: TreeNode, key?: string, test = recognisedOrSuspected): TreeNode {
   if (typeof node === 'string') {
-    return key !== undefined && node !== '' && isSecretName(key) ? secretMask : maskUrl(node);
+    return key !== undefined && node !== '' && test.isKey(key, node)
+      ? secretMask
+      : test.maskText(node);
   }
-  if (isList(node)) return node.map((item) => maskNode(item));
+  if (isList(node)) return node.map((item) => maskNode(item, undefined, test));
   if (!isTree(node)) return node;
   const variable = node.name;
-  const isSecretVariable = typeof variable === 'string' && isSecretName(variable);
+  const isSecretVariable =
+    typeof variable === 'string' && test.isVariable(variable, node.value ?? '');
   return Object.fromEntries(
     Object.entries(node).map(([name, value]) => [
       name,
-      isSecretVariable && name === 'value' && value !== '' ? secretMask : maskNode(value, name),
+      isSecretVariable && name === 'value' && value !== ''
+        ? secretMask
+        : maskNode(value, name, test),
     ]),
   );
 }

@@ -1,24 +1,24 @@
 import { parseAllDocuments, stringify } from 'yaml';
 import { maskUrl, secretMask } from '../base/url-credentials.ts';
 import { findCredentials } from './credentials.ts';
-import { maskNode } from './mask.ts';
+import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
 import { areEqual, isList, isTree, setNode, type Tree, type TreeNode } from './tree.ts';
 import { helmYaml } from './yaml.ts';
 
 /** Masks the secrets in a manifest. A document without secrets stays as helm rendered it. */
-export function maskManifest(manifest: string): string {
+export function maskManifest(manifest: string, test = recognisedOrSuspected): string {
   return manifest
     .split(/^---\n/m)
-    .map(maskDocument)
+    .map((text) => maskDocument(text, test))
     .join('---\n');
 }
 
-function maskDocument(text: string): string {
+function maskDocument(text: string, test: PasswordTest): string {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
   const object = (Array.isArray(documents) ? documents[0]?.toJS() : undefined) as
     | TreeNode
     | undefined;
-  const masked = isTree(object) ? maskSecrets(maskNode(object)) : object;
+  const masked = isTree(object) ? maskSecrets(maskNode(object, undefined, test)) : object;
   if (areEqual(masked, object)) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
   return [...comments.map(maskUrl), stringify(masked, helmYaml)].join('\n');
@@ -28,10 +28,10 @@ function maskDocument(text: string): string {
  * Whether an entry of `extraObjects` is a template that may hold a secret. The whole entry is then
  * masked, because a template does not show where the secret ends.
  */
-function holdsSecret(object: TreeNode): boolean {
+function holdsSecret(object: TreeNode, test: PasswordTest): boolean {
   if (typeof object !== 'string') return false;
   try {
-    return /\bkind"?: *["']?Secret\b/.test(object) || maskManifest(object) !== object;
+    return /\bkind"?: *["']?Secret\b/.test(object) || maskManifest(object, test) !== object;
   } catch {
     // A template may be valid YAML only after helm has filled it in.
     return false;
@@ -39,16 +39,16 @@ function holdsSecret(object: TreeNode): boolean {
 }
 
 /** Masks the secrets in values, including the data of Secrets in `extraObjects`. */
-export function maskValues(given: Tree): Tree {
+export function maskValues(given: Tree, test = recognisedOrSuspected): Tree {
   // `maskNode` masks a URL, and keeps its address readable.
   const values = findCredentials(given)
     .filter(({ path, kind }) => kind !== 'url' || path[0] === 'extraObjects')
     .reduce((masked, { path }) => setNode(masked, path, secretMask), given);
   const { extraObjects } = values;
   const objects = isList(extraObjects) && {
-    extraObjects: extraObjects.map((object) => (holdsSecret(object) ? secretMask : object)),
+    extraObjects: extraObjects.map((object) => (holdsSecret(object, test) ? secretMask : object)),
   };
-  return maskSecrets(maskNode({ ...values, ...objects })) as Tree;
+  return maskSecrets(maskNode({ ...values, ...objects }, undefined, test)) as Tree;
 }
 
 /** Masks the data of every Secret, also within a list. */

@@ -1,5 +1,5 @@
 import { DeployError, type Problem } from '../base/errors.ts';
-import { maskUrl } from '../base/url-credentials.ts';
+import { maskMessage } from '../base/suspected-passwords.ts';
 import type { Layer } from './layers.ts';
 import { mergeTrees } from './merge.ts';
 import { parsePath, printPath, upToList } from './path.ts';
@@ -220,8 +220,8 @@ function describeFailure({ kind, expression }: SetExpression, error: unknown): r
   if (!(error instanceof SetProblem)) throw error;
   return [
     {
-      message: `--${kind} cannot be read: ${maskUrl(error.message)}`,
-      ...(error.next === undefined ? {} : { next: maskUrl(error.next) }),
+      message: `--${kind} cannot be read: ${maskMessage(error.message)}`,
+      ...(error.next === undefined ? {} : { next: maskMessage(error.next) }),
       where,
     },
   ];

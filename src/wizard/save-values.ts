@@ -9,7 +9,7 @@ import type { DraftPlan } from '../plan/plan.ts';
 import { isStream } from '../plan/values-file/edit-files.ts';
 import { headerFor } from '../plan/values-file/file-text.ts';
 import { listPaths } from '../plan/values-file/list-paths.ts';
-import { findNewPasswords } from '../plan/values-file/passwords.ts';
+import { describeSuspected, findNewPasswords } from '../plan/values-file/passwords.ts';
 import { namedPath } from '../plan/values-file/values-path.ts';
 import { readWritten } from '../plan/values-file/written-file.ts';
 import type { ReleaseEvent } from '../release/events.ts';
@@ -81,6 +81,9 @@ function describeSaving(plan: DraftPlan): Line[] {
     ...(valuesFile?.replacement
       ? [{ text: valuesFile.replacement, sign: 'warning' as const }]
       : []),
+    ...describeSuspected('The file', plan.draft.values).map(
+      (text): Line => ({ text, sign: 'warning' }),
+    ),
     ...failedLines(plan),
   ];
 }

@@ -2,7 +2,7 @@ import { secretMask } from '../../base/url-credentials.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
-import { isSecretName, maskNode } from '../../values/mask.ts';
+import { isSecretName, maskNode, recognisedOrSuspected } from '../../values/mask.ts';
 import type { TreeNode } from '../../values/tree.ts';
 import { fail, pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -82,7 +82,10 @@ function describeManualChange({ object, path, by, release, live }: ManualChange)
 }
 
 /** The value of a field, masked if it may be a secret. */
-export function maskField(path: string, value: TreeNode): TreeNode {
+export function maskField(path: string, value: TreeNode, test = recognisedOrSuspected): TreeNode {
   const entries = [...path.matchAll(/\[([^\]]+)\]/g)].map(([, name = '']) => name);
-  return entries.some(isSecretName) ? secretMask : maskNode(value, /([\w-]+)$/.exec(path)?.[1]);
+  if (path.endsWith('].value') && test.isVariable(entries.at(-1) ?? '', value)) return secretMask;
+  return entries.some(isSecretName)
+    ? secretMask
+    : maskNode(value, /([\w-]+)$/.exec(path)?.[1], test);
 }

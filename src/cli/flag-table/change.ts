@@ -106,7 +106,7 @@ export const changeFlags = [
     kind: 'text',
     placeholder: 'FILE',
     group: 'planning',
-    help: 'save the plan for install --plan, - for standard output; contains no secrets',
+    help: 'save the plan for install --plan, - for standard output; holds your values, so keep it private',
   },
   {
     name: 'plan',

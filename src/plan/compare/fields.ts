@@ -1,6 +1,6 @@
 import { secretMask } from '../../base/url-credentials.ts';
 import type { FieldChange } from '../../release/preview.ts';
-import { isSecretName, maskNode } from '../../values/mask.ts';
+import { isSecretName, maskNode, recognisedOrSuspected } from '../../values/mask.ts';
 import { areEqual, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */
@@ -50,8 +50,9 @@ export function compareObjects(before: Tree, after: Tree): FieldChange[] {
 }
 
 function compareTrees(before: Tree, after: Tree, at: string, secret: boolean): FieldChange[] {
-  const named = [before.name, after.name].some(
-    (name) => typeof name === 'string' && isSecretName(name),
+  const named = [before, after].some(
+    ({ name, value = '' }) =>
+      typeof name === 'string' && recognisedOrSuspected.isVariable(name, value),
   );
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   return keys.flatMap((key) => {

@@ -1,3 +1,4 @@
+import { maskMessage } from '../../base/suspected-passwords.ts';
 import { maskUrl } from '../../base/url-credentials.ts';
 import type { FlagValues } from '../../cli/flag-values.ts';
 
@@ -11,7 +12,10 @@ export function readDescription(flags: FlagValues): string | undefined {
 /** Returns the review's row or notice about a description, which only a new revision can store. */
 export function reviewDescription(text: string | undefined, makesRevision: boolean) {
   return {
-    rows: text && makesRevision ? [{ label: 'Description', text: text.replace(/\s+/g, ' ') }] : [],
+    rows:
+      text && makesRevision
+        ? [{ label: 'Description', text: maskMessage(text).replace(/\s+/g, ' ') }]
+        : [],
     notices:
       text && !makesRevision ? ['There is no new revision to store the description in.'] : [],
   };

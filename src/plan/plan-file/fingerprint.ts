@@ -7,7 +7,7 @@ import { managedObject } from '../../cluster/objects/objects.ts';
 import type { HelmReader } from '../../cluster/types.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Chart } from '../../release/types.ts';
-import { maskNode } from '../../values/mask.ts';
+import { maskNode, recognised } from '../../values/mask.ts';
 import { isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { plannable } from '../compare/fields.ts';
 import type { LiveObject } from '../compare/objects.ts';
@@ -21,7 +21,7 @@ export function digestOf(text: string | Uint8Array): string {
 /**
  * Fingerprint to detect changes of an object. The resourceVersion is enough for kinds without a
  * status. Controllers update a status all the time, so for other kinds we also store generation and
- * content. Possible secrets are masked before hashing, because a hash would let readers test
+ * content. Recognised secrets are masked before hashing, because a hash would let readers test
  * guesses.
  * @returns null if the object does not exist
  */
@@ -39,7 +39,9 @@ export function fingerprintOf(live: LiveObject | undefined): Fingerprint | null 
       ? {}
       : {
           content: digestOf(
-            JSON.stringify(withSortedKeys(maskNode(plannable(object) as TreeNode))),
+            JSON.stringify(
+              withSortedKeys(maskNode(plannable(object) as TreeNode, undefined, recognised)),
+            ),
           ),
         }),
   };

@@ -2,7 +2,7 @@ import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
 import { refuseProblems } from '../../base/refuse.ts';
-import { maskUrl } from '../../base/url-credentials.ts';
+import { maskMessage } from '../../base/suspected-passwords.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { notFoundError } from '../../release/pods/read-errors.ts';
@@ -60,7 +60,7 @@ export async function readHistory(
     status,
     chartVersion: record?.chartVersion ?? null,
     change: changes[index] ?? null,
-    description: maskUrl(usersDescription(record?.description ?? '') ?? '') || null,
+    description: maskMessage(usersDescription(record?.description ?? '') ?? '') || null,
   }));
 }
 

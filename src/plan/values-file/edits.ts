@@ -5,7 +5,7 @@ import type { Release, ReleaseStorage } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
-import { findCredentials } from '../../values/credentials.ts';
+import { mayHoldPassword } from '../../values/credentials.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import {
@@ -185,7 +185,7 @@ export function describeEdits(
 /** Returns undefined if an edit removes a value or holds a password, because a flag must do neither. */
 function setFlags(edits: readonly Difference[]): string[] | undefined {
   const removes = edits.some(({ kind }) => kind === 'removed');
-  if (removes || findCredentials(withEdits({}, edits)).length > 0) return undefined;
+  if (removes || mayHoldPassword(withEdits({}, edits))) return undefined;
   return edits.flatMap((edit) => {
     const { kind, expression } = setFlag(printPath(edit.path), valueAfter(edit));
     return [`--${kind}`, expression];

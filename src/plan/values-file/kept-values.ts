@@ -16,7 +16,7 @@ import { findPipelines } from '../input/find-pipelines.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
 import { listSome } from './list-paths.ts';
-import { describeOutdated, findNewPasswords } from './passwords.ts';
+import { describeOutdated, describeSuspected, findNewPasswords } from './passwords.ts';
 import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
@@ -82,7 +82,11 @@ export async function planKeptValues(
     ? withHeader(document.with(values).toString(), header)
     : fileText(undefined, values, header);
   const keepsOld = !document || hasUserEdits(document, text);
-  return { valuesFile: shown, toWrite: { path, shown, text, keepsOld, keepsMode: true } };
+  return {
+    valuesFile: shown,
+    toWrite: { path, shown, text, keepsOld, keepsMode: true },
+    warnings: describeSuspected(shown, values),
+  };
 }
 
 /**
@@ -107,9 +111,13 @@ function hasUserEdits(document: ValuesDocument, newText: string): boolean {
 }
 
 /** Returns the lines for the review of an uninstall. */
-export function keptValuesLines({ toWrite, unsaved }: KeptValues): readonly Line[] {
+export function keptValuesLines({ toWrite, unsaved, warnings = [] }: KeptValues): readonly Line[] {
   if (unsaved) return [{ text: unsaved, sign: 'warning' }];
-  return toWrite ? [{ label: 'Values', text: `saved to ${toWrite.shown}` }] : [];
+  if (!toWrite) return [];
+  return [
+    { label: 'Values', text: `saved to ${toWrite.shown}` },
+    ...warnings.map((text): Line => ({ text, sign: 'warning' })),
+  ];
 }
 
 /** Returns the values file of an uninstalled release, as the user sees its path. */

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { findCredentials } from '../../values/credentials.ts';
+import { mayHoldPassword } from '../../values/credentials.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import { withEdits } from '../../values/file/drift.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
@@ -108,16 +108,14 @@ function editsFor(files: readonly UserFile[], change: Difference): Edit[] {
   const holders = files.filter(({ values }) => hasNode(values, path));
   if (change.kind === 'removed')
     return holders.map((file) => ({ file, verb: 'remove', what: printPath(path) }));
-  const isSecret = holdsSecret(withEdits({}, [change]));
+  const isSecret = mayHoldPassword(withEdits({}, [change]));
   const file =
     holders.at(-1) ??
-    files.findLast(({ values }) => holdsSecret(values) === isSecret) ??
+    files.findLast(({ values }) => mayHoldPassword(values) === isSecret) ??
     files.at(-1);
   const what = describeValue({ kind: 'added', path, after: change.after });
   return file ? [{ file, verb: 'set', what }] : [];
 }
-
-const holdsSecret = (values: Tree): boolean => findCredentials(values).length > 0;
 
 function describeFile(file: UserFile, edits: readonly Edit[]): string[] {
   const tasks = (['set', 'remove'] as const).flatMap((verb) => {

@@ -1,5 +1,5 @@
 // These functions keep passwords out of the values files that users commit.
-import { type Credential, findCredentials } from '../../values/credentials.ts';
+import { type Credential, findCredentials, nameSuspected } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
 import { compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { getNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
@@ -25,6 +25,15 @@ export function describeUnwritten(shown: string, passwords: readonly Credential[
 /** Names the values in which a file that is not written differs from the release. */
 export function describeOutdated(shown: string, file: Tree, values: Tree): string {
   return `${shown} is now out of date. It differs in ${listPaths(compareValues(file, values))}.`;
+}
+
+/** Warns of the suspected passwords in something that is written all the same. */
+export function describeSuspected(shown: string, values: Tree): string[] {
+  const names = nameSuspected(values);
+  if (names.length === 0) return [];
+  return [
+    `${shown === '-' ? 'The output' : shown} may hold a password: ${names.join(', ')}. If so, keep it private and out of Git, or move the password to a Secret.`,
+  ];
 }
 
 /** Warns of the passwords that stay in a file. */

@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
-import { nextBackupNumber } from '../../files/write-file.ts';
+import { nextBackupNumber, nullDevice } from '../../files/write-file.ts';
 import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
@@ -15,7 +15,7 @@ import { includesFile, isStream } from './edit-files.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
-import { describeHeldPasswords, findNewPasswords } from './passwords.ts';
+import { describeHeldPasswords, describeSuspected, findNewPasswords } from './passwords.ts';
 import { type FileChange, markAsRunning, rewrite } from './rewrite.ts';
 import {
   describeUnapplied,
@@ -116,6 +116,7 @@ export async function planValuesFile(
       ...(notice === undefined ? [] : [notice]),
       ...planned.notices,
       ...(isNamed ? [] : describeHeldPasswords(shown, planned.values)),
+      ...(path === nullDevice ? [] : describeSuspected(shown, planned.values)),
     ],
     editFiles: staysComplete ? complete : [shown].filter(() => !isStream(path)),
   };

@@ -6,6 +6,7 @@ import { questions } from '../../questions/catalogue.ts';
 import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { type Layers, originOf } from '../../values/layers.ts';
+import { recognised } from '../../values/mask.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { overlap, upToList } from '../../values/path.ts';
 import {
@@ -32,9 +33,9 @@ export function valuesToKeep(
   layers: Layers = [],
 ): Tree {
   const typed = layers.flatMap((layer) => layer.typed ?? []);
-  // A password does not belong in values.
+  // A password does not belong in values, but a suspicion is no reason to lose a change.
   const withoutSecrets = changes.filter(({ path, live = null }) =>
-    areEqual(maskField(path, live as TreeNode), live as TreeNode),
+    areEqual(maskField(path, live as TreeNode, recognised), live as TreeNode),
   );
   return withoutSecrets.reduce<Tree>(
     (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),

@@ -3,7 +3,7 @@ import { limitsNote } from '../../base/xerv-features.ts';
 import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
 import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
 import { planOfflineFile } from '../../plan/values-file/offline-file.ts';
-import { describeHeldPasswords } from '../../plan/values-file/passwords.ts';
+import { describeHeldPasswords, describeSuspected } from '../../plan/values-file/passwords.ts';
 import { describeCopy } from '../../plan/values-file/values-file.ts';
 import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
 import { reviewRows } from '../../questions/describe.ts';
@@ -52,6 +52,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       old.text !== file.text &&
       `This replaces ${file.shown}. ${await describeCopy(path, file.shown)}`,
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
+    ...describeSuspected(file.shown, given),
     'No cluster was checked.',
     limitsNote(values),
   ];

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { serverNames } from '../../base/backends.ts';
+import { hasSuspectedForm } from '../../base/suspected-passwords.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { endSession, type Unsaved, writeSession } from '../../files/session-files.ts';
-import { findCredentials } from '../../values/credentials.ts';
-import { isSecretName } from '../../values/mask.ts';
+import { mayHoldPassword } from '../../values/credentials.ts';
+import { isSecretName, maySetPassword } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
 import { leaves, setNode, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
@@ -88,7 +89,9 @@ function withoutSecrets(choices: Choices): Choices {
     // A resumed session could not read standard input again.
     files: choices.files.filter((path) => path !== '-'),
     answers: Object.fromEntries(
-      Object.entries(choices.answers).filter(([, answer]) => !hasPassword(answer)),
+      Object.entries(choices.answers).filter(
+        ([, answer]) => !hasPassword(answer) && !hasSuspectedForm(answer),
+      ),
     ),
     edits: harmlessEdits(choices.edits),
   };
@@ -114,11 +117,8 @@ function isHarmless([name, json]: readonly [string, string], edits: Choices['edi
     (leaf) => typeof leaf.node === 'string' && leaf.node !== '',
   );
   if (texts.some((leaf) => isSecretName(String(leaf.path.at(-1))))) return false;
-  // The name of an environment variable is a separate edit. If that edit is missing, the name comes
-  // from a file and may be the name of a secret.
-  if (/env\[\d+\]\.value$/i.test(name)) {
-    const variable = edits[name.replace(/value$/, 'name')];
-    return variable !== undefined && !isSecretName(String(JSON.parse(variable)));
-  }
-  return findCredentials(setNode({}, path, node)).length === 0;
+  // The name of an environment variable is a separate edit.
+  const variable = edits[name.replace(/value$/, 'name')];
+  if (maySetPassword(name, variable && String(JSON.parse(variable)))) return false;
+  return !mayHoldPassword(setNode({}, path, node));
 }

@@ -95,7 +95,8 @@ describe('masked expressions', () => {
 
   it.each([
     ['extraEnv[0].name=API_TOKEN', 'extraEnv[0].value=x', true],
-    ['extraEnv[0].name=API_TOKEN', 'extraEnv[1].value=x', false],
+    ['extraEnv[0].name=API_TOKEN', 'extraEnv[1].value=x', true],
+    ['extraEnv[1].name=MODE', 'extraEnv[1].value=x', false],
     ['extraObjects[0].kind=Secret', 'extraObjects[0].data.a=x', true],
     ['extraObjects[0].kind=ConfigMap', 'extraObjects[0].data.a=x', false],
   ])('beside another flag with %s: %s', (other, expression, isMasked) => {

@@ -1,0 +1,128 @@
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { recognised } from '../../../src/values/mask.ts';
+import { maskManifest } from '../../../src/values/masked-manifest.ts';
+import { setNode } from '../../../src/values/tree.ts';
+import { openLab, unpullable } from '../../support/memory/lab.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
+
+const variables = (password: string) =>
+  Object.entries({
+    DB_PASS: password,
+    MYSQL_PWD: password,
+    DB_PASSWORD_PROD: password,
+    ENCRYPTION_KEY: password,
+    HEADERS: `Authorization=Bearer ${password}`,
+    CONNECTION: `Server=db;Password=${password};`,
+    REPOSITORY: `https://${password}@host.test`,
+    DATABASE: `user:${password}@tcp(db:3306)/shop`,
+  }).map(([name, value]) => ({ name, value }));
+
+/** The lab splits a command at its spaces. */
+const setAll = (password: string) =>
+  `--set-json extraEnv=${JSON.stringify(variables(password)).replaceAll(' ', '\\u0020')}`;
+const warning = (file: string) => new RegExp(`${file} may hold a password: .*DB_PASS`);
+
+test('suspected passwords show in no output, and scripts keep working', async () => {
+  const { api, run, wizard, directory, env } = await openLab();
+  const read = (name: string) => readFile(join(directory, name), 'utf8');
+  const masked = async (line: string, expected = 0) => {
+    const { code, text } = await run(line);
+    expect(code, text).toBe(expected);
+    expectNoSecret(text, 'hunter');
+    return text;
+  };
+
+  const keys = ['d'];
+  const { screens, pages, text } = await wizard(
+    ({ verb }) => (verb ? keys.pop() : 'tab'),
+    `--context lab --tracing-endpoint https://hunter0@host.test:4318 ${setAll('hunter0')}`,
+  );
+  const files = await readdir(env.HOME ?? '', { recursive: true });
+  const sessions = await Promise.all(
+    files
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => readFile(join(env.HOME ?? '', name), 'utf8')),
+  );
+  expect(sessions.join()).toContain('extraEnv');
+  expect(pages.join()).toMatch(/--set-json.*Manifests:/s);
+  expectNoSecret([screens.map((screen) => screen.text), pages, text, sessions], 'hunter');
+
+  const first = `${setAll('hunter1')} --set persistence.enabled=true --tracing-endpoint https://hunter1@host.test:4318`;
+  expect(await masked(`plan ${first} -o json --out plan.json`)).toMatch(warning('plan'));
+  const installed = await masked('install --plan plan.json --yes -o json');
+  expect(installed).toContain('XV-207');
+  expect(installed).toMatch(warning('xerv-values.yaml'));
+  const rendered = await run(`render ${first} --values-out out.yaml`);
+  expect(rendered.stderr).toMatch(warning('out.yaml'));
+  const usable = [
+    rendered.stdout,
+    (await run('get values')).stdout,
+    (await run('get manifest')).stdout,
+    await read('xerv-values.yaml'),
+    await read('out.yaml'),
+  ];
+  for (const output of usable)
+    for (const { value } of variables('hunter1')) expect(output).toContain(value);
+
+  await masked(`plan --reuse-values ${setAll('hunter2')}`);
+  await masked(`upgrade ${setAll('hunter2')} --description DB_PASS=hunter2 --yes`);
+  await masked('history');
+  await masked('history -o json');
+  await masked('rollback --yes -o json');
+  await masked(`upgrade ${setAll('hunter3')} ${unpullable} --atomic --yes`, 4);
+
+  const live = api.find('Deployment', 'xerv')?.spec.template.spec.containers[0].env;
+  live.splice(-8, 8, ...variables('hunter4'));
+  const path = ['f:spec', 'f:template', 'f:spec', 'f:containers', 'k:{"name":"xerv"}', 'f:env'];
+  const fields = variables('').map(({ name }) => [`k:{"name":"${name}"}`, { 'f:value': {} }]);
+  const fieldsV1 = setNode({}, path, Object.fromEntries(fields));
+  const managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+  api.patch('Deployment', 'xerv', { metadata: { managedFields } });
+  expect(await masked('upgrade --log-level warn --yes', 3)).toContain('XV-907');
+  await masked('upgrade --log-level warn --manual-changes keep --yes');
+  expect(JSON.parse((await run('get values -o json')).stdout).extraEnv).toEqual(
+    variables('hunter4'),
+  );
+
+  await writeFile(join(directory, 'xerv-values.yaml'), '');
+  expect(await masked('uninstall --yes')).toMatch(warning('yaml'));
+}, 120_000);
+
+test('advice masks a new value for a variable that only the release names', async () => {
+  const { run } = await openLab('install --set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=old');
+  const { text } = await run(
+    `upgrade --set extraEnv[0].value=hunter2 ${unpullable} --atomic --yes`,
+  );
+  expectNoSecret(text, 'hunter2');
+  expect(text).toContain('extraEnv[0].value=[secret]');
+});
+
+test('a plan with the data of a Secret is saved with a warning', async () => {
+  const { run } = await openLab();
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'db' },
+    stringData: { login: 'hunter2' },
+  };
+  const { stdout, stderr } = await run(
+    `plan --set-json extraObjects=${JSON.stringify([secret])} --out -`,
+  );
+  expect(stdout).toContain('hunter2');
+  expect(stderr).toContain('holds secret data: extraObjects[0].stringData.login');
+  expectNoSecret(stderr, 'hunter2');
+});
+
+test.each(['redis', 'nats'])(
+  'nothing in the chart’s objects for %s is suspected',
+  async (server) => {
+    const { run } = await openLab();
+    const { code, stdout } = await run(
+      `render --backend ${server} --${server}-bundled --require-api-key --alerts`,
+    );
+    expect(code).toBe(0);
+    expect(maskManifest(stdout)).toBe(maskManifest(stdout, recognised));
+  },
+);

@@ -1,0 +1,144 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { root } from '../../../scripts/setup.mjs';
+import { flagArguments } from '../../../src/cli/flag.ts';
+import { startedAs } from '../../../src/cli/own-command.ts';
+import { cmd } from '../../../src/shell/command.ts';
+import {
+  findCredentials,
+  findPasswordsInArguments,
+  nameSuspected,
+} from '../../../src/values/credentials.ts';
+import { maskExpression, recognised, redact } from '../../../src/values/mask.ts';
+import { maskValues } from '../../../src/values/masked-manifest.ts';
+import { maskSet } from '../../../src/values/set-literal.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
+
+const named = (names: string) => names.split(/\s+/).map((name) => ({ name, value: 'hunter2' }));
+const valued = (...values: string[]) => values.map((value) => ({ name: 'SETTING', value }));
+
+function flagsFor({ name, value }: { name: string; value: string }) {
+  const naming = `extraEnv[0].name=${name}`;
+  return Object.entries({
+    '--set': `${naming},extraEnv[0].value=${value.replaceAll(',', '\\,')}`,
+    '--set-literal': `extraEnv[0].value=${value}`,
+    '--set-json': `extraEnv=${JSON.stringify([{ name, value }])}`,
+  }).map(([flag, typed]) => ({ typed, shown: maskSet(flag, typed, [naming, typed]) }));
+}
+
+test.each([
+  ...named(`DB_PASS MYSQL_PWD DB_PASSWORD_PROD ENCRYPTION_KEY ADMIN_PW SSHPASS CACHE_PASS dbPass
+    API_KEY_2 TOKEN_PROD PASSWORD2 STRIPE_KEY clientSecret REDISCLI_AUTH HASH_SALT GITHUB_PAT`),
+  ...valued(
+    'Authorization=Bearer hunter2',
+    'team=a,authorization=Basic%20hunter2',
+    'Authorization: Bearer hunter2',
+    'Bearer hunter2',
+    'X-API-Key: hunter2',
+    'Server=db;Password=hunter2;',
+    'token=a,password="hunter2"',
+    'UID=me;PWD=hunter2',
+    "host=db password='hunter2'",
+    'AccountName=a;AccountKey=hunter2==',
+    '-Ddb.password=hunter2',
+    'server --requirepass hunter2',
+    '{"user":"me","password":"hunter2"}',
+    'https://hunter2@host/a',
+    'https://host/a?apikey=hunter2',
+    'https://hooks.slack.com/services/T/hunter2',
+    'user:hunter2@tcp(db:3306)/shop',
+    '-----BEGIN RSA PRIVATE KEY-----\nhunter2\n',
+    'env:\n- name: DB_PASS\n  value: hunter2',
+  ),
+])('$name with $value is suspected, but not recognised', (variable) => {
+  const values = { extraEnv: [variable] };
+  const flags = flagsFor(variable);
+  const message = variable.name === 'SETTING' ? variable.value : `${variable.name}=hunter2`;
+  expect(nameSuspected(values)).toEqual([`${variable.name} (extraEnv[0].value)`]);
+  expectNoSecret(
+    [maskValues(values), flags.map(({ shown }) => shown), redact(message, [])],
+    'hunter2',
+  );
+  expect(maskValues(values, recognised)).toEqual(values);
+  expect(findCredentials(values)).toEqual([]);
+  expect(findPasswordsInArguments(flags.map(({ typed }) => typed))).toEqual([]);
+});
+
+test.each([
+  ...named(`PWD OLDPWD BYPASS_CACHE TOKEN_URL PASSWORD_FILE COMPASS PASSENGERS PASS_THROUGH KEYBOARD
+    MAX_TOKENS TOKENIZER TOKEN_TTL_SECONDS PASSWORD_MIN_LENGTH PUBLIC_KEY CACHE_KEY PARTITION_KEY
+    KEY_PREFIX SSH_KEY_PATH AWS_ACCESS_KEY_ID AUTH_MODE AUTHOR PATH API_KEY_HEADER tls-secret`),
+  ...valued(
+    'https://host/a@v1',
+    'ssh://git@host/a',
+    'postgres://me@db',
+    'user@tcp(db:3306)/shop',
+    'xerv:1@sha256:abc',
+    'Server=db;Password=$(DB_PASSWORD);',
+    'Authorization=Bearer $(TOKEN)',
+    '--password-file=/a',
+    'Basic settings',
+    'info,xerv::auth=debug',
+  ),
+])('$name with $value is harmless', (variable) => {
+  const values = { extraEnv: [variable] };
+  expect([nameSuspected(values), maskValues(values)]).toEqual([[], values]);
+  for (const { typed, shown } of flagsFor(variable).slice(0, 2)) expect(shown).toBe(typed);
+});
+
+test.each(['', 'true', '$(OTHER)', '/etc/tls/tls.key'])('the value %j is no password', (value) => {
+  expect(nameSuspected({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
+});
+
+test.each([
+  ['extraEnv[0].value=a,b=1', 'extraEnv[0].value=[secret],b=1'],
+  ['extraEnv[0].value="a,b"', 'extraEnv[0].value=[secret]'],
+  ['extraContainers[0].env[1].value=a', 'extraContainers[0].env[1].value=[secret]'],
+  ['args={a,me:pw@tcp(db)}', 'args=[secret]'],
+  ['env.DB_PASS=a', 'env.DB_PASS=[secret]'],
+  ['tolerations[0].value=a', 'tolerations[0].value=a'],
+  ['tracing.headersSecretKey=a', 'tracing.headersSecretKey=a'],
+])('%s shows as %s', (typed, shown) => {
+  expect(maskExpression(typed)).toBe(shown);
+});
+
+test('other arguments of a printed command are masked, apart from the path of --set-file', () => {
+  const url = 'https://hunter2@host';
+  const description = flagArguments({ name: 'description' }, 'DB_PASS=hunter2', []);
+  expectNoSecret([cmd`curl ${url}`, startedAs(undefined, url), description], 'hunter2');
+  expect(flagArguments({ name: 'set-file' }, 'password=a.txt', [])).toContain('password=a.txt');
+});
+
+const presets = readdirSync(join(root, 'presets')).filter((name) => name.endsWith('.yaml'));
+test.each(['charts/xerv/values.yaml', ...presets.map((name) => `presets/${name}`)])(
+  'nothing in %s is suspected',
+  (path) => {
+    const values = parse(readFileSync(join(root, path), 'utf8'));
+    expect([nameSuspected(values), maskValues(values)]).toEqual([
+      [],
+      maskValues(values, recognised),
+    ]);
+  },
+);
+
+test.each([
+  'a',
+  'A_',
+  'a=',
+  'a:@',
+  ' ',
+  'pass=$(',
+  'name: ',
+  'https://a',
+  'password: ',
+  '\\"',
+  ',a={',
+])('a large value of %j takes no quadratic time', (part) => {
+  const value = part.repeat(200_000 / part.length);
+  const start = process.cpuUsage();
+  nameSuspected({ name: value, value });
+  maskExpression(`a=b,${value}`);
+  expect(process.cpuUsage(start).user / 1_000).toBeLessThan(4_000);
+});

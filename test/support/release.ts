@@ -119,6 +119,7 @@ export const shortGraces: GracePeriods = {
   controller: 2,
   preparation: 2,
   unschedulable: 2,
+  newNode: 2,
   claim: 2,
   refused: 3,
   blocked: 5,

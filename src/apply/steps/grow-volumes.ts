@@ -147,7 +147,7 @@ async function* restartPodOfClaim(
   const pod = pods.value.find((candidate) => claimsOfPod(candidate).includes(claimName));
   if (!pod) return { kind: 'no-pod' };
   yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);
-  const end = await restartPod(change, pod);
+  const end = yield* restartPod(change, pod);
   // After an abort, the wait for the volumes ends the change.
   return end && end.kind !== 'unfinished' ? { kind: 'failed', end } : { kind: 'restarted' };
 }

@@ -3,7 +3,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
-import type { Diagnosis } from '../../release/events.ts';
+import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import {
@@ -11,6 +11,7 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { createNodeWait, type NodeWait } from '../../release/rollout/node-wait.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
@@ -36,15 +37,15 @@ export const inEvictionOrder = (pods: readonly Pod[]): Pod[] =>
   );
 
 /** Restarts pods as `kubectl rollout restart` does, or else by evicting one after the other. */
-export async function restartWorkload(
+export async function* restartWorkload(
   change: StepContext,
   workload: RunningWorkload,
-): Promise<StepResult> {
+): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, plan } = change;
   const { kind, name, pods } = workload;
   if (!rollsByItself(workload)) {
     for (const pod of inEvictionOrder(pods)) {
-      const end = await restartPod(change, pod);
+      const end = yield* restartPod(change, pod);
       if (end) return end;
     }
     return undefined;
@@ -71,7 +72,10 @@ export function evict({ deps, plan }: StepContext, { name, uid }: Pod['metadata'
 }
 
 /** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
-export async function restartPod(change: StepContext, { metadata }: Pod): Promise<StepResult> {
+export async function* restartPod(
+  change: StepContext,
+  { metadata }: Pod,
+): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, plan, signal, progress } = change;
   const { name, uid } = metadata;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
@@ -79,6 +83,7 @@ export async function restartPod(change: StepContext, { metadata }: Pod): Promis
   let isEvicted = false;
   let causes: readonly PossibleCause[] = [];
   const sightings = new Map<string, Sighting>();
+  const waitForNodes = createNodeWait(deps.api, plan.timeoutSeconds);
   while (deps.now() < deadline && !signal.aborted) {
     if (!isEvicted) {
       const evicted = await evict(change, metadata);
@@ -101,7 +106,7 @@ export async function restartPod(change: StepContext, { metadata }: Pod): Promis
       );
       return undefined;
     }
-    if (isEvicted) causes = await findCauses(change, name);
+    if (isEvicted) causes = yield* findCauses(change, name, waitForNodes);
     const confirmed = confirmedCauses(
       causes,
       sightings,
@@ -128,7 +133,11 @@ const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosi
   stepFailed({ message: `${summary}: ${message}`, why: evidence.join('\n'), next });
 
 /** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
-async function findCauses({ deps, plan, signal }: StepContext, name: string) {
+async function* findCauses(
+  { deps, plan, signal }: StepContext,
+  name: string,
+  waitForNodes: NodeWait,
+) {
   const { target, manifest } = plan;
   const read = await readSnapshot(
     deps.api,
@@ -139,7 +148,8 @@ async function findCauses({ deps, plan, signal }: StepContext, name: string) {
   if (!read.ok) return [];
   const details = await addDetails(deps.api, target.namespace, read.value, signal);
   const secrets = plan.secrets.map(({ pending }) => pending.material.reveal());
-  return findPossibleCauses(details, { target, now: deps.now(), secrets }).filter(
+  const causes = findPossibleCauses(details, { target, now: deps.now(), secrets }).filter(
     ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
   );
+  return yield* waitForNodes(causes, details.events);
 }

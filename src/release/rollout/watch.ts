@@ -11,6 +11,7 @@ import {
 } from './causes/possible-cause.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
 import { findPossibleCauses, toDiagnoses } from './diagnose.ts';
+import { createNodeWait, type NodeWait } from './node-wait.ts';
 import {
   addDetails,
   isTransient,
@@ -74,6 +75,7 @@ interface Watch {
   readonly startedAt: number;
   /** `confirmedCauses` keeps this map up to date. */
   readonly sightings: Map<string, Sighting>;
+  readonly waitForNodes: NodeWait;
 }
 
 /** What one round of a watch hands to the next. */
@@ -103,7 +105,14 @@ export async function* watchRollout(
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
   const { api, now, sleep } = deps;
-  const watch: Watch = { deps, options, signal, startedAt: now(), sightings: new Map() };
+  const watch: Watch = {
+    deps,
+    options,
+    signal,
+    startedAt: now(),
+    sightings: new Map(),
+    waitForNodes: createNodeWait(api, options.timeoutSeconds),
+  };
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
@@ -158,7 +167,7 @@ async function* handleSnapshot(
     return { kind: 'ready', state, pods: snapshot.workloads.flatMap(({ pods }) => pods) };
 
   const answered = { ...before, state, answeredAt: time, hasReportedOutage: false };
-  const { watching, causes } = await findConfirmedCauses(watch, answered, snapshot, time);
+  const { watching, causes } = yield* findConfirmedCauses(watch, answered, snapshot, time);
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
   if (!hasTimedOut(watch, time)) return watching;
   return {
@@ -169,12 +178,13 @@ async function* handleSnapshot(
 }
 
 /** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
-async function findConfirmedCauses(
-  { deps: { api, gracePeriods = defaultGracePeriods }, options, signal, sightings }: Watch,
+async function* findConfirmedCauses(
+  { deps, options, signal, sightings, waitForNodes }: Watch,
   watching: Watching,
   snapshot: Snapshot,
   time: number,
-): Promise<{ readonly watching: Watching; readonly causes: readonly PossibleCause[] }> {
+): AsyncGenerator<ReleaseEvent, { watching: Watching; causes: readonly PossibleCause[] }> {
+  const { api, gracePeriods = defaultGracePeriods } = deps;
   if (!looksWrong(snapshot, time) || time - watching.detailsReadAt < detailPause)
     return { watching, causes: [] };
   const details = await addDetails(api, options.target.namespace, snapshot, signal);
@@ -183,9 +193,12 @@ async function findConfirmedCauses(
   // has no autoscaler.
   const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
   const grace = hasAwaitedFirstNode ? { ...gracePeriods, unschedulable: Infinity } : gracePeriods;
+  const causes = hasAwaitedFirstNode
+    ? possibleCauses
+    : yield* waitForNodes(possibleCauses, details.events);
   return {
     watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
-    causes: confirmedCauses(possibleCauses, sightings, time, grace),
+    causes: confirmedCauses(causes, sightings, time, grace),
   };
 }
 

@@ -15,8 +15,10 @@ export interface GracePeriods {
   readonly controller: number;
   /** A node that cannot mount a volume, create a sandbox or keep a pod, as while it starts or stops. */
   readonly preparation: number;
-  /** No node has room: other pods may be stopping, or an autoscaler may be adding nodes. */
+  /** No node has room: other pods may be stopping. */
   readonly unschedulable: number;
+  /** No node has room, but an autoscaler may be adding one. */
+  readonly newNode: number;
   /** A failed provisioner may succeed on a retry. */
   readonly claim: number;
   /** A full quota while old pods stop, or a webhook that is restarting. */
@@ -34,6 +36,7 @@ export const defaultGracePeriods: GracePeriods = {
   controller: 180,
   preparation: 30,
   unschedulable: 20,
+  newNode: 300,
   claim: 30,
   refused: 10,
   blocked: 30,
@@ -49,6 +52,8 @@ export interface PossibleCause {
    * still resolve itself.
    */
   readonly settles: 'now' | keyof GracePeriods | 'never';
+  /** Whether a pod only lacks room, and no autoscaler has said if it adds a node for it. */
+  readonly mayGetNode?: boolean;
   /** Those with the same group become one diagnosis. */
   readonly group: string;
   readonly diagnosis: Diagnosis;

@@ -19,13 +19,16 @@ import {
 import { adviseOnTaints } from './taints.ts';
 
 /** Events of autoscalers that are adding a node (cluster-autoscaler, Karpenter). */
-const scaleUpReasons = /^(?:TriggeredScaleUp|Nominated)$/;
+export const scaleUpReasons = /^(?:TriggeredScaleUp|Nominated)$/;
 
 /** The scheduler's words in a cluster that has no nodes yet, or none any more. */
 const noNodes = /no nodes available to schedule pods/;
 
 /** Its words for a PVC that waits for its pod, in a class without a provisioner. */
 const noFreeVolume = /didn't find available persistent volumes to bind/;
+
+/** Its words for the obstacles that one more node of the same kind removes. */
+const lacksRoom = /Insufficient (?:cpu|memory)|pods? anti-affinity/;
 
 /** Whether a pod waits for the first node of the cluster. */
 export const awaitsFirstNode = ({ diagnosis }: PossibleCause): boolean =>
@@ -46,11 +49,14 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
   const { why, next } = lost
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, pod, context) }
     : findObstacle(said, pod, context);
+  const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
+  const hasAnswer = scaling.length > 0 || declined.length > 0;
   return [
     {
       key: `${pod.metadata.uid}/unschedulable`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
       settles: scaling.length > 0 ? 'never' : 'unschedulable',
+      mayGetNode: lacksRoom.test(said) && !lacksVolume && !hasAnswer,
       diagnosis: {
         cause: 'unschedulable',
         object: `Pod ${name}`,

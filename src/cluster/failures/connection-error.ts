@@ -1,6 +1,7 @@
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { type ChosenEntries, readChosenEntries } from '../kubeconfig/chosen-entries.ts';
+import { withEntries } from '../kubeconfig/locate-entry.ts';
 import type { ApiFailure, ClusterAccess } from '../types.ts';
 import { isProxyFailure, refusesCertificate } from './connection-hints.ts';
 import { explainStaleCredential } from './expired-credentials.ts';
@@ -32,11 +33,15 @@ export async function connectionError(
   credentials: Credentials,
 ): Promise<ConnectionError> {
   const entries = await readChosenEntries(credentials);
-  const general = describeApiFailure(failure, context);
+  const general = describeApiFailure(failure, { ...context, credentials });
   if (isProxyFailure(failure.message))
     return new ConnectionError(failure, context, {
       ...general,
-      next: proxyAdvice(entries, context),
+      next: withEntries(
+        proxyAdvice(entries, context),
+        entries.proxyIn ? ['cluster'] : [],
+        credentials,
+      ),
     });
   // Only the server can refuse a user; without its answer, kubectl or the login program has failed.
   const isRefused =

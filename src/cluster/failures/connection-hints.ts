@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { cmd } from '../../shell/command.ts';
+import { type EntryKind, withEntries } from '../kubeconfig/locate-entry.ts';
 import { type Cloud, findCloud } from './clouds.ts';
 import type { FailureContext } from './failure-context.ts';
 
@@ -22,6 +23,8 @@ interface Hint {
   /** @param names the pattern's groups */
   readonly message: (place: Place, names: readonly string[]) => string;
   readonly next: string | ((place: Place, names: readonly string[]) => string);
+  /** The entries of the kubeconfig that may need a correction. */
+  readonly entries?: readonly EntryKind[];
 }
 
 const refusedCertificate = /remote error: tls: .*certificate/;
@@ -59,23 +62,27 @@ const hints: readonly Hint[] = [
     message: ({ server, context }) =>
       `The kubeconfig gives no credentials for the cluster${server}${context}.`,
     next: 'Give its user a certificate, a token or a login program, or get a new kubeconfig from a cluster admin.',
+    entries: ['user'],
   },
   {
     pattern:
       /invalid apiVersion "client\.authentication|registered for version "client\.authentication|auth plugin has been removed|no Auth Provider found|must be specified for .* to use exec auth/,
     message: () => 'The kubeconfig is too old for this kubectl.',
     next: regenerateKubeconfig,
+    entries: ['user'],
   },
   {
     pattern: /configured to use API version \S+, plugin returned version (?!\S*__internal)/,
     message: () => 'The kubeconfig and its login program use different API versions.',
     next: regenerateKubeconfig,
+    entries: ['user'],
   },
   {
     pattern: /getting credentials: [\s\S]*?(?:executable (\S+) not found|exec (\S+): no such file)/,
     message: ({ server, context }, [program]) =>
       `The login program ${program} is not installed, so it gives no credentials for the cluster${server}${context}.`,
     next: 'Install it, or add it to PATH.',
+    entries: ['user'],
   },
   {
     pattern: loginQuestion,
@@ -83,6 +90,7 @@ const hints: readonly Hint[] = [
       `The login program in your kubeconfig asks a question that cannot be answered here, so it gives no credentials for the cluster${server}${context}.`,
     next: ({ tryLogin }) =>
       `Answer it in a terminal, then run this again:\n${tryLogin}\nWhere nobody can answer, as in CI, use the kubeconfig of a ServiceAccount.`,
+    entries: ['user'],
   },
   {
     pattern: /getting credentials: /,
@@ -90,24 +98,28 @@ const hints: readonly Hint[] = [
       `The login program in your kubeconfig gives no credentials for the cluster${server}${context}.`,
     next: ({ cloud, tryLogin }) =>
       `Log in again${cloud ? ` (${cloud.login})` : " with your provider's CLI"}. This shows whether it works:\n${tryLogin}`,
+    entries: ['user'],
   },
   {
     pattern: /unable to read (certificate-authority|client-cert|client-key)|any PEM data/,
     message: ({ server }) =>
       `The kubeconfig holds no usable certificate or key for the cluster${server}.`,
     next: 'Fix the file that it names, or get a new kubeconfig from a cluster admin.',
+    entries: ['cluster', 'user'],
   },
   {
     pattern: /proxyconnect/,
     message: ({ server, context }) =>
       `The proxy in front of the cluster${server} does not answer${context}.`,
     next: 'Check HTTPS_PROXY and NO_PROXY, and proxy-url in the kubeconfig.',
+    entries: ['cluster'],
   },
   {
     pattern: refusedTunnel,
     message: ({ server, context }, [answer]) =>
       `The proxy in front of the cluster${server} refuses the connection: ${answer}${context}.`,
     next: 'Check HTTPS_PROXY and NO_PROXY, and proxy-url in the kubeconfig.',
+    entries: ['cluster'],
   },
   {
     pattern: /^HTTP \d+ with a web page/,
@@ -121,6 +133,7 @@ const hints: readonly Hint[] = [
     message: ({ server, context }) =>
       `The cluster${server} does not accept your certificate${context}.`,
     next: 'It may have expired: get a new kubeconfig, or log in again.',
+    entries: ['user'],
   },
   {
     pattern: /x509: .*current time (\S+) is before (\S+)/,
@@ -140,33 +153,37 @@ const hints: readonly Hint[] = [
     message: ({ server, context }) =>
       `The certificate of the server${server} is not valid for this address${context}.`,
     next: 'Write an address that the certificate names into the kubeconfig, or add one as tls-server-name to its cluster.',
+    entries: ['cluster'],
   },
   {
     pattern: /x509: |failed to verify certificate/,
     message: ({ server, context }) =>
       `The certificate of the server${server} is not trusted${context}.`,
     next: 'Get a new kubeconfig from a cluster admin. A proxy in between may present its own certificate: if so, check NO_PROXY.',
+    entries: ['cluster'],
   },
   {
     pattern:
       /no Host in request URL|unsupported protocol scheme|invalid (port|character) .*(host|URL)/,
     message: ({ server }) => `The server${server} in the kubeconfig is not a valid address.`,
     next: 'Write it as https://HOST:PORT.',
+    entries: ['cluster'],
   },
   {
     pattern: /HTTP request to an HTTPS server|HTTP response to HTTPS client/,
     message: ({ server }) =>
       `The server${server} speaks a different protocol than its address in the kubeconfig says.`,
     next: 'Check whether it should begin with https:// or http://.',
+    entries: ['cluster'],
   },
 ];
 
 /** Explains a failed connection by its message; undefined if there is no better explanation. */
 export function explainConnection(
   why: string,
-  { access, target }: Pick<FailureContext, 'access' | 'target'>,
+  { access, target, credentials }: Omit<FailureContext, 'doing'>,
 ): Problem | undefined {
-  for (const { pattern, message, next } of hints) {
+  for (const { pattern, message, next, entries = [] } of hints) {
     const match = pattern.exec(why);
     if (!match) continue;
     const names = match.slice(1).filter(Boolean);
@@ -184,7 +201,11 @@ export function explainConnection(
     return {
       message: message(place, names),
       why,
-      next: typeof next === 'string' ? next : next(place, names),
+      next: withEntries(
+        typeof next === 'string' ? next : next(place, names),
+        entries,
+        credentials ?? access,
+      ),
     };
   }
   return undefined;

@@ -7,7 +7,9 @@ export interface FailureContext {
   /** As in "could not …": "read the pods of namespace xerv". */
   readonly doing: string;
   readonly access?: Pick<ClusterAccess, 'context' | 'server'> &
-    Partial<Pick<ClusterAccess, 'impersonateUser'>>;
+    Partial<Pick<ClusterAccess, 'impersonateUser' | 'kubeconfig'>>;
+  /** Where to find the kubeconfig's entries, if `access` leaves the context out. */
+  readonly credentials?: Pick<ClusterAccess, 'kubeconfig' | 'context'>;
   /** What printed commands repeat. */
   readonly target?: CommandTarget;
 }

@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { commandOf } from '../../shell/command.ts';
+import { withEntries } from '../kubeconfig/locate-entry.ts';
 import type { ApiFailure } from '../types.ts';
 import { explainConnection } from './connection-hints.ts';
 import { type FailureContext, settingOf } from './failure-context.ts';
@@ -47,7 +48,7 @@ function grantAdvice(why: string, about: FailureContext): string {
 
 /** Explains a failed request to the user: what happened, why, what to do next. */
 export function describeApiFailure(failure: ApiFailure, about: FailureContext): Problem {
-  const { doing, access } = about;
+  const { doing, access, credentials = access } = about;
   const server = access?.server ? ` at ${access.server}` : '';
   const context = access?.context ? ` (context ${access.context})` : '';
   const why = [
@@ -84,12 +85,20 @@ export function describeApiFailure(failure: ApiFailure, about: FailureContext): 
         return {
           message: `The cluster${server} does not know who you are${context}.`,
           why,
-          next: 'Check that the kubeconfig has a user with credentials for this context, and that no proxy removes them.',
+          next: withEntries(
+            'Check that the kubeconfig has a user with credentials for this context, and that no proxy removes them.',
+            ['user'],
+            credentials,
+          ),
         };
       return {
         message: `The cluster${server} does not accept your credentials${context}.`,
         why,
-        next: "They may have expired: log in again with your provider's CLI, or get a new kubeconfig from a cluster admin.",
+        next: withEntries(
+          "They may have expired: log in again with your provider's CLI, or get a new kubeconfig from a cluster admin.",
+          ['user'],
+          credentials,
+        ),
       };
     case 'forbidden':
       if (anyImpersonation.test(why)) return notImpersonated(why, about);

@@ -6,6 +6,7 @@ import type { Problem } from '../../base/errors.ts';
 import { isContent } from '../../files/is-content.ts';
 import { decodeText } from '../../files/read-text.ts';
 import type { Environment } from '../process/child-environment.ts';
+import { adviseOnDenied } from './server-kubeconfigs.ts';
 
 /** What we keep of a context. We never store credentials. */
 interface KubeconfigContext {
@@ -15,7 +16,7 @@ interface KubeconfigContext {
 }
 
 /** What we keep of one kubeconfig file, or of several merged files. */
-export interface Kubeconfig {
+interface Kubeconfig {
   readonly currentContext: string;
   readonly contexts: ReadonlyMap<string, KubeconfigContext>;
   /** API server addresses by cluster name. */
@@ -30,8 +31,13 @@ const emptyKubeconfig: Kubeconfig = {
   users: new Set(),
 };
 
+export interface KubeconfigFile {
+  readonly path: string;
+  readonly config: Kubeconfig;
+}
+
 type ReadKubeconfig =
-  | { readonly state: 'read'; readonly config: Kubeconfig }
+  | ({ readonly state: 'read' } & KubeconfigFile)
   | { readonly state: 'missing' }
   | { readonly state: 'broken'; readonly problem: Problem };
 
@@ -82,18 +88,15 @@ export function readKubeconfigFile(path: string): ReadKubeconfig {
     if (error instanceof TypeError) return broken(path, 'is not UTF-8 text', notText);
     const code = (error as NodeJS.ErrnoException).code;
     if (code === 'ENOENT' || code === 'ENOTDIR') return { state: 'missing' };
-    return broken(path, 'cannot be read', readErrors[code ?? ''] ?? code ?? 'unknown reason');
+    if (code === 'EACCES' || code === 'EPERM')
+      return broken(path, 'cannot be read', 'permission denied', adviseOnDenied(path));
+    if (code === 'EISDIR') return broken(path, 'cannot be read', 'it is a directory');
+    return broken(path, 'cannot be read', code ?? 'unknown reason');
   }
   return parseKubeconfig(path, content);
 }
 
 const notText = 'it holds characters of another encoding';
-
-const readErrors: Readonly<Record<string, string>> = {
-  EACCES: 'permission denied',
-  EPERM: 'permission denied',
-  EISDIR: 'it is a directory',
-};
 
 /**
  * Merges files by kubectl's rule: the first file that sets an entry wins, and entries are never
@@ -147,7 +150,7 @@ const fileSchema = z.looseObject({
 function parseKubeconfig(path: string, content: string): ReadKubeconfig {
   const { value, problem } = parseKubeconfigYaml(content);
   if (problem) return broken(path, 'is not valid YAML', problem);
-  if (value === null || value === '') return { state: 'read', config: emptyKubeconfig };
+  if (value === null || value === '') return { state: 'read', path, config: emptyKubeconfig };
   const parsed = z.safeParse(fileSchema, value);
   if (!parsed.success) {
     const where = parsed.error.issues[0]?.path.join('.') || 'the file';
@@ -194,14 +197,19 @@ function toKubeconfig(path: string, file: z.infer<typeof fileSchema>): ReadKubec
     servers: new Map(file.clusters.map(({ name, cluster }) => [name, cluster.server])),
     users: new Set(file.users.map(({ name }) => name)),
   };
-  return { state: 'read', config };
+  return { state: 'read', path, config };
 }
 
-function broken(path: string, what: string, why: string): ReadKubeconfig {
+function broken(
+  path: string,
+  what: string,
+  why: string,
+  next = 'Fix it, or name another with --kubeconfig or KUBECONFIG.',
+): ReadKubeconfig {
   const problem = {
     message: `The kubeconfig ${path} ${what}.`,
     why,
-    next: 'Fix it, or name another with --kubeconfig or KUBECONFIG.',
+    next,
     where: path,
   };
   return { state: 'broken', problem };

@@ -4,15 +4,16 @@ import { delimiter, join } from 'node:path';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
 import { contentWarning, describeContent, findHiddenContent } from '../../base/hidden-content.ts';
-import { suggest } from '../../base/suggest.ts';
 import type { Environment } from '../process/child-environment.ts';
 import type { ClusterAccess } from '../types.ts';
+import { contextProblems } from './context-problems.ts';
 import {
   findKubeconfigFiles,
-  type Kubeconfig,
+  type KubeconfigFile,
   mergeKubeconfigs,
   readKubeconfigFile,
 } from './kubeconfig-files.ts';
+import { serverKubeconfigs } from './server-kubeconfigs.ts';
 
 /**
  * Shown as the context's name inside a pod. Commands that we print contain it, so we accept it,
@@ -37,14 +38,6 @@ export interface KubeconfigLocation {
   /** Where tests keep a pod's own credentials and the kubeconfig of a server, instead of in `/`. */
   readonly root?: string;
 }
-
-/** Where a distribution leaves the kubeconfig of its server. */
-const serverKubeconfigs = [
-  '/etc/rancher/k3s/k3s.yaml',
-  '/etc/rancher/rke2/rke2.yaml',
-  '/var/snap/microk8s/current/credentials/client.config',
-  '/etc/kubernetes/admin.conf',
-];
 
 interface ResolvedAccess {
   readonly access: ClusterAccess;
@@ -84,7 +77,8 @@ export async function resolveAccess(
   const files = findKubeconfigFiles(request, location);
   if (files.content === 'refused') problems.push(describeContent('KUBECONFIG'));
   const read = files.paths.map(readKubeconfigFile);
-  const configs = read.flatMap((one) => (one.state === 'read' ? [one.config] : []));
+  const sources = read.filter((one) => one.state === 'read');
+  const configs = sources.map(({ config }) => config);
   problems.push(...read.flatMap((one) => (one.state === 'broken' ? [one.problem] : [])));
   if (problems.length === 0 && configs.length === 0) {
     if (files.named) refuse(exitCodes.usage, missingFile(files.paths.join(delimiter)));
@@ -97,7 +91,7 @@ export async function resolveAccess(
   const isAmbiguous = !request.context && forHelm !== context && config.contexts.has(forHelm);
   if (problems.length === 0)
     problems.push(
-      ...contextProblems(config, context, Boolean(request.context)),
+      ...contextProblems(sources, context, Boolean(request.context)),
       ...(isAmbiguous ? [ambiguous(context, forHelm)] : []),
     );
   if (problems.length > 0) throw new DeployError(exitCodes.usage, problems);
@@ -106,12 +100,7 @@ export async function resolveAccess(
     forHelm && forHelm !== context && !request.context
       ? `Warning: HELM_KUBECONTEXT is not used: the kubeconfig has no context "${forHelm}".`
       : undefined;
-  const elsewhere = otherServer(
-    read.flatMap((one, index) =>
-      one.state === 'read' ? [{ path: files.paths[index] ?? '', config: one.config }] : [],
-    ),
-    context,
-  );
+  const elsewhere = otherServer(sources, context);
   const notice = [files.content && contentWarning('KUBECONFIG'), unused, elsewhere]
     .filter(Boolean)
     .join('\n');
@@ -133,10 +122,7 @@ export async function resolveAccess(
  * Several files often have a cluster of the same name, and kubectl takes the first. People also use that
  * to replace an address on purpose, so it is no error.
  */
-function otherServer(
-  files: readonly { readonly path: string; readonly config: Kubeconfig }[],
-  context: string,
-): string | undefined {
+function otherServer(files: readonly KubeconfigFile[], context: string): string | undefined {
   const own = files.find(({ config }) => config.contexts.has(context));
   const cluster = own?.config.contexts.get(context)?.cluster ?? '';
   const used = files.find(({ config }) => config.servers.has(cluster));
@@ -153,63 +139,12 @@ function identity(request: AccessRequest) {
   };
 }
 
-function contextProblems(config: Kubeconfig, context: string, named: boolean): Problem[] {
-  const names = [...config.contexts.keys()].sort();
-  const list = `It has: ${names.join(', ')}.`;
-  if (names.length === 0)
-    return [
-      {
-        message: 'The kubeconfig has no contexts: it names no cluster.',
-        next: "Get one from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.",
-      },
-    ];
-  if (!context)
-    return [
-      {
-        message: 'The kubeconfig has no current context.',
-        why: list,
-        next: 'Name one with --context.',
-      },
-    ];
-  const chosen = config.contexts.get(context);
-  if (!chosen) {
-    const close = suggest(context, names);
-    return [
-      {
-        message: named
-          ? `The kubeconfig has no context "${context}".`
-          : `The kubeconfig's current context "${context}" is not in it.`,
-        why: list,
-        next: close ? `Did you mean --context ${close}?` : 'Name one of them with --context.',
-        where: named ? '--context' : 'current-context',
-      },
-    ];
-  }
-  // kubectl would silently use localhost:8080.
-  if (!config.servers.get(chosen.cluster))
-    return [dangling(context, 'cluster', chosen.cluster, 'which has no server in the kubeconfig')];
-  if (chosen.user && !config.users.has(chosen.user))
-    return [dangling(context, 'user', chosen.user, 'who is not in the kubeconfig')];
-  return [];
-}
-
 /** helm alone would use another cluster than kubectl, so the user must choose. */
 function ambiguous(context: string, forHelm: string): Problem {
   return {
     message: `HELM_KUBECONTEXT names the context "${forHelm}", but the kubeconfig's current one is "${context}".`,
     next: `Name the one you mean: --context ${forHelm}`,
     where: 'HELM_KUBECONTEXT',
-  };
-}
-
-function dangling(context: string, kind: string, name: string, why: string): Problem {
-  return {
-    message:
-      name === ''
-        ? `The context "${context}" names no ${kind}.`
-        : `The context "${context}" names the ${kind} "${name}", ${why}.`,
-    next: 'Choose another context with --context, or get a complete kubeconfig.',
-    where: '--context',
   };
 }
 
@@ -298,6 +233,13 @@ function noKubeconfig(request: AccessRequest, location: KubeconfigLocation): Pro
   return {
     message: 'There is no kubeconfig, so there is no cluster to talk to.',
     why: `Looked for ${paths.join(', ')}.`,
-    next: found ? `This machine runs a cluster; use its kubeconfig: --kubeconfig ${found}` : advice,
+    next: found ? adviseServerFile(found) : advice,
   };
+}
+
+function adviseServerFile(path: string): string {
+  const read = readKubeconfigFile(path);
+  if (read.state === 'broken')
+    return `This machine runs a cluster. ${read.problem.message}\n${read.problem.next}`;
+  return `This machine runs a cluster; use its kubeconfig: --kubeconfig ${path}`;
 }

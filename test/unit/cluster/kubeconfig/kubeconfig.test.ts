@@ -3,12 +3,15 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { DeployError } from '../../../../src/base/errors.ts';
+import { connectionError } from '../../../../src/cluster/failures/connection-error.ts';
 import {
   type AccessRequest,
   type KubeconfigLocation,
   resolveAccess,
 } from '../../../../src/cluster/kubeconfig/kubeconfig.ts';
+import { adviseOnDenied } from '../../../../src/cluster/kubeconfig/server-kubeconfigs.ts';
 import { onWindows } from '../../../support/platform.ts';
+import { printed } from '../../../support/printed.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
 const work = `
@@ -145,7 +148,7 @@ describe('refuses', () => {
     expect(error.problems).toEqual([
       {
         message: 'The kubeconfig has no context "stagin".',
-        why: 'It has: 1234, staging, work.',
+        why: `It has: 1234, staging, work.\nLooked in ${join(home, '.kube', 'config')}.`,
         next: 'Did you mean --context staging?',
         where: '--context',
       },
@@ -158,7 +161,7 @@ describe('refuses', () => {
     expect(error.exitCode).toBe(2);
     expect(error.problems[0]).toMatchObject({
       message: 'The kubeconfig has no current context.',
-      why: 'It has: 1234, staging, work.',
+      why: `It has: 1234, staging, work.\nLooked in ${join(home, '.kube', 'config')}.`,
     });
   });
 
@@ -347,4 +350,45 @@ describe('content in KUBECONFIG', () => {
       'notice',
     );
   });
+});
+
+describe('advice names the file and the entry', () => {
+  const twoFiles = async (second: string) =>
+    [await put('first', 'users: [{name: me}]'), await put('second', second)].join(delimiter);
+
+  test.each([
+    ['a lost current context', 'current-context: work', 'current-context: gone', 'current-context'],
+    ['a missing cluster', 'name: office,', 'name: other,', 'the context "work"'],
+    ['a missing server', 'https://office:6443', '', 'the cluster "office"'],
+    ['a missing user', 'user: me', 'user: you', 'the context "work"'],
+  ])('for %s', async (_, right, wrong, entry) => {
+    const error = await refusal(
+      resolve({}, { KUBECONFIG: await twoFiles(work.replace(right, wrong)) }),
+    );
+    expect(error.problems[0]?.next).toContain(`${entry} in ${join(directory, 'second')}`);
+  });
+
+  test.each([
+    ['x509: certificate is valid for a, not b', 'work', 'the cluster "office"', 'second'],
+    ['HTTP response to HTTPS client', 'staging', 'the cluster "lab"', 'second'],
+    ['unable to read client-key', 'work', 'the user "me"', 'first'],
+    ['Unauthorized', 'work', 'the user "me"', 'first'],
+    ['Please enter Username', '1234', 'the context "1234"', 'second'],
+  ])('for “%s”', async (message, context, entry, file) => {
+    const withoutUsers = work.slice(0, work.indexOf('users:'));
+    const credentials = { kubeconfig: await twoFiles(withoutUsers), context };
+    const error = await connectionError(
+      { kind: 'unauthorized', message },
+      { doing: 'ask' },
+      credentials,
+    );
+    expect(error.problems[0]?.next).toContain(`${entry} in ${join(directory, file)}`);
+  });
+});
+
+test.skipIf(onWindows).each([
+  ['/etc/rancher/k3s/k3s.yaml', /sudo install -m 600 -o \d+ \S+k3s.yaml (.+)\n.*--kubeconfig \1$/],
+  ['/home/ann/config', /^Let your user read it/],
+])('the advice for an unreadable %s', (path, advice) => {
+  expect(printed(adviseOnDenied(path))).toMatch(advice);
 });

@@ -51,7 +51,9 @@ export function warningLines(
       // One missing permission makes several checks unknown in the same words.
       .filter(
         (finding, index, list) =>
-          list.findIndex(({ message }) => message === finding.message) === index,
+          list.findIndex(
+            (other) => other.message === finding.message && subjectOf(other) === subjectOf(finding),
+          ) === index,
       )
       .map((finding) => findingLines(finding, max)),
     ...findings.flatMap(({ check, skippedBecause }): (readonly Line[])[] =>
@@ -77,21 +79,30 @@ export function describePassed(plan: Plan): string | undefined {
   return passed > 0 ? `${counted(passed, 'check')} passed` : undefined;
 }
 
+/** Many warnings name their object or value only in the evidence. XERV's own limits need no such line. */
+function subjectOf(finding: Finding): string | undefined {
+  const [first, ...others] = finding.evidence ?? [];
+  if (finding.status !== 'warn' || isLimit(finding) || !first) return undefined;
+  if (finding.message.includes(first)) return undefined;
+  return others.length > 0 ? `${first} (and ${others.length} more)` : first;
+}
+
 /**
- * Returns a check's message and its first fix. A failed check also shows its evidence.
+ * Returns a check's message and its first fix. A failed check also shows its evidence, and a warning
+ * shows what it is about.
  * @param max how many lines of message and evidence to show
  */
-export function findingLines(
-  { status, check, message, evidence = [], remedies = [] }: Finding,
-  max?: number,
-): readonly Line[] {
+export function findingLines(finding: Finding, max?: number): readonly Line[] {
+  const { status, check, message, evidence = [], remedies = [] } = finding;
   const [remedy] = remedies;
+  const subject = subjectOf(finding);
   return [
     {
       text: `${cut(message.split('\n'), max).join('\n')} (${check})`,
       sign: status === 'fail' ? 'failed' : 'warning',
     },
     ...(status === 'fail' ? cut(evidence, max).map((text): Line => ({ text, tone: 'faint' })) : []),
+    ...(subject ? [{ text: subject, tone: 'faint' } as const] : []),
     ...(remedy ? [{ text: [remedy.text, remedy.command].filter(Boolean).join('\n') }] : []),
   ];
 }

@@ -15,6 +15,7 @@ import { describeOtherInstalls } from '../release/record/find-other-releases.ts'
 import { noRecordProblem } from '../release/record/unrecorded.ts';
 import {
   currentRevision,
+  hasYetToRun,
   lastWorkingRevision,
   type Revisions,
   readRevisions,
@@ -139,7 +140,7 @@ export async function makePlan(
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: changes.length > 0,
-        isRetry: input.isRetry,
+        isRetry: input.isRetry || hasYetToRun(draft.state.history),
       },
       signal,
     ),

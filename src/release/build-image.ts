@@ -9,10 +9,12 @@ export const localImage = `xerv:${xervCrate.version}`;
 /** Contexts of clusters that run their pods in this machine's Docker engine, and so see its images. */
 const sharesImages = /^(?:orbstack|colima(?:-.+)?|rancher-desktop|docker-desktop)$/;
 
-/** The command that copies an image to the nodes, if the context is named as kind or minikube do. */
+/** The command that copies an image to the nodes, if the context is named as kind, k3d or minikube do. */
 function loadCommand({ context }: CommandTarget, image: string): Command | undefined {
   const [, kindCluster] = /^kind-(.+)$/.exec(context) ?? [];
   if (kindCluster) return cmd`kind load docker-image ${image} --name ${kindCluster}`;
+  const [, k3dCluster] = /^k3d-(.+)$/.exec(context) ?? [];
+  if (k3dCluster) return cmd`k3d image import ${image} -c ${k3dCluster}`;
   return context === 'minikube' ? cmd`minikube image load ${image} -p ${context}` : undefined;
 }
 
@@ -56,9 +58,20 @@ export function buildNotes(
     ...(architecture
       ? []
       : ['For nodes of another architecture, build with --platform linux/ARCH.']),
-    'On kind or minikube, replace the push with one of these:',
+    'On kind, k3d or minikube, replace the push with one of these:',
     `  ${cmd`kind load docker-image ${image}`}`,
+    `  ${cmd`k3d image import ${image}`}`,
     `  ${cmd`minikube image load ${image}`}`,
+  ];
+}
+
+/** Lines on why a node may lack {@link localImage} although the user has built it. */
+export function localImageNotes(target: CommandTarget): string[] {
+  if (sharesImages.test(target.context))
+    return ['If the cluster runs on containerd, push the image to a registry instead.'];
+  if (!isLocalCluster(target)) return [];
+  return [
+    `podman calls the image localhost/${localImage}. With podman, build and load it as docker.io/library/${localImage}.`,
   ];
 }
 

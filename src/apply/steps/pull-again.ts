@@ -1,20 +1,9 @@
 import { paths } from '../../cluster/api/paths.ts';
 import { type Pod, pod as podObject } from '../../cluster/objects/objects.ts';
-import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
-import { imageReasons } from '../../release/rollout/causes/image.ts';
-import { containersOf } from '../../release/rollout/pod-state.ts';
+import { isStuckOnImage } from '../../release/rollout/causes/image.ts';
 import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
-
-/** Whether a pod waits for an image, and so has no running XERV whose pipelines could be lost. */
-function isStuckOnImage(pod: Pod): boolean {
-  const containers = containersOf(pod);
-  return (
-    containers.some(({ state }) => imageReasons.has(state.waiting?.reason ?? '')) &&
-    !containers.some(({ name, state }) => name === xervContainer && state.running)
-  );
-}
 
 /** Returns the step that replaces the pods whose pull has failed, if there are any. */
 export function pullAgainSteps(pods: readonly Pod[]): Step[] {

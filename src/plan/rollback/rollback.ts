@@ -16,6 +16,7 @@ import { restoredRevision } from '../../release/record/description.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled, isPending } from '../../release/record/release-state.ts';
 import {
+  hasYetToRun,
   lastWorkingRevision,
   type Revisions,
   readRevisions,
@@ -172,6 +173,7 @@ export async function makeRollbackPlan(
       plan,
       dryRuns,
       serverSide,
+      isRetry: hasYetToRun(history),
       // The user asked for this revision, so restore it even if nothing differs, but only once.
       changesValues: !isCurrent && !isRestored(history, goal),
     },

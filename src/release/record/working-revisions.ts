@@ -162,6 +162,11 @@ export function stateOf(history: ReleaseHistory, revision: number): RevisionStat
   return status === 'failed' || failed.includes(revision) ? 'failed' : 'unknown';
 }
 
+/** Whether the newest rollout has failed, or nobody has waited for its end. */
+export function hasYetToRun(history: ReleaseHistory | undefined): boolean {
+  return history !== undefined && stateOf(history, history.newest.revision) !== 'ran';
+}
+
 /** Whether a revision is the first of two in one upgrade. */
 export function isHalfway({ halfwayRevisions = [] }: ReleaseHistory, revision: number): boolean {
   return halfwayRevisions.includes(revision);

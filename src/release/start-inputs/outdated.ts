@@ -4,6 +4,7 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { passwordSecretName } from '../../values/bundled-server.ts';
 import { splitImage } from '../../values/image-name.ts';
+import { isStuckOnImage } from '../rollout/causes/image.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import type { WorkloadSnapshot } from '../rollout/snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
@@ -94,7 +95,7 @@ const restartAdvice = (target: CommandTarget) =>
 const fixedTag = /\d+\.\d+\.\d+|[\da-f]{7}/;
 
 function describeMovingTags(workload: WorkloadSnapshot, target: CommandTarget): string[] {
-  if (workload.pods.length === 0) return [];
+  if (workload.pods.every(isStuckOnImage)) return [];
   return (workload.live?.spec.template?.spec.containers ?? []).flatMap(
     ({ image, imagePullPolicy }) => {
       const { tag, digest } = splitImage(image);

@@ -5,6 +5,7 @@ import { afterWrites } from '../../../src/base/exit-codes.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
+import { statusOfPod } from '../../support/memory/workloads.ts';
 
 const upgrade = 'upgrade --log-level warn';
 
@@ -95,4 +96,30 @@ test.each([upgrade, 'restart'])('%s warns if Raft would lose its majority', asyn
   expect((await run(`${line} --dry-run`)).text).not.toContain('majority');
   api.patch('Pod', 'xerv-0', { status: { conditions: [] } });
   expect((await run(`${line} --dry-run`)).text).toContain('majority');
+});
+
+test.each([
+  { flags: '--yes', code: 4, deletions: 1 },
+  { flags: '--yes --rollback-on-failure', code: 4, deletions: 1 },
+  { flags: '--dry-run', code: 0, deletions: 0 },
+  { flags: '', code: 2, deletions: 0 },
+])(
+  'a repeated install pulls again only with consent: $flags',
+  async ({ flags, code, deletions }) => {
+    const { run } = await openLab(`install ${unpullable}`);
+    const again = await run(`install ${unpullable} ${flags}`);
+    expect(again.code).toBe(code);
+    expect(again.text).toContain('to pull the image again');
+    expect(again.text).not.toContain('may have moved');
+    expect(again.writes.filter((write) => write.startsWith('DELETE pods/'))).toHaveLength(
+      deletions,
+    );
+  },
+);
+
+test('a repeated command leaves the pods of a revision that ran alone', async () => {
+  const { api, run } = await openLab('install');
+  const status = statusOfPod({ containers: [{ name: 'xerv', image: 'unpullable' }] });
+  for (const name of api.names('Pod')) api.patch('Pod', name, { status });
+  expect((await run('install --dry-run')).text).toContain('Nothing would change');
 });

@@ -37,12 +37,14 @@ test('the steps to build an image use a registry, and mention the local alternat
     'docker push REPOSITORY:0.1.0',
     'create-xerv-deploy upgrade --image REPOSITORY:0.1.0 --context lab -n shop',
     'kind load docker-image REPOSITORY:0.1.0',
+    'k3d image import REPOSITORY:0.1.0',
     'minikube image load REPOSITORY:0.1.0',
   ]);
 });
 
 test.each([
   ['kind-my-dev', 'kind load docker-image xerv:0.1.0 --name my-dev'],
+  ['k3d-my-dev', 'k3d image import xerv:0.1.0 -c my-dev'],
   ['minikube', 'minikube image load xerv:0.1.0 -p minikube'],
 ])('%s needs no registry and no placeholder', (context, load) => {
   expect(commandsFor(context)).toEqual([

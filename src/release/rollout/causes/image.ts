@@ -1,10 +1,11 @@
 import { bundledServerVersion } from '../../../base/bundled-chart.ts';
 import { advise } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
+import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import { defaultRepository, registryOf } from '../../../values/image-name.ts';
-import { adviseBuild } from '../../build-image.ts';
+import { adviseBuild, localImage, localImageNotes } from '../../build-image.ts';
 import {
   type ContainerValues,
   containerValues,
@@ -17,6 +18,7 @@ import {
   hasXervImage,
   upgradeWithFlag,
   upgradeWithImage,
+  upgradeWithValues,
   valuesOfContainer,
   xervValues,
 } from './container-values.ts';
@@ -29,7 +31,7 @@ import {
 } from './possible-cause.ts';
 
 /** The kubelet's waiting reasons for image problems (pkg/kubelet/images/types.go). */
-export const imageReasons = new Set([
+const imageReasons = new Set([
   'ErrImagePull',
   'ImagePullBackOff',
   'ErrImageNeverPull',
@@ -38,6 +40,15 @@ export const imageReasons = new Set([
   'RegistryUnavailable',
   'SignatureValidationFailed',
 ]);
+
+/** Whether a pod waits for an image, and so has no running XERV whose pipelines could be lost. */
+export function isStuckOnImage(pod: Pod): boolean {
+  const containers = containersOf(pod);
+  return (
+    containers.some(({ state }) => imageReasons.has(state.waiting?.reason ?? '')) &&
+    !containers.some(({ name, state }) => name === xervContainer && state.running)
+  );
+}
 
 /** Final answers of registries, for which a retry does not help. */
 const missing =
@@ -77,7 +88,8 @@ export const isAboutImage = (diagnosis: Diagnosis): boolean =>
 
 /** Whether the user may have no image at all, and needs to build one. */
 export const lacksDefaultImage = (diagnosis: Diagnosis): boolean =>
-  diagnosis.image === defaultImage && hasXervImage(diagnosis[containerValues]);
+  (diagnosis.image === defaultImage || diagnosis.image === localImage) &&
+  hasXervImage(diagnosis[containerValues]);
 
 /** The pull fails for a list of other architectures. An image for only one fails when it starts. */
 export const wrongArchitecture = (pod: Pod, container: string): ImageFailure => ({
@@ -174,6 +186,27 @@ function classify(
     isDefault
       ? `\nThe default image may not be published at all.\n${build(context)}`
       : ` ${adviseImage('Or use a copy in a registry that the nodes reach', pod, container, context)}`;
+  const isAbsent = [refused, missing, neverPulled].some((answer) => answer.test(said));
+  // No registry has this name, so nothing that Docker Hub answers is the cause.
+  if (name === localImage && hasXervImage(values) && !wrongPlatform.test(said)) {
+    const policy = allContainersOf(spec).find((one) => one.name === container)?.imagePullPolicy;
+    if (policy === 'Always')
+      return {
+        final: isAbsent,
+        message: (image) =>
+          `the pull policy Always keeps its node from using the local image ${image}`,
+        next: (context) =>
+          advise(
+            'Change the policy',
+            upgradeWithValues(context, [[['image', 'pullPolicy'], 'IfNotPresent']]),
+          ),
+      };
+    return {
+      final: isAbsent,
+      message: (image) => `its node does not have the image ${image}`,
+      next: (context) => [build(context), ...localImageNotes(context.target)].join('\n'),
+    };
+  }
   if (rateLimit.test(said))
     return {
       final: false,
@@ -212,7 +245,7 @@ function classify(
   // ghcr.io denies access to an image that does not exist, so credentials would not help.
   if (isDefault && !malformed.test(said) && !unsigned.test(said))
     return {
-      final: [refused, missing, neverPulled].some((answer) => answer.test(said)),
+      final: isAbsent,
       message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
       next: build,
     };

@@ -778,3 +778,21 @@ describe('a pod that no node with its volume can take', () => {
     );
   });
 });
+
+test.each([
+  ['xerv:0.1.0', 'IfNotPresent', 'pull access denied', /k3d image import.*localhost\/xerv/s],
+  ['xerv:0.1.0', 'IfNotPresent', 'no such host', /k3d image import/],
+  ['xerv:0.1.0', 'Always', 'pull access denied', /image.pullPolicy=IfNotPresent/],
+  ['team/xerv:0.1.0', 'IfNotPresent', 'pull access denied', /--image-pull-secret/],
+])(
+  'on a local cluster, the advice fits %s with %s after “%s”',
+  (image, imagePullPolicy, said, advice) => {
+    const spec = { containers: [{ name: 'xerv', image, imagePullPolicy }] };
+    const pod = makePod('xerv-0', { ...waiting('ErrImagePull', said), spec });
+    const [found] = findPossibleCauses(makeSnapshot({ pods: [pod] }), {
+      target: { ...target, context: 'k3d-dev' },
+      now,
+    });
+    expect(printed(found?.diagnosis.next)).toMatch(advice);
+  },
+);

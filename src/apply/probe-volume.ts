@@ -1,3 +1,4 @@
+import { inParallel } from '../base/in-parallel.ts';
 import { compareNames } from '../base/text.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import type { Diagnosis } from '../release/events.ts';
@@ -12,25 +13,48 @@ export type VolumeProbe =
   | { readonly kind: 'unwritable'; readonly diagnosis: Diagnosis }
   | { readonly kind: 'unknown'; readonly why: string };
 
+interface DataVolume {
+  readonly pod: string;
+  readonly node: string;
+  readonly container: string;
+  readonly path: string;
+  readonly claim: string;
+}
+
+/** Each probe starts a kubectl. */
+const parallelProbes = 5;
+
 /**
  * Tests whether XERV can write to its volume. It becomes ready even if it cannot, and fails later when
- * someone deploys a pipeline. One pod is enough, since the volumes are alike.
+ * someone deploys a pipeline. It asks one pod on each node, because local volumes differ between nodes.
  */
 export async function probeVolume(
-  { runInPod }: Pick<ReleaseWriter, 'runInPod'>,
+  deps: Pick<ReleaseWriter, 'runInPod'>,
   context: AdviceContext,
   pods: readonly Pod[],
   signal?: AbortSignal,
 ): Promise<VolumeProbe> {
-  // The last member has the newest volume.
-  const newest = pods
+  const volumes = pods
     .filter(isPodReady)
     .map(findDataVolume)
     .filter((data) => data !== undefined)
-    .sort((a, b) => compareNames(a.pod, b.pod))
-    .at(-1);
-  if (!newest) return { kind: 'writable' };
-  const { pod, container, path, claim } = newest;
+    .sort((a, b) => compareNames(a.pod, b.pod));
+  // The map keeps the last member on each node, which has the newest volume.
+  const newestByNode = new Map(volumes.map((volume) => [volume.node, volume]));
+  const probes = await inParallel([...newestByNode.values()], parallelProbes, (volume) =>
+    probePod(deps, context, volume, signal),
+  );
+  const unwritable = probes.findLast(({ kind }) => kind === 'unwritable');
+  const unknown = probes.findLast(({ kind }) => kind === 'unknown');
+  return unwritable ?? unknown ?? { kind: 'writable' };
+}
+
+async function probePod(
+  { runInPod }: Pick<ReleaseWriter, 'runInPod'>,
+  context: AdviceContext,
+  { pod, container, path, claim }: DataVolume,
+  signal: AbortSignal | undefined,
+): Promise<VolumeProbe> {
   const command = ['test', '-w', path];
   const result = await runInPod(
     { namespace: context.target.namespace, pod, container, command, readOnly: true },
@@ -56,13 +80,14 @@ export async function probeVolume(
 }
 
 /** Returns where a pod writes its data, if that is on a PVC. */
-function findDataVolume({ metadata, spec }: Pod) {
+function findDataVolume({ metadata, spec }: Pod): DataVolume | undefined {
   for (const { name, env, volumeMounts } of spec.containers) {
     const path = env.find((variable) => variable.name === 'XERV_DATA_DIR')?.value;
     const mount = volumeMounts.find(({ mountPath }) => mountPath === path);
     const volume = spec.volumes.find((candidate) => candidate.name === mount?.name);
     const claim = volume?.persistentVolumeClaim?.claimName;
-    if (path && claim) return { pod: metadata.name, container: name, path, claim };
+    if (path && claim)
+      return { pod: metadata.name, node: spec.nodeName ?? '', container: name, path, claim };
   }
   return undefined;
 }

@@ -43,6 +43,11 @@ export function kubectlCommand(target: CommandTarget, ...args: readonly string[]
   return join('kubectl', toCluster('kubectl', target), namespaceFlag(target), args);
 }
 
+/** The same for OpenShift's CLI, without a namespace. */
+export function ocCommand(target: CommandTarget, ...args: readonly string[]): Command {
+  return join('oc', args, toCluster('kubectl', target));
+}
+
 /** Leads a command that was made without a target to the target's cluster. */
 export function onCluster(target: CommandTarget, command: Command): Command {
   return mapCalls(command, (call) => {

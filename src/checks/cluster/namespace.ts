@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
+import { withNewProject } from '../../cluster/failures/new-project.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -43,13 +44,12 @@ async function findProblems(
   const answers = await checkPermissions(api, [permission]);
   if (!answers.some((answer) => answer.ok && !answer.value))
     return unanswered('your permission to create the namespace', answers);
-  return [
-    report('fail', {
-      message: `Namespace ${namespace} does not exist, and you may not create it.`,
-      next: 'Ask a cluster admin to create it, or choose an existing one.',
-      ...useContextNamespace({ contextNamespace }),
-    }),
-  ];
+  const problem = {
+    message: `Namespace ${namespace} does not exist, and you may not create it.`,
+    next: 'Ask a cluster admin to create it, or choose an existing one.',
+    ...useContextNamespace({ contextNamespace }),
+  };
+  return [report('fail', await withNewProject(problem, api, target))];
 }
 
 /** What blocks the deletion of a namespace, in its controller's words. */

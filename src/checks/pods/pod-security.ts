@@ -1,9 +1,11 @@
+import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { server } from '../../facts/reads/server.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
-import { listAt, mapAt } from '../shared/rendered.ts';
+import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult, ValueChange } from '../types.ts';
 
@@ -26,14 +28,16 @@ export const podSecurityChecks: readonly Check[] = [
     id: 'XV-809',
     category: 'pods',
     title: 'The cluster allows the pods’ user',
-    why: 'OpenShift assigns each namespace a range of user IDs and refuses pods that ask for others, unless their ServiceAccount may use an SCC such as anyuid. On OpenShift the chart sets no IDs.',
-    fix: 'Remove the fixed user and group ids from the security contexts, so that OpenShift chooses them.',
+    why: 'OpenShift assigns each namespace a range of user IDs and refuses pods that ask for others, unless their ServiceAccount may use an SCC such as anyuid. On OpenShift the chart sets no IDs. But OpenShift assigns none in its own namespaces, such as default, so the API key’s proxy and a bundled server cannot start there.',
+    fix: 'Remove the fixed user and group ids from the security contexts, so that OpenShift chooses them. Install into a project of your own.',
     reads:
-      'podSecurityContext and securityContext, as rendered and as you set them; whether the cluster is OpenShift',
+      'podSecurityContext and securityContext, as rendered and as you set them; whether the cluster is OpenShift; the namespace',
     applies: ({ objects }) => hasPods(objects),
-    run: async ({ objects, given }, cluster) => {
+    run: async ({ objects, given, target }, cluster) => {
       const { distribution } = await cluster.read(server, 'what kind of cluster this is');
       if (distribution !== 'openshift') return pass('The cluster allows any user ID.');
+      if (openShiftNamespaces.includes(target.namespace))
+        return judgeUnassignedIds(objects, target.namespace);
       const rendered = renderedIds(objects);
       if (rendered.length === 0) return pass('OpenShift chooses the pods’ IDs.');
       return warn('OpenShift refuses pods with fixed IDs, unless an SCC allows them.', {
@@ -100,6 +104,43 @@ function judgePodSecurity(
       unknown(`Could not find out what Pod Security says of ${object}.`, { evidence: [message] }),
     );
   return [pass(pods.length > 0 ? 'Pod Security admits the pods.' : 'No pods are rendered.')];
+}
+
+/**
+ * OpenShift applies no SCC here, so it neither assigns nor refuses IDs.
+ * Source: openshift/openshift-docs, snippets/default-projects.adoc
+ */
+const openShiftNamespaces = [
+  'default',
+  'kube-public',
+  'kube-system',
+  'openshift',
+  'openshift-infra',
+  'openshift-node',
+];
+
+/** The images of the proxy and the bundled servers have root or a named user, and runAsNonRoot refuses both. */
+function judgeUnassignedIds(objects: CheckInput['objects'], namespace: string): CheckResult {
+  const evidence = objects.flatMap((object) => {
+    const spec = mapAt(object, 'spec', 'template', 'spec');
+    return listAt(spec, 'containers').flatMap((container) => {
+      const name = textAt(container, 'name');
+      if (name !== authContainer && !bundledServerOf(object)) return [];
+      const context = { ...mapAt(spec, 'securityContext'), ...mapAt(container, 'securityContext') };
+      if (!context.runAsNonRoot || typeof context.runAsUser === 'number') return [];
+      return [
+        `${object.kind} ${object.metadata.name}: container ${name} has runAsNonRoot, but no runAsUser`,
+      ];
+    });
+  });
+  if (evidence.length === 0) return pass(`OpenShift allows any user ID in namespace ${namespace}.`);
+  return warn(
+    `OpenShift assigns no user ID in namespace ${namespace}, so some containers cannot start.`,
+    {
+      evidence,
+      remedies: [{ text: 'Install into a project of your own. “oc new-project” creates one.' }],
+    },
+  );
 }
 
 const ids = ['runAsUser', 'runAsGroup', 'fsGroup'];

@@ -1,6 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { servedMetrics } from '../../facts/reads/served-metrics.ts';
+import { server } from '../../facts/reads/server.ts';
 import type { Cluster } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { scalerOf } from '../../values/scale.ts';
@@ -18,13 +19,21 @@ import { resourcesScaledOn, scaledResources } from './scaled-resources.ts';
 
 const isHpa = ({ values }: CheckInput) => scalerOf(values) === 'hpa';
 
-const installMetricsServer: Remedy = {
-  text: 'Install metrics-server (on kind and bare metal with --set args={--kubelet-insecure-tls}).',
-  command: inTurn(
-    cmd`helm repo add metrics-server https://kubernetes-sigs.github.io/metrics-server/`,
-    cmd`helm install metrics-server metrics-server/metrics-server -n kube-system`,
-  ),
-};
+/** The kubelets of kind sign their own certificates, which metrics-server refuses by default. */
+async function installMetricsServer({ target }: CheckInput, cluster: Cluster): Promise<Remedy> {
+  const distribution = (await cluster.hint(server))?.distribution;
+  const isKind = distribution ? distribution === 'kind' : target.context.startsWith('kind-');
+  const flags = ['--set', 'args={--kubelet-insecure-tls}'];
+  return {
+    text: isKind
+      ? 'Install metrics-server.'
+      : `Install metrics-server (on kind and bare metal with ${flags.join(' ')}).`,
+    command: inTurn(
+      cmd`helm repo add metrics-server https://kubernetes-sigs.github.io/metrics-server/`,
+      cmd`helm install metrics-server metrics-server/metrics-server -n kube-system ${isKind ? flags : []}`,
+    ),
+  };
+}
 
 /** The Prometheus names of XERV's own metrics, as in the chart. */
 const ownSeries = {
@@ -48,7 +57,7 @@ export const metricsApiChecks: readonly Check[] = [
         evidence: measured(input),
         addOn: 'metrics-server',
         remedies: [
-          installMetricsServer,
+          await installMetricsServer(input, cluster),
           { ...orElse('turn off what needs it.'), changes: withoutMeasuring(input) },
         ],
       }),

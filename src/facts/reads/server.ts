@@ -53,7 +53,11 @@ async function distributionOf(
   if (own) return ownGroups[own.name];
   const mark = versionMarks.find((one) => gitVersion.includes(one));
   if (mark) return /\w+/.exec(mark)?.[0];
-  // One node is enough. Users who may not list nodes only miss the distribution.
+  return readNodeDistribution(api);
+}
+
+/** One node is enough. Users who may not list nodes only miss the distribution. */
+export async function readNodeDistribution(api: ReadContext['api']): Promise<string | undefined> {
   const nodes = await readNodePage(api, node);
   const first = nodes.ok ? nodes.value.items[0] : undefined;
   if (!first) return undefined;

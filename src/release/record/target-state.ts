@@ -3,6 +3,7 @@ import type { Problem } from '../../base/errors.ts';
 import { useContextNamespace } from '../../checks/cluster/namespace.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { withNewProject } from '../../cluster/failures/new-project.ts';
 import { asFluxRecord, copiedFrom } from '../../cluster/helm/storage/misplaced-record.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Owner, ownerOf } from '../../cluster/objects/object-owner.ts';
@@ -82,7 +83,7 @@ export async function readTargetState(
 
   const recorded = isInstalled(history) ? history.newest.manifest.objects : [];
   const owner = await readOwner(deps, [...recorded, ...live], signal);
-  const problems = unread ? [describeUnreadRecord(deps, target, unread)] : [];
+  const problems = unread ? [await describeUnreadRecord(deps, target, unread, phase)] : [];
   const state = { ...seen, history, owner, problems };
   if (isInstalled(history)) return { ...state, kind: 'release' };
   const runs = workloadsOf(live).length > 0;
@@ -107,16 +108,21 @@ function phaseOf(namespace: ApiResult<z.infer<typeof namespaceObject>>): Namespa
   return namespace.value.status.phase === 'Terminating' ? 'terminating' : 'present';
 }
 
-function describeUnreadRecord(
+async function describeUnreadRecord(
   deps: TargetReader,
   target: CommandTarget,
   failure: ApiFailure,
-): Problem {
+  namespace: NamespaceState,
+): Promise<Problem> {
   const doing = `read helm's record for release ${target.release} in namespace ${target.namespace}`;
-  return {
+  const problem = {
     ...describeApiFailure(failure, { doing, access: deps.access, target }),
     ...(failure.kind === 'forbidden' ? useContextNamespace(deps) : {}),
   };
+  const mayBeMissing = namespace === 'unknown' || namespace === 'absent';
+  return failure.kind === 'forbidden' && mayBeMissing
+    ? withNewProject(problem, deps.api, target)
+    : problem;
 }
 
 /** Judges a record that describes objects in another namespace. Returns undefined for any other. */

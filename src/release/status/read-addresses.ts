@@ -9,6 +9,7 @@ import { event, type Metadata, node, secret, service } from '../../cluster/objec
 import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { listIngressClasses } from '../../facts/reads/ingress-classes.ts';
+import { readNodeDistribution } from '../../facts/reads/server.ts';
 import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
 import { redactLine } from '../rollout/diagnose.ts';
 import { type Address, exists, missing, pathOf, type Reader, unread } from './address.ts';
@@ -51,14 +52,20 @@ async function lacksAddress(
   { api, namespace, signal }: Reader,
   what: string,
   { uid }: Metadata,
+  advice?: string,
 ): Promise<Address> {
   const query = `?fieldSelector=${encodeURIComponent(`involvedObject.uid=${uid},type=Warning`)}`;
   const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
   const [newest] = read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a)) : [];
-  return missing(
-    `${what} has no address.${newest ? ` ${redactLine(quoteEvent(newest), [])}` : ''}`,
-  );
+  const reason = newest && redactLine(quoteEvent(newest), []);
+  return missing([`${what} has no address.`, advice, reason].filter(Boolean).join(' '));
 }
+
+/** These clusters give a load balancer no address by themselves. */
+const balancerAdvice: Readonly<Record<string, string>> = {
+  kind: 'On kind, keep cloud-provider-kind running to get one.',
+  minikube: 'On minikube, keep “minikube tunnel” running to get one.',
+};
 
 async function readService(reader: Reader, { name }: Exposure): Promise<Address> {
   const { api, namespace, signal } = reader;
@@ -68,7 +75,10 @@ async function readService(reader: Reader, { name }: Exposure): Promise<Address>
   const port = spec.ports.find((one) => one.name === 'http');
   if (spec.type === 'LoadBalancer') {
     const [balancer] = status?.loadBalancer?.ingress ?? [];
-    if (!balancer) return lacksAddress(reader, `the load balancer of Service ${name}`, metadata);
+    if (!balancer) {
+      const advice = balancerAdvice[(await readNodeDistribution(api)) ?? ''];
+      return lacksAddress(reader, `the load balancer of Service ${name}`, metadata, advice);
+    }
     const isTls = balancerEndsTls(metadata.annotations, port?.port ?? 0);
     return serviceAt(balancer.hostname || balancer.ip, port?.port, isTls);
   }

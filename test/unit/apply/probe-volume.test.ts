@@ -76,3 +76,23 @@ test('probes no pod if the data is not on a PVC', async () => {
     kind: 'writable',
   });
 });
+
+test.each([
+  { when: 'all can write', first: 0, last: 0, kind: 'writable' },
+  { when: 'only the last can write', first: 1, last: 0, kind: 'unwritable' },
+  { when: 'one gives no answer', first: 127, last: 0, kind: 'unknown' },
+  { when: 'one cannot write, and one gives no answer', first: 1, last: 127, kind: 'unwritable' },
+])('probes one pod on each node: $when', async ({ first, last, kind }) => {
+  const pods = members.map((pod, index) => ({
+    ...pod,
+    spec: { ...pod.spec, nodeName: index === 0 ? 'a' : 'b' },
+  }));
+  const asked: string[] = [];
+  const runInPod = async ({ pod }: { pod: string }) => {
+    asked.push(pod);
+    return { ran: true, exitCode: pod === 'xerv-0' ? first : last, stdout: '' } as const;
+  };
+
+  expect(await probeVolume({ runInPod }, { target }, pods)).toMatchObject({ kind });
+  expect(asked).toEqual(['xerv-0', 'xerv-10']);
+});

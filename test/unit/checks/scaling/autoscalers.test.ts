@@ -242,3 +242,19 @@ describe('fixes', () => {
     expect(result?.remedies?.[0]?.text).toContain('Scale with KEDA');
   });
 });
+
+test.each([
+  ['kind', 'lab', true],
+  ['', 'kind-dev', true],
+  ['eks', 'kind-of-prod', false],
+  ['', 'lab', false],
+])(
+  'on “%s” in context %s, metrics-server trusts every kubelet: %s',
+  async (distribution, context, hasFlag) => {
+    const facts = { ...none, server: { gitVersion: 'v1.33.0', minor: 33, distribution } };
+    const [result] = await runCheck('XV-410', { values: hpa(), facts, target: { context } });
+    expect(result?.remedies?.[0]?.command?.includes("--set 'args={--kubelet-insecure-tls}'")).toBe(
+      hasFlag,
+    );
+  },
+);

@@ -22,6 +22,10 @@ const idleKeda: Match = ['XV-210', concerns('keda.triggers')];
 /** Each cause has the fix, and the others are its symptoms. */
 const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
   [['XV-107'], ['XV-102', quotes(/failed calling webhook/)]],
+  [
+    ['XV-301', concerns('emptyClaims')],
+    ['XV-903', concerns('emptyClaims')],
+  ],
   [['XV-307'], ['XV-102', quotes(/can be resized/)]],
   [['XV-309'], ['XV-104', quotes(/storage|persistentvolumeclaims/)]],
   [['XV-541'], ['XV-103', quotes(/^(?!.*containers? ("[^"]+", )*"xerv").*"(istio|linkerd)-init"/)]],

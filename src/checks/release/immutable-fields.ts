@@ -21,6 +21,12 @@ import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { orPass, report, unanswered } from '../results.ts';
 import { storageClassPath } from '../storage/claims.ts';
+import {
+  adviseDeleting,
+  type EmptyClaims,
+  findEmptyStatefulSet,
+  isUnbound,
+} from '../storage/empty-claims.ts';
 import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
 import {
   describeKept,
@@ -67,14 +73,18 @@ async function findProblems(
     .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback));
   const keptBy = ({ name, field }: ImmutableDifference) =>
     kept.find((one) => one.statefulSet === name && one.field === field);
-  const failures = refused.map(async (difference) => ({
-    ...report(
-      'fail',
-      toProblem(difference, input, keptBy(difference)),
-      await fix(difference, input, cluster),
-    ),
-    [about]: [`${difference.kind}/${difference.name}`],
-  }));
+  const failures = refused.map(async (difference) => {
+    const object = `${difference.kind}/${difference.name}`;
+    const problem = toProblem(difference, input, keptBy(difference));
+    const empty = await findEmptyClaims(difference, input, api);
+    if (!empty)
+      return {
+        ...report('fail', problem, await fix(difference, input, cluster)),
+        [about]: [object],
+      };
+    const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(target, empty)}`;
+    return { ...report('fail', { ...problem, next }), [about]: [object, 'emptyClaims'] };
+  });
   const warnings = kept.flatMap((setting) => {
     if (refused.some((difference) => keptBy(difference) === setting)) return [];
     const { live } = workloads.find(({ name }) => name === setting.statefulSet) ?? {};
@@ -89,6 +99,24 @@ async function findProblems(
     ...warnings,
     ...unanswered('the live workload and PVCs', answers),
   ];
+}
+
+/** A class that has given no volume is probably the mistake, so the fix must not return to it. */
+async function findEmptyClaims(
+  { kind, name, field }: ImmutableDifference,
+  input: CheckInput,
+  api: ReadApi,
+): Promise<EmptyClaims | undefined> {
+  if (!field.endsWith('storageClassName')) return undefined;
+  if (kind === 'StatefulSet') {
+    const empty = await findEmptyStatefulSet(input, api);
+    return empty?.statefulSet === name ? empty : undefined;
+  }
+  const live = await api.get(
+    `${paths.claims(input.target.namespace)}/${name}`,
+    persistentVolumeClaim,
+  );
+  return live.ok && isUnbound(live.value) ? { names: [name] } : undefined;
 }
 
 function shrinks({ field, live, wanted }: ImmutableDifference): boolean {

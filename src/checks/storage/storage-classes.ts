@@ -17,28 +17,31 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { isInRelease, ownOfKind } from '../../facts/own-objects.ts';
 import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
-import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
 import { textAt } from '../shared/rendered.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
+import { adviseDeleting, findEmptyStatefulSet, isUnbound } from './empty-claims.ts';
 import { type WantedClaim, withoutFreeVolume } from './free-volumes.ts';
 import { liveVolume } from './possible-volumes.ts';
 import { isStatic, releasedProblems, requestedSize, type StaticClaim } from './released-volumes.ts';
+import { stopsReadyPod } from './stops-ready-pod.ts';
 
-type Input = Pick<CheckInput, 'target' | 'objects' | 'values'>;
+type Input = Pick<CheckInput, 'target' | 'objects' | 'values' | 'current'>;
 
 /**
  * Reports why new PVCs would get no volume: a missing StorageClass, no default class, or a missing
  * driver. PVCs with a volume need no class any more. An old PVC without a volume keeps its own
  * class, whatever the values say.
  * @param liveClass the class of the live volumes, which cannot change; empty for the default
+ * @param stopsPod says whether the change stops a ready pod
  */
 export async function storageProblems(
   input: Input,
   api: ReadApi,
   liveClass?: string,
+  stopsPod = async () => false,
 ): Promise<CheckResult[]> {
   const { target, objects, values } = input;
   // A PVC binds to a volume of its class, whether or not a StorageClass has that name.
@@ -85,13 +88,15 @@ export async function storageProblems(
       target.namespace,
     ),
   ]);
+  // The volumes that the user may not list could fit, but a ready pod must not depend on that.
+  const isUnseen = listedVolumes?.ok === false;
+  const risksOutage = isUnseen && (await stopsPod());
+  const status = isUnseen && !risksOutage ? 'unknown' : 'fail';
   const fixes = [
     ...useAnotherClass(values, classes, liveClass),
     ...(liveClass === undefined ? useFreeVolumes(input, lacking, volumes) : []),
-    skipIfLater('XV-301'),
+    risksOutage ? skipIfVolumeFits : skipIfLater('XV-301'),
   ];
-  // The volumes that the user may not list could fit.
-  const status = listedVolumes?.ok === false ? 'unknown' : 'fail';
   return [
     ...classProblems(
       missing.filter((claim) => lacking.includes(claim)),
@@ -100,7 +105,11 @@ export async function storageProblems(
     ).map((problem) =>
       report(
         status,
-        liveClass === undefined ? problem : { ...problem, next: keepClass(liveClass) },
+        {
+          ...problem,
+          ...(risksOutage && { why: `${problem.why} ${outageRisk}` }),
+          ...(liveClass !== undefined && { next: keepClass(liveClass) }),
+        },
         fixes,
       ),
     ),
@@ -109,9 +118,12 @@ export async function storageProblems(
   ];
 }
 
-/** Whether the PVC has no volume, and so no data. */
-const isUnbound = (claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim =>
-  claim?.status.phase === 'Pending' && !claim.spec.volumeName;
+const outageRisk = 'This change stops a ready pod, and the PersistentVolumes could not be listed.';
+
+const skipIfVolumeFits: Remedy = {
+  text: 'Or, if you know that a free PersistentVolume fits, skip this check.',
+  flags: '--skip-check XV-301=static',
+};
 
 function classOf({ storageClass: name }: WantedClaim, classes: readonly StorageClass[]) {
   return classes.find((one) =>
@@ -197,13 +209,14 @@ async function stuckProblems(
   const stuck = reasons.flatMap((reason) => reason ?? []);
   if (stuck.length === 0) return [];
   const names = stuck.map(({ name }) => name);
-  return [
-    report('fail', {
-      message: `${names.join(', ')} from an earlier install ${names.length === 1 ? 'waits' : 'wait'} for a volume that will never be created.`,
-      why: [...new Set(stuck.map(({ why }) => why))].join('; '),
-      next: `Delete the empty PVCs, and the install creates them again: ${kubectlCommand(input.target, 'delete', 'pvc', ...names)}`,
-    }),
-  ];
+  const set = await findEmptyStatefulSet(input, api);
+  const empty = { ...set, names: [...new Set([...names, ...(set?.names ?? [])])] };
+  const failure = report('fail', {
+    message: `${names.join(', ')} from an earlier install ${names.length === 1 ? 'waits' : 'wait'} for a volume that will never be created.`,
+    why: [...new Set(stuck.map(({ why }) => why))].join('; '),
+    next: `Make room for new PVCs, then run this again with a class that works.\n${adviseDeleting(input.target, empty)}`,
+  });
+  return [{ ...failure, [about]: ['emptyClaims'] }];
 }
 
 /** Nothing, if a provisioner makes its volume. */
@@ -313,7 +326,7 @@ export const storageClassCheck: Check = {
   id: 'XV-301',
   category: 'storage',
   title: 'The volumes can be provisioned',
-  why: 'Pods wait for their volumes. Without a StorageClass that provisions them, or free volumes that fit, they stay Pending forever.',
+  why: 'Pods wait for their volumes. Without a StorageClass that provisions them, or free volumes that fit, they stay Pending forever. If a class is missing and you may not list the PersistentVolumes, the result is unknown, unless the change would stop a ready pod: then the check fails.',
   fix: 'Name an existing class with --storage-class or --persistence-class, mark one as the default, or install its driver. A class without a provisioner needs a free PersistentVolume: a Released one takes no new PVC.',
   reads:
     'the rendered PVCs, and those of that name that exist; the StorageClasses, which of them is the default, and their CSI drivers; the PersistentVolumes, if a class is missing or has no provisioner',
@@ -323,7 +336,7 @@ export const storageClassCheck: Check = {
   run: async (input, cluster) => {
     const live = input.live && (await liveVolume(input, cluster));
     const found = await cluster.ask('the StorageClasses', (api) =>
-      storageProblems(input, api, live?.storageClass),
+      storageProblems(input, api, live?.storageClass, () => stopsReadyPod(input, cluster)),
     );
     return orPass(found, 'The volumes can be provisioned.');
   },

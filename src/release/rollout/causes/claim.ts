@@ -1,3 +1,4 @@
+import { adviseDeleting, isUnbound } from '../../../checks/storage/empty-claims.ts';
 import {
   describeReleased,
   type ReleasedVolumes,
@@ -5,7 +6,11 @@ import {
 } from '../../../checks/storage/released-volumes.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
+import { claimName } from '../../../cluster/objects/stateful-set-claims.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
+import type { Path } from '../../../values/tree.ts';
+import { xervWorkloads } from '../snapshot.ts';
+import { upgradeWithValues } from './container-values.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -143,14 +148,8 @@ function missingClass(
   claim: PersistentVolumeClaim,
   className: string,
   evidence: readonly string[],
-  { snapshot, target }: CauseContext,
+  context: CauseContext,
 ): ClaimFailure {
-  const pending = snapshot.claims
-    .filter(
-      ({ spec, status }) =>
-        status.phase === 'Pending' && spec.storageClassName === claim.spec.storageClassName,
-    )
-    .map(({ metadata }) => metadata.name);
   return {
     // Until Kubernetes complains, it may still bind the PVC to a free volume of that class.
     settles: evidence.length > 0 ? 'now' : 'claim',
@@ -158,11 +157,37 @@ function missingClass(
     evidence,
     next: [
       `Create StorageClass ${className}; the PVCs then bind by themselves. Or use another class, in this order:`,
-      advise('1. remove XERV and keep its data', ownCommand(target, 'uninstall', '--keep-data')),
-      `2. delete the pending PVCs, which have no volume: ${kubectlCommand(target, 'delete', 'pvc', ...pending)}`,
-      '3. install again with --storage-class for Raft, or --persistence-class.',
+      ...changeClassSteps(claim, context),
     ].join('\n'),
   };
+}
+
+function changeClassSteps(claim: PersistentVolumeClaim, context: CauseContext): string[] {
+  const { snapshot, target } = context;
+  const pending = snapshot.claims
+    .filter(
+      ({ spec, status }) =>
+        status.phase === 'Pending' && spec.storageClassName === claim.spec.storageClassName,
+    )
+    .map(({ metadata }) => metadata.name);
+  const [only, ...others] = snapshot.storageClasses ?? [];
+  const className = only !== undefined && others.length === 0 ? only : 'CLASS';
+  const replace = (path: Path, statefulSet?: string) => [
+    adviseDeleting(target, { names: pending, statefulSet }),
+    advise('Name an existing class', upgradeWithValues(context, [[path, className]])),
+  ];
+  for (const { kind, name } of xervWorkloads(snapshot)) {
+    if (kind === 'Deployment' && pending.includes(`${name}-data`))
+      return replace(['persistence', 'storageClass']);
+    if (pending.includes(claimName('data', name, 0)) && snapshot.claims.every(isUnbound))
+      return replace(['storage', 'class'], name);
+  }
+  // Other PVCs may hold data, which only an uninstall is sure to keep.
+  return [
+    advise('1. remove XERV and keep its data', ownCommand(target, 'uninstall', '--keep-data')),
+    `2. delete the pending PVCs, which have no volume: ${kubectlCommand(target, 'delete', 'pvc', ...pending)}`,
+    '3. install again with --storage-class for Raft, or --persistence-class.',
+  ];
 }
 
 function classEvidence({ snapshot }: CauseContext): string[] {

@@ -559,7 +559,11 @@ describe('claims', () => {
   });
 
   test('changing the class of one PVC keeps the data of the others', () => {
-    const said = advice('nope', 'storageclass.storage.k8s.io "nope" not found', ['gp3']);
+    const claims = [
+      makeClaim('data-xerv-0', { phase: 'Pending', spec: { storageClassName: 'nope' } }),
+      makeClaim('data-xerv-1', { phase: 'Bound' }),
+    ];
+    const said = only(makeSnapshot({ claims, storageClasses: ['gp3'] })).diagnosis.next;
     expect(said).toContain('Create StorageClass nope');
     expect(said).toContain('uninstall --keep-data');
     expect(said).toContain('delete pvc data-xerv-0');

@@ -1,0 +1,58 @@
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import {
+  type PersistentVolumeClaim,
+  persistentVolumeClaim,
+} from '../../cluster/objects/objects.ts';
+import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+
+/** PVCs that never got a volume. They can be replaced by PVCs of another class without a loss. */
+export interface EmptyClaims {
+  readonly names: readonly string[];
+  /** It would create them again with the old class. None of its pods has a volume. */
+  readonly statefulSet?: string | undefined;
+}
+
+/** Whether the PVC has no volume, and so no data. */
+export const isUnbound = (
+  claim: PersistentVolumeClaim | undefined,
+): claim is PersistentVolumeClaim => claim?.status.phase === 'Pending' && !claim.spec.volumeName;
+
+/** Finds the PVCs of the release's StatefulSet, if it is certain that none has a volume. */
+export async function findEmptyStatefulSet(
+  { current, target }: Pick<CheckInput, 'current' | 'target'>,
+  api: ReadApi,
+): Promise<EmptyClaims | undefined> {
+  const set = workloadsOf(current?.running ?? []).find(({ kind }) => kind === 'StatefulSet');
+  if (!set) return undefined;
+  const { volumeClaimTemplates, replicas } = set.object.spec;
+  const answers = await Promise.all(
+    (volumeClaimTemplates ?? [])
+      .flatMap(({ metadata }) => claimNames(metadata.name, set.name, replicas ?? 1))
+      .map((name) =>
+        optional(api.get(`${paths.claims(target.namespace)}/${name}`, persistentVolumeClaim)),
+      ),
+  );
+  if (answers.some(({ ok }) => !ok)) return undefined;
+  const claims = answers.flatMap((answer) => (answer.ok && answer.value ? [answer.value] : []));
+  if (claims.length === 0 || !claims.every(isUnbound)) return undefined;
+  return { names: claims.map(({ metadata }) => metadata.name), statefulSet: set.name };
+}
+
+/** Returns the steps that delete them, one on each line. */
+export function adviseDeleting(target: CommandTarget, { names, statefulSet }: EmptyClaims): string {
+  const deleteClaims = `Delete the empty PVCs: ${kubectlCommand(target, 'delete', 'pvc', ...names)}`;
+  if (!statefulSet) return deleteClaims;
+  const deleteSet = kubectlCommand(
+    target,
+    'delete',
+    'statefulset',
+    statefulSet,
+    '--ignore-not-found',
+  );
+  return `Delete the StatefulSet, whose pods cannot start: ${deleteSet}\n${deleteClaims}`;
+}

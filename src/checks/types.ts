@@ -29,6 +29,7 @@ export interface ValueChange {
 // These fields are only for the program. As symbols they stay out of JSON and facts files.
 export const withoutOr = Symbol('withoutOr');
 export const about = Symbol('about');
+export const withoutTypedName = Symbol('withoutTypedName');
 export const needsReuse = Symbol('needsReuse');
 export const dropsByNull = Symbol('dropsByNull');
 
@@ -73,6 +74,8 @@ export interface CheckResult {
   readonly addOn?: string;
   /** The API groups, kinds, values or objects (`Kind/name`) that it concerns, for other checks. */
   readonly [about]?: readonly string[];
+  /** Set if a yes is enough for this result, although its check has `needsTypedName`. */
+  readonly [withoutTypedName]?: true;
 }
 
 type CheckResults = CheckResult | readonly CheckResult[];

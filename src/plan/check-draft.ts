@@ -272,7 +272,12 @@ function toCheckInput(
     namespaceState: state.namespace,
     contextNamespace: session.contextNamespace,
     record: state.history?.newest,
-    current: { running: draft.running, recorded: draft.recorded, unlisted: draft.unlisted },
+    current: {
+      running: draft.running,
+      recorded: draft.recorded,
+      foreign: draft.foreign,
+      unlisted: draft.unlisted,
+    },
     plannedSecrets: secrets,
   };
 }

@@ -1,6 +1,6 @@
 import { catalogue } from '../checks/catalogue.ts';
 import { looksLikeProduction } from '../checks/shared/production.ts';
-import type { Finding } from '../checks/types.ts';
+import { type Finding, withoutTypedName } from '../checks/types.ts';
 import type { PlannedObject, Preview } from '../release/preview.ts';
 import type { Target } from '../release/target.ts';
 
@@ -80,10 +80,11 @@ export function typedNameFor(
 }
 
 export function needsTypedName(
-  { check, status }: Finding,
+  { check, status, [withoutTypedName]: isExempt }: Finding,
   objects: readonly PlannedObject[],
 ): boolean {
   if (status !== 'warn' && status !== 'fail') return false;
+  if (isExempt) return false;
   const wanted = catalogue.find(({ id }) => id === check)?.needsTypedName;
   if (!wanted) return false;
   return wanted === 'always' || objects.some((object) => isChange(object, wanted.changing));

@@ -1,22 +1,25 @@
-import { type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
+import { defaultPort, type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
-import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { anyObject, secret } from '../../cluster/objects/objects.ts';
+import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { findMaker } from '../../facts/own-objects.ts';
-import { unwrapOptional } from '../../facts/reads.ts';
-import { type ServiceAddress, servicesOf } from '../../values/addresses.ts';
+import { findServerHosts } from '../../facts/reads/server-services.ts';
+import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
+import type { ServiceAddress } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { addressOf, hasLogin, urlProblem } from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import { fail, orPass, report, skip, unanswered, unknown, warn } from '../results.ts';
+import { isUnservedLoopback, warnOfLoopback } from '../network/loopback.ts';
+import { withFound } from '../network/service-address.ts';
+import { fail, orPass, report, skip, unknown, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
-import type { Check, CheckResult } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
+import { findServices, judgePort } from './named-services.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
@@ -43,8 +46,13 @@ const schemeAdvice: Readonly<Record<ServerName, string>> = {
 /**
  * Checks the address of Redis or NATS in the values or in their Secret, as XERV will read it. Never quotes
  * credentials.
+ * @param cluster to offer the servers that exist
  */
-export async function serverAddressProblems(input: Input, api: ReadApi): Promise<CheckResult[]> {
+export async function serverAddressProblems(
+  input: Input,
+  api: ReadApi,
+  cluster?: Cluster,
+): Promise<CheckResult[]> {
   const { target, effective, objects } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   if (server && isBundled(effective, server))
@@ -88,7 +96,16 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
   const own = namesOf('Service', objects);
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
-  const { missing, unseen } = await findServices(api, hosts, { namespace: target.namespace, own });
+  const { missing, existing, unseen } = await findServices(api, hosts, {
+    namespace: target.namespace,
+    own,
+  });
+  const isLoopback = hosts.split(',').some((host) => isUnservedLoopback(host, input));
+  const needsOffer = cluster && (isLoopback || missing.length > 0);
+  const offers = needsOffer
+    ? await findServerHosts(cluster, server, target.namespace, missing)
+    : [];
+  const remedies = adviseAddress(server, offers);
   return [
     ...(losesLogin ? [unusedLogin] : []),
     ...(unsupported === undefined
@@ -100,7 +117,9 @@ export async function serverAddressProblems(input: Input, api: ReadApi): Promise
             next: schemeAdvice[server],
           }),
         ]),
-    ...missing.map((service) => judgeMissing(input, server, url, service)),
+    ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),
+    ...(isLoopback ? [warnOfLoopback(name, remedies)] : []),
+    ...existing.flatMap(({ live, port }) => judgePort(name, live, port ?? defaultPort(server))),
     // The server's answer would quote a part of the URL.
     ...unseen.map((result) => (isSecret ? unknown(result.message) : result)),
   ];
@@ -145,15 +164,24 @@ function judgeMissing(
   server: ServerName,
   { text, name, isSecret }: ServerUrl,
   service: ServiceAddress,
+  remedies: readonly Remedy[],
 ): CheckResult {
   const { product } = servers[server];
   const message = `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`;
   const coming = awaited(input, { kind: 'Service', ...service }, message);
   if (coming) return coming;
   const evidence = [`No pod could reach ${product}.`];
-  const remedies = [
+  return isSecret || hasPassword(text)
+    ? warn(message, { evidence, remedies })
+    : fail(message, { evidence, remedies: [...remedies, skipIfLater('XV-201')] });
+}
+
+function adviseAddress(server: ServerName, hosts: readonly string[]): Remedy[] {
+  const { product } = servers[server];
+  const found = hosts.map((host) => `${server}://${host}`);
+  return [
     {
-      text: `Give the address of your ${product}, or a Secret that holds it.`,
+      text: withFound(`Give the address of your ${product}, or a Secret that holds it.`, found),
       flags: `--${server}-url URL, or --${server}-secret NAME`,
     },
     {
@@ -161,63 +189,22 @@ function judgeMissing(
       flags: `--${server}-bundled`,
     },
   ];
-  return isSecret || hasPassword(text)
-    ? warn(message, { evidence, remedies })
-    : fail(message, { evidence, remedies: [...remedies, skipIfLater('XV-201')] });
-}
-
-/**
- * Finds Services in an address that do not exist, such as the examples in the presets. A two-part name
- * may also be a host outside the cluster, unless its second part is a namespace.
- */
-async function findServices(
-  api: ReadApi,
-  address: string,
-  { namespace, own }: { readonly namespace: string; readonly own: readonly string[] },
-) {
-  const named = address.split(',').flatMap((one) =>
-    servicesOf(one, namespace)
-      .filter(({ name }) => !own.includes(name))
-      .map((service) => ({
-        service,
-        mayBeOutside: one.includes(`${service.name}.`) && !/\.svc\b/.test(one),
-      })),
-  );
-  const answers = await Promise.all(
-    named.map(async ({ service, mayBeOutside }) => {
-      const path = `${paths.services(service.namespace)}/${service.name}`;
-      const found = await optional(api.get(path, anyObject));
-      if (found.ok && found.value) return { answer: found, missing: [] };
-      if (mayBeOutside) {
-        const space = await optional(api.get(paths.namespace(service.namespace), anyObject));
-        if (!space.ok || !space.value) return { answer: space, missing: [] };
-      }
-      return { answer: found, missing: found.ok ? [service] : [] };
-    }),
-  );
-  return {
-    missing: answers.flatMap(({ missing }) => missing),
-    unseen: unanswered(
-      'the backend’s Service',
-      answers.map(({ answer }) => answer),
-    ),
-  };
 }
 
 export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. It also warns of localhost in a pod without an extra container, and of a port that the Service lacks, unless that is headless or an ExternalName. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled.',
   reads:
-    'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name',
+    'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name, and its ports; if the host is wrong, the Services that look like the server',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,
   run: async (input, cluster) => {
     const found = await cluster.ask('the backend’s address', (api) =>
-      serverAddressProblems(input, api),
+      serverAddressProblems(input, api, cluster),
     );
     return orPass(found, 'The backend’s address can work.');
   },

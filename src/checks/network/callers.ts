@@ -8,9 +8,10 @@ import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import { pass, unknown, warn } from '../results.ts';
 import { listAt } from '../shared/rendered.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, withoutTypedName } from '../types.ts';
 import { type Exposure, findExposures } from './exposures.ts';
-import { describeUnlisted, withLeftRoutes } from './left-routes.ts';
+import { describeOpenForeignRoute, findOpenForeignRoutes } from './foreign-routes.ts';
+import { describeUnlisted, findForeignRoutes, withLeftRoutes } from './left-routes.ts';
 import { hasApiKey, knownAddresses, loginOf, runsXerv } from './protection.ts';
 
 /** Checks of API access from outside the cluster. */
@@ -19,7 +20,7 @@ export const callerChecks: readonly Check[] = [
     id: 'XV-701',
     category: 'network',
     title: 'Access from outside is authenticated',
-    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything.',
+    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything. A route in the namespace that is not part of the release gets a warning, too, which needs no typed name.',
     fix: 'Use --require-api-key, or --known-addresses for a load balancer. Or put your own login in front of XERV, or use --expose none.',
     reads:
       'Ingress, HTTPRoute, Istio gateways and the Service type; whether the pods ask for the API key; authentication annotations; address ranges; AuthorizationPolicy',
@@ -64,14 +65,43 @@ function newExposures({ values, live, objects, current }: CheckInput): readonly 
   return openIn(objects, values).filter((text) => !before.includes(text));
 }
 
-function judgeAccess({ values, objects, current }: CheckInput): CheckResult {
+const requireKey: Remedy = {
+  text: 'Require an API key.',
+  flags: '--require-api-key',
+  changes: [{ path: ['auth', 'enabled'], value: true }],
+};
+
+function judgeAccess(input: CheckInput): CheckResult[] {
+  const { values, objects, current } = input;
+  const own = judgeOwnRoutes(input);
+  if (hasApiKey(objects) || isGuardedByIstio(values)) return [own];
+  const warnings = findOpenForeignRoutes(current, objects).map((route) =>
+    warn(describeOpenForeignRoute(route), {
+      evidence: [`${route.text}: neither a login nor known addresses found`],
+      remedies: [
+        requireKey,
+        { text: 'Or give that route a login, or limit it to known addresses.' },
+      ],
+      // The change does not make this route, and its protection may be out of sight.
+      [withoutTypedName]: true,
+    }),
+  );
+  return warnings.length > 0 && own.status === 'pass' ? warnings : [own, ...warnings];
+}
+
+function judgeOwnRoutes({ values, objects, current }: CheckInput): CheckResult {
   const exposures = findExposures(withLeftRoutes(current, objects));
   const { running = [], unlisted = [] } = current ?? {};
   if (exposures.length === 0 && unlisted.length > 0 && running.length > 0)
     return hasApiKey(objects)
       ? pass('Callers need the API key.')
       : unknown(describeUnlisted(unlisted));
-  if (exposures.length === 0) return pass('The API cannot be reached from outside the cluster.');
+  if (exposures.length === 0) {
+    const foreign = current ? findForeignRoutes(current, objects) : [];
+    return foreign.length > 0 || unlisted.length > 0
+      ? pass('The release itself does not expose the API.')
+      : pass('The API cannot be reached from outside the cluster.');
+  }
   if (hasApiKey(objects))
     return pass('Callers need the API key.', { evidence: exposures.map(({ text }) => text) });
   const open = exposures.filter((exposure) => !otherProtection(values, exposure));
@@ -90,11 +120,7 @@ function judgeAccess({ values, objects, current }: CheckInput): CheckResult {
     {
       evidence: open.map(({ text }) => `${text}: no authentication`),
       remedies: [
-        {
-          text: 'Require an API key.',
-          flags: '--require-api-key',
-          changes: [{ path: ['auth', 'enabled'], value: true }],
-        },
+        requireKey,
         isBalanced
           ? { text: 'Or let in known addresses only.', flags: '--known-addresses CIDR' }
           : { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' },

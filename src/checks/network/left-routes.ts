@@ -14,7 +14,7 @@ export function findLeftRoutes(
   return routesAmong(current ? stayingBehind(current, wanted) : [], wanted);
 }
 
-/** Finds the routes to the API that someone else has made. Their protection is unknown, so they only get a word. */
+/** Finds the routes to the API that someone else has made. */
 export const findForeignRoutes = (
   { foreign = [] }: CurrentObjects,
   wanted: readonly ManifestObject[],

@@ -67,7 +67,7 @@ export async function judgeLoadBalancers(
   );
 }
 
-async function findForIngress(values: Values, cluster: Cluster): Promise<LoadBalancer[]> {
+export async function findForIngress(values: Values, cluster: Cluster): Promise<LoadBalancer[]> {
   const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
   const name = classNameOf(values);
   if (isServedByGke(api?.distribution ?? '', values))
@@ -89,7 +89,7 @@ async function findForRoute({ values, target }: CheckInput, cluster: Cluster) {
 }
 
 /** Whether one of the user's rules opens the API to addresses. Only the user knows the right ones. */
-function admitsAddresses({ networkPolicy, server: { apiPort } }: Values): boolean {
+export function admitsAddresses({ networkPolicy, server: { apiPort } }: Values): boolean {
   const isApi = (one: TreeNode) => {
     const port = getNode(one, ['port']) ?? apiPort;
     const last = getNode(one, ['endPort']) ?? port;

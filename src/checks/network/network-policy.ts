@@ -8,9 +8,10 @@ import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type Cluster } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
-import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
+import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
+import { admitController, judgeGuessedController } from './network-policy-controller.ts';
 import { judgeLoadBalancers } from './network-policy-load-balancers.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
 
@@ -100,7 +101,7 @@ export const networkPolicyChecks: readonly Check[] = [
     id: 'XV-712',
     category: 'network',
     title: 'The NetworkPolicy lets Prometheus, KEDA and ingress in',
-    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses.',
+    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses. The chart guesses the ingress controller’s namespace from the class, but k3s, for example, runs Traefik in kube-system.',
     fix: 'Allow the namespaces in which these clients run in networkPolicy. For a cloud’s load balancer, add an ipBlock to networkPolicy.ingress.',
     reads:
       'networkPolicy.prometheus, keda, ingressController and ingress; the namespaces of Prometheus objects and of KEDA; all namespaces; the class of the Ingress or Gateway',
@@ -199,13 +200,12 @@ function judgeClient(
   });
 }
 
-/** Namespaces in the user's values that do not exist. */
-async function judgeNames(
-  { values: { networkPolicy }, given }: CheckInput,
-  cluster: Cluster,
-): Promise<CheckResult> {
+/** Finds namespaces that do not exist: those in the user's values, and the chart's guess. */
+async function judgeNames(input: CheckInput, cluster: Cluster): Promise<readonly CheckResult[]> {
+  const { networkPolicy, ingress } = input.values;
   const all = await cluster.read(namespaces);
-  const own = given.networkPolicy as Readonly<Record<string, unknown>> | undefined;
+  const guessed = await judgeGuessedController(input, cluster).catch((error) => [unread(error)]);
+  const own = input.given.networkPolicy as Readonly<Record<string, unknown>> | undefined;
   const sections = ['clients', 'ingressController', 'prometheus', 'keda', 'mesh', 'backendServers'];
   const missing = sections
     .filter((section) => own?.[section])
@@ -214,9 +214,14 @@ async function judgeNames(
         .filter((name) => !Object.hasOwn(all, name))
         .map((name) => `networkPolicy.${section}.namespaces: ${name}`),
     );
-  if (missing.length === 0) return pass('Every named namespace exists.');
-  return warn('The NetworkPolicy names namespaces that do not exist.', {
+  if (missing.length === 0) return orPass(guessed, 'Every named namespace exists.');
+  const { namespaces: named } = networkPolicy.ingressController;
+  const ofController = named.filter((name) => !Object.hasOwn(all, name));
+  const isOnlyController = ingress.enabled && ofController.length === missing.length;
+  const offers = isOnlyController ? [await admitController(input, cluster)] : [];
+  const warning = warn('The NetworkPolicy names namespaces that do not exist.', {
     evidence: missing,
-    remedies: [{ text: 'Name existing ones:', command: cmd`kubectl get namespaces` }],
+    remedies: [...offers, { text: 'Name existing ones:', command: cmd`kubectl get namespaces` }],
   });
+  return [...guessed, warning];
 }

@@ -1,4 +1,5 @@
-import { isInRelease, type OwnObjects } from '../../facts/own-objects.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { isInRelease } from '../../facts/own-objects.ts';
 import type { services } from '../../facts/reads/services.ts';
 import { type Fact, ReadError, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
@@ -6,6 +7,7 @@ import { servicesOf } from '../../values/addresses.ts';
 import { pass, unknown, unread, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
 import type { CheckResult, Remedy } from '../types.ts';
+import { isUnservedLoopback, warnOfLoopback } from './loopback.ts';
 
 interface ServiceAddress {
   readonly address: string;
@@ -18,16 +20,27 @@ interface ServiceAddress {
   readonly remedies: readonly Remedy[];
 }
 
+/** Whether {@link judgeService} can say anything about an address. */
+export const isInCluster = (address: string, input: CheckInput): boolean =>
+  servicesOf(address, input.target.namespace).length > 0 || isUnservedLoopback(address, input);
+
+/** Adds the servers that exist to a fix. They may be another team's, so no fix chooses one by itself. */
+export const withFound = (text: string, addresses: readonly string[]): string =>
+  addresses.length > 0
+    ? `${text} Found in this cluster: ${addresses.slice(0, 3).join(', ')}`
+    : text;
+
 /**
  * Checks that an address in the values leads to a Service of this cluster with ready endpoints.
  * @param fact the Services that the values name
  */
 export function judgeService(
-  input: OwnObjects,
+  input: CheckInput,
   fact: Fact<ValueOf<typeof services>>,
   { address, setting, who, defaultPort, remedies }: ServiceAddress,
 ): CheckResult {
   const { target } = input;
+  if (isUnservedLoopback(address, input)) return warnOfLoopback(setting, remedies);
   const [wanted] = servicesOf(address, target.namespace);
   if (!wanted) return pass(`${who} is outside the cluster.`);
   const name = `${wanted.namespace}/${wanted.name}`;
@@ -51,7 +64,9 @@ export function judgeService(
         });
   }
   const port = wanted.port ?? defaultPort;
-  if (port !== undefined && found.ports.length > 0 && !found.ports.includes(port))
+  // The name of a headless or ExternalName Service leads to the server itself, on any port.
+  const limitsPorts = found.ports.length > 0 && !found.isHeadless && !found.isExternalName;
+  if (port !== undefined && limitsPorts && !found.ports.includes(port))
     return warn(`Service ${name} has no port ${port}.`, {
       evidence: [...evidence, `its ports: ${found.ports.join(', ')}`],
       remedies,

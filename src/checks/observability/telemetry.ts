@@ -3,10 +3,10 @@ import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { grafana } from '../../facts/reads/grafana.ts';
+import { knownServices } from '../../facts/reads/known-services.ts';
 import { services } from '../../facts/reads/services.ts';
-import type { ValueOf } from '../../facts/reads.ts';
-import { servicesOf } from '../../values/addresses.ts';
-import { judgeService } from '../network/service-address.ts';
+import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import { isInCluster, judgeService, withFound } from '../network/service-address.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import { managedVariables, withScheme } from '../shared/managed-environment.ts';
@@ -54,22 +54,17 @@ export const telemetryChecks: readonly Check[] = [
     id: 'XV-612',
     category: 'observability',
     title: 'The collector exists',
-    why: 'Traces that cannot be delivered are silently dropped.',
+    why: 'Traces that cannot be delivered are silently dropped. In a pod without an extra container, localhost leads to no collector.',
     fix: 'Name the Service of your collector with --tracing-endpoint, or turn tracing off.',
     reads: 'monitoring.tracing.endpoint; the Service of that name, its ports and endpoints',
-    applies: (input) =>
-      tracingIsOn(input) &&
-      servicesOf(tracingOf(input).endpoint, input.target.namespace).length > 0,
+    applies: (input) => tracingIsOn(input) && isInCluster(tracingOf(input).endpoint, input),
     run: async (input, cluster) =>
       judgeService(input, await cluster.fact(services), {
         address: tracingOf(input).endpoint,
         setting: endpointPath.join('.'),
         who: 'The collector',
         defaultPort: 4317,
-        remedies: [
-          { text: 'Set monitoring.tracing.endpoint to the Service of your collector.' },
-          tracingOff,
-        ],
+        remedies: [await nameCollector(cluster), tracingOff],
       }),
   },
   {
@@ -104,6 +99,15 @@ export const telemetryChecks: readonly Check[] = [
     run: ({ values }) => judgeEnvironment(values),
   },
 ];
+
+async function nameCollector(cluster: Cluster): Promise<Remedy> {
+  const found = ((await cluster.hint(knownServices)) ?? [])
+    .filter(({ kind }) => kind === 'otlp')
+    .map(({ name, namespace, port }) => `http://${name}.${namespace}.svc:${port}`);
+  return {
+    text: withFound('Set monitoring.tracing.endpoint to the Service of your collector.', found),
+  };
+}
 
 function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckInput): CheckResult {
   const { labels, namespace: wanted, folder, folderAnnotation } = values.monitoring.dashboards;

@@ -5,10 +5,9 @@ import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { services } from '../../facts/reads/services.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
-import { servicesOf } from '../../values/addresses.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { judgeService } from '../network/service-address.ts';
+import { isInCluster, judgeService } from '../network/service-address.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { describeDown, describeUpgrade, inSetupOf, restore } from '../shared/add-ons.ts';
@@ -226,11 +225,11 @@ function judgeMissingOperator(api: MetricsApi): CheckResult {
 }
 
 /** The Prometheus addresses in this cluster, without duplicates. */
-function prometheusAddresses({ values, target }: CheckInput) {
-  const { triggers } = values.keda;
+function prometheusAddresses(input: CheckInput) {
+  const { triggers } = input.values.keda;
   const enabled = ownMetrics.filter((key) => triggers[key].enabled);
   return [...new Set(enabled.map((key) => triggers[key].serverAddress))]
-    .filter((address) => servicesOf(address, target.namespace).length > 0)
+    .filter((address) => isInCluster(address, input))
     .map((address) => ({
       address,
       keys: enabled.filter((key) => triggers[key].serverAddress === address),

@@ -1,21 +1,26 @@
 import { defaultPort, type ServerName } from '../../base/backends.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
+import type { ServiceAddress } from '../../values/addresses.ts';
 import { type Cluster, ReadError } from '../reads.ts';
 import { knownServices } from './known-services.ts';
 
 /**
  * The Services that look like this server, as `host:port`: those of the namespace first, then those with
  * its name or the labels of a common chart. They are only offers, so what cannot be read is left out.
+ * @param missing Services that an address names in vain; either their name or their namespace may be right
  */
 export async function findServerHosts(
   cluster: Cluster,
   server: ServerName,
   namespace: string,
+  missing: readonly ServiceAddress[] = [],
 ): Promise<readonly string[]> {
+  const named = (name: string) => `/api/v1/services?fieldSelector=metadata.name%3D${name}`;
   const lists = [
+    ...missing.flatMap((one) => [named(one.name), paths.services(one.namespace)]),
     paths.services(namespace),
-    `/api/v1/services?fieldSelector=metadata.name%3D${server}`,
+    named(server),
   ];
   const answers = await cluster
     .ask('the Services', (api) => Promise.all(lists.map((path) => api.list(path, service))))

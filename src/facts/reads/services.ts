@@ -11,6 +11,7 @@ const schema = z.record(
     /** Null for an ExternalName, or if the user may not read the endpoints. */
     readyEndpoints: z.nullable(z.number()),
     isExternalName: z.optional(z.literal(true)),
+    isHeadless: z.optional(z.literal(true)),
     /** The Prometheus object whose pods it selects; absent for other Services. */
     prometheus: z.optional(z.string()),
   }),
@@ -29,6 +30,7 @@ export const services = defineRead({
         ]);
         const found = unwrapOptional(service);
         const isExternalName = found?.spec.type === 'ExternalName';
+        const isHeadless = found?.spec.clusterIP === 'None';
         // prometheus-operator sets these labels on the pods of a Prometheus.
         const { 'operator.prometheus.io/name': named, prometheus: short } =
           found?.spec.selector ?? {};
@@ -40,6 +42,7 @@ export const services = defineRead({
             ports: found?.spec.ports.map(({ port }) => port) ?? [],
             readyEndpoints: endpoints.ok && !isExternalName ? endpoints.value : null,
             ...(isExternalName && { isExternalName }),
+            ...(isHeadless && { isHeadless }),
             ...(prometheus ? { prometheus } : {}),
           },
         ] as const;

@@ -34,7 +34,7 @@ async function readWithoutRecord(
   const { api, access } = deps;
   const { target } = empty;
   const { namespace } = target;
-  const [read, { running: objects }] = await Promise.all([
+  const [read, current] = await Promise.all([
     readSnapshot(api, namespace, releaseShape(workloads), signal),
     readRunning(
       api,
@@ -43,6 +43,7 @@ async function readWithoutRecord(
       signal,
     ),
   ]);
+  const objects = current.running;
   const known = { ...empty, version: versionIn(objects), backend: backendOf(objects) };
   if (!read.ok) {
     const doing = `read the pods of release ${target.release}`;
@@ -61,7 +62,7 @@ async function readWithoutRecord(
   const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const judged = judgeHealth({ status: 'deployed', updated: '' }, snapshot, possibleCauses, now);
   const problems = stoppedServerProblems(snapshot, target);
-  const callers = callersOf(objects, runningSpecs(snapshot));
+  const callers = callersOf(objects, runningSpecs(snapshot), current);
   // A viewer can never read Secrets, so a note about that would always be there.
   const readable = inputs.filter(({ state }) => state !== 'unreadable');
   const outdated = [...new Set(readable.flatMap(describeInput))];

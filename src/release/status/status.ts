@@ -195,6 +195,7 @@ async function readRecordedRelease(
   const callers = callersOf(
     [...states.map(({ live, object }) => live ?? object), ...routes],
     [...runningSpecs(snapshot), ...left.specs],
+    current,
   );
   const running = describeRunning(target, {
     objects: [...objects, ...routes],

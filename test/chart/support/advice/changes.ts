@@ -273,6 +273,12 @@ const further: readonly Change[] = [
     facts: { server: { gitVersion: 'v1.34.3-eks-1', minor: 34, distribution: 'eks' } },
   },
   {
+    what: 'a NetworkPolicy that guesses the wrong ingress controller',
+    on: 'add-ons',
+    values: { ...ingress({ className: '' }), networkPolicy: { enabled: true } },
+    facts: { namespaces: { xerv: {}, monitoring: {}, traefik: {} } },
+  },
+  {
     what: 'a NetworkPolicy in EKS Auto Mode',
     values: { networkPolicy: { enabled: true } },
     facts: {

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { openLab } from '../../../support/memory/lab.ts';
+
+const metadata = { name: 'mine', namespace: 'xerv' };
+const ingress = (annotations = {}, name = 'xerv') => {
+  const backend = { service: { name, port: { number: 8080 } } };
+  const rules = [
+    { host: 'a.example', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } },
+  ];
+  return { kind: 'Ingress', metadata: { ...metadata, annotations }, spec: { rules } };
+};
+const nginx = (key: string, value: string) =>
+  ingress({ [`nginx.ingress.kubernetes.io/${key}`]: value });
+const balancer = (spec = {}) => ({
+  kind: 'Service',
+  metadata,
+  spec: {
+    type: 'LoadBalancer',
+    selector: { 'app.kubernetes.io/instance': 'xerv' },
+    ports: [{ port: 80, targetPort: 8080 }],
+    ...spec,
+  },
+});
+const warning = /mine .*is not part of the release/;
+
+test.each([
+  { what: 'an Ingress', route: ingress(), warns: true },
+  { what: 'an API with a key', route: ingress(), install: 'install --require-api-key' },
+  { what: 'another Service', route: ingress({}, 'shop') },
+  { what: 'a login', route: nginx('auth-url', 'https://login.example') },
+  { what: 'known addresses', route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1') },
+  { what: 'all addresses', route: nginx('whitelist-source-range', '0.0.0.0/0'), warns: true },
+  { what: 'a load balancer', route: balancer(), warns: true },
+  {
+    what: 'a limited load balancer',
+    route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
+  },
+  { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }) },
+])(
+  'check and status judge the user’s own route: $what',
+  async ({ route, install = 'install', warns = false }) => {
+    const { api, run } = await openLab(install);
+    api.put(route);
+    for (const line of ['check', 'status']) {
+      const { code, text } = await run(line);
+      expect([code, warning.test(text)], text).toEqual([0, warns]);
+    }
+  },
+);
+
+test('only the release’s own route needs the typed name, also in a saved plan', async () => {
+  const { api, run } = await openLab();
+  api.put(ingress());
+  expect((await run('plan --out plan.json')).text).toMatch(warning);
+  expect(await run('install --plan plan.json --yes')).toMatchObject({ code: 0 });
+  expect(await run('upgrade --set service.annotations.a=b --yes')).toMatchObject({ code: 0 });
+  expect(await run('upgrade --ingress-host b.example.com --yes')).toMatchObject({ code: 2 });
+});

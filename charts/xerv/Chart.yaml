@@ -31,3 +31,5 @@ annotations:
     - name: Installer
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
+    - kind: changed
+      description: "Chart 0.10.0 restarts no pod."

@@ -6,6 +6,8 @@ import { printed } from '../../../support/printed.ts';
 const entry = (name: string, kind: 'none' | 'known') => ({
   name,
   owner: 'chart',
+  storageClass: 'standard',
+  size: '1Gi',
   volume: { kind },
 });
 const planOf = (...claims: object[]) =>

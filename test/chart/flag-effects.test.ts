@@ -1,3 +1,4 @@
+// @module-tag extended
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { parseInvocation } from '../../src/cli/parse.ts';

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, onTestFinished, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import type { Tree } from '../../src/values/tree.ts';

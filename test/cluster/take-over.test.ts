@@ -1,3 +1,4 @@
+// @module-tag extended
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -26,10 +27,9 @@ describeCluster('an install over a XERV without a record', (cluster) => {
     return { ...place, program: place.run, run, loseRecord, read };
   }
 
-  for (const helm of ['helm3', 'helm4'] as const)
-    test(`with a lost record, it needs the typed name only for a loss, and does what it says: ${helm}`, {
-      tags: helm === 'helm3' ? 'extended' : [],
-    }, async () => {
+  test.each(['helm3', 'helm4'] as const)(
+    'with a lost record, it needs the typed name only for a loss, and does what it says: %s',
+    async (helm) => {
       const { run, loseRecord, read, directory } = await open(helm);
       await writeFile(join(directory, 'hello.yaml'), pipeline);
       const settings = ['--xerv-version', '0.1.1', '--require-api-key', '--pipeline', 'hello.yaml'];
@@ -50,12 +50,12 @@ describeCluster('an install over a XERV without a record', (cluster) => {
       expect(await read('deployment/xerv', '.spec.template.spec.containers[*].name')).toBe('xerv');
       expect(await read('deployment/xerv', '.spec.template.spec')).not.toContain('pipeline');
       expect(await run(0, 'install', '--yes')).toContain('Already up to date');
-    });
+    },
+  );
 
-  for (const helm of ['helm3', 'helm4'] as const)
-    test(`it removes the fields that its review names, and keeps an annotation set by hand: ${helm}`, {
-      tags: helm === 'helm3' ? 'extended' : [],
-    }, async () => {
+  test.each(['helm3', 'helm4'] as const)(
+    'it removes the fields that its review names, and keeps an annotation set by hand: %s',
+    async (helm) => {
       const { run, loseRecord, read, namespace, kubectl: here } = await open(helm);
       // helm 3 owns its fields in a way that a dry run of an apply never removes them.
       const old = ['install', 'xerv', bundledChart, '--set', 'service.annotations.old=1'];
@@ -70,7 +70,8 @@ describeCluster('an install over a XERV without a record', (cluster) => {
       const annotations = JSON.parse(await read('service/xerv', '.metadata.annotations'));
       expect([annotations.old, annotations.mine]).toEqual([undefined, '1']);
       expect(await run(0, 'install')).toContain('Already up to date');
-    });
+    },
+  );
 
   test('it leaves no pods behind the Service, and the printed flags match them', async () => {
     const { run, loseRecord, read, namespace } = await open();

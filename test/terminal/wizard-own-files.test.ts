@@ -20,7 +20,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     await git('init');
     await git('add', '.');
     await git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '-m', 'Start');
-    const start = () => runWizard(place, [], { cwd: repository });
+    const start = () => runWizard(place, [], { cwd: repository, rows: 32 });
 
     const install = start();
     await install.on(/❯ Evaluation/, 'k', 'enter');

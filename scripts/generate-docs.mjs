@@ -1,5 +1,4 @@
 // Writes the pages under docs/ that come from tables: the command line and the checks.
-// It also keeps the chart's address on the GitOps page up to date.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,23 +26,12 @@ const pages = [
  * @returns {Promise<{path: string, text: string}[]>}
  */
 export function generatePages() {
-  return Promise.all([
-    ...pages.map(async ({ page, module, function: name }) => {
+  return Promise.all(
+    pages.map(async ({ page, module, function: name }) => {
       const made = await importBundled({ entryPoints: [join(root, module)] });
       return { path: join(root, page), text: made[name]() };
     }),
-    gitOpsPage(),
-  ]);
-}
-
-/** The tools fetch the chart from our repository, at the tag of this version. */
-async function gitOpsPage() {
-  const path = join(root, 'docs/gitops.md');
-  const { repository, version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-  const text = (await readFile(path, 'utf8'))
-    .replace(/https:\/\/(?!git\.example\.com)\S+\.git$/gm, repository.url.replace(/^git\+/, ''))
-    .replace(/(?<=(?:tag|targetRevision): )v\d[\w.-]*/g, `v${version}`);
-  return { path, text };
+  );
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

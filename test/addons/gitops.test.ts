@@ -17,6 +17,7 @@ import { loadPreset } from './support/presets.ts';
 import { readPods } from './support/release.ts';
 import {
   argoCd,
+  type ChartSource,
   helmRelease,
   kustomization,
   openTeam,
@@ -27,11 +28,11 @@ import {
 } from './support/team.ts';
 
 let server: GitServer;
-let chartUrl: string;
+let chart: ChartSource;
 const cluster = useAddOnCluster(
   async (started) => {
     server = await startGitServer(join(started.directory, 'git'));
-    chartUrl = await publishChart(started, server);
+    chart = await publishChart(started, server);
     await startFlux(started);
     await startArgoCd(started);
   },
@@ -46,7 +47,7 @@ const handOver = '3. Hand over';
 const variable = '--set extraEnv[0].name=OLD_VARIABLE,extraEnv[0].value=on';
 
 const open = (way: Way, options: { helm?: HelmName; spec?: object } = {}) =>
-  openTeam({ cluster, server, chartUrl, way, ...options });
+  openTeam({ cluster, server, chart, way, ...options });
 
 /** Installs XERV with the program, and saves its values as the page says. @returns those values */
 async function install(team: Team, flags: string): Promise<object> {
@@ -220,7 +221,7 @@ test('in Flux’s default layout, the record in its namespace is no copy', async
       apiVersion: 'source.toolkit.fluxcd.io/v1',
       kind: 'GitRepository',
       metadata,
-      spec: { interval: '1h', url: chartUrl, ref: { branch: 'main' } },
+      spec: { interval: '1h', url: chart.url, ref: { branch: 'main' } },
     },
     {
       apiVersion: 'helm.toolkit.fluxcd.io/v2',

@@ -1,8 +1,6 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import packageJson from '../../package.json' with { type: 'json' };
-import { repositoryUrl } from '../../src/base/repository.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyAsKustomization } from '../support/gitops.ts';
 import { readPage, sectionOf, stepsOf } from '../support/manual.ts';
@@ -25,11 +23,6 @@ const preparations = [
   `echo '{"auths":{"registry.example.com":{"auth":"YTpi"}}}' > registry.json`,
   'kubectl -n xerv create secret generic xerv-tls --type kubernetes.io/tls --from-literal tls.crt=a --from-literal tls.key=b',
 ];
-
-test('the GitOps page names this version of the chart (npm run generate)', () => {
-  expect(new Set(gitOps.match(/\bv\d+\.\d+\.\d+/g))).toEqual(new Set([`v${packageJson.version}`]));
-  expect(gitOps).toContain(`${repositoryUrl}.git`);
-});
 
 describeCluster('the guide', (cluster) => {
   test('its commands work in order, with only its Role', { timeout: 400_000 }, async () => {

@@ -2,8 +2,6 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import packageJson from '../../../package.json' with { type: 'json' };
-import { repositoryUrl } from '../../../src/base/repository.ts';
 import { eventually, kubectl, kubectlJson, makeNamespace } from '../../support/cluster.ts';
 import {
   applyAsArgoCd,
@@ -23,14 +21,17 @@ const page = await readPage('gitops.md');
 
 export const valuesFile = 'prod-values.yaml';
 
-/** Serves the chart as the page finds it in our repository. @returns the repository's address */
-export async function publishChart(cluster: AddOnCluster, server: GitServer): Promise<string> {
+/** The reader's own copy of our repository. */
+export interface ChartSource {
+  readonly url: string;
+  readonly commit: string;
+}
+
+export async function publishChart(cluster: AddOnCluster, server: GitServer): Promise<ChartSource> {
   const directory = join(cluster.directory, 'our-repository');
   await cp(bundledChart, join(directory, 'charts/xerv'), { recursive: true });
   const repository = await server.publish('ours', directory);
-  await repository.commit();
-  await repository.git('tag', `v${packageJson.version}`);
-  return repository.url;
+  return { url: repository.url, commit: await repository.commit() };
 }
 
 /** One of the page's three ways to apply XERV. */
@@ -102,7 +103,7 @@ export interface Team extends Workplace {
 interface TeamOptions {
   readonly cluster: AddOnCluster;
   readonly server: GitServer;
-  readonly chartUrl: string;
+  readonly chart: ChartSource;
   readonly way: Way;
   readonly helm?: HelmName;
   /** Fields to add to the tool's object. */
@@ -110,7 +111,7 @@ interface TeamOptions {
 }
 
 export async function openTeam(options: TeamOptions): Promise<Team> {
-  const { cluster, server, chartUrl, way, helm = 'helm4', spec = {} } = options;
+  const { cluster, server, chart, way, helm = 'helm4', spec = {} } = options;
   const namespace = await makeNamespace(cluster);
   const workplace = await openWorkplace(cluster, namespace, { helm });
   const { directory } = workplace;
@@ -126,12 +127,12 @@ export async function openTeam(options: TeamOptions): Promise<Team> {
 
   const here = (text: string) => text.replace(/(?<=-n |amespace: )prod\b/g, namespace);
   const addresses: Readonly<Record<string, string>> = {
-    [`${repositoryUrl}.git`]: chartUrl,
+    'https://git.example.com/create-xerv-deploy.git': chart.url,
     'https://git.example.com/deploy.git': repository.url,
   };
 
   async function write(file: string, content: string): Promise<void> {
-    const text = here(content).replace(
+    const text = here(content.replace('YOUR_COMMIT', chart.commit)).replace(
       /(?<=(?:url|repoURL): )\S+/g,
       (url) => addresses[url] ?? expect.fail(`No server of this test stands for ${url}.`),
     );

@@ -265,7 +265,16 @@ async function measureLogs() {
     await runQuietly(kubectl, ['annotate', 'pods', '--all', '--overwrite', annotation], env);
     // The reader starts late: output that does not wait for it would pile up.
     const script = '"$@" | (sleep 5; wc -l)';
-    const logs = [node, reportPeakMemory, program, 'logs', '-n', 'default'];
+    // Without a limit, Node collects garbage late, which looks like a leak. A real leak hits the limit.
+    const logs = [
+      node,
+      '--max-old-space-size=64',
+      reportPeakMemory,
+      program,
+      'logs',
+      '-n',
+      'default',
+    ];
     const read = await runOrThrow('sh', ['-c', script, '-', ...logs], { env: { ...env, ...more } });
     if (Number(read) < 3 * lines) throw new Error(`logs printed only ${read.trim()} lines`);
     return Number(await readFile(peakFile, 'utf8')) / 1024;
@@ -275,7 +284,7 @@ async function measureLogs() {
     const options = ['--set', 'replicaCount=3', '-n', 'default', '--wait', '--timeout', '1m'];
     await runQuietly(helm4, ['install', 'xerv', ...chart, ...options], env);
     for (const [name, more] of /** @type {const} */ ([
-      ['memory of `logs`, 3 pods with 100 MiB each', {}],
+      ['memory of `logs`, 3 pods with 100 MiB each, heap limited to 64 MiB', {}],
       // Without a folder for the proxy's socket, the program works as on Windows.
       ['the same with one kubectl per request', { TMPDIR: join(directory, 'missing') }],
     ])) {

@@ -26,7 +26,7 @@ resources:
     cpu: "2"
     memory: 4Gi
 
-# By default the chart allows one eviction at a time, which keeps the quorum.
+# By default the chart allows one eviction at a time.
 podDisruptionBudget:
   enabled: true
 

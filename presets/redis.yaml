@@ -1,4 +1,4 @@
-# title: High throughput with Redis
+# title: Redis backend
 # summary: Ten pods, with your Redis or a new one.
 # needs:
 #   - Redis that the pods can reach, with its URL in dispatch.redis.url or in a Secret (--redis-secret)

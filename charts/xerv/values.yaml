@@ -3,8 +3,8 @@
 
 ## Common
 
-# Number of replicas. For raft 3, 5 or 7: an even number adds no fault tolerance. With the
-# memory backend each replica has its own queue.
+# Number of replicas. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue,
+# whatever the backend.
 replicaCount: 1
 
 # The XERV server image.
@@ -53,7 +53,8 @@ global: {}
 # the backend. It may ignore all of these settings.
 dispatch:
   # Backend type: memory (one process), raft (fixed members, each with a volume), redis or nats
-  # (stateless replicas on your own queue).
+  # (a Deployment that gets the URL of that server). XERV 0.1.0 gives each pod its own queue,
+  # whatever the backend.
   backend: memory
   # Used with backend raft.
   raft:
@@ -111,7 +112,8 @@ dispatch:
     existingSecretKey: url
     # A NATS for evaluation: one pod without a volume.
     bundled:
-      # Run NATS in the release; replaces url and existingSecret.
+      # Run NATS in the release; replaces url and existingSecret. XERV 0.1.0 cannot log in to
+      # it.
       enabled: false
       # Secret with its password under the key password. Empty: RELEASE-bundled-nats, which the
       # installer creates. With plain helm, create it yourself.
@@ -139,7 +141,8 @@ server:
   host: 0.0.0.0
   # HTTP API port, of the container and of the Service.
   apiPort: 8080
-  # gRPC port between raft peers. Opened with backend raft only.
+  # gRPC port between raft peers. Declared with backend raft only. XERV 0.1.0 does not listen on
+  # it.
   grpcPort: 5000
 
 ## API key
@@ -1385,8 +1388,8 @@ podAnnotations: {}
 podLabels: {}
 
 # How a raft StatefulSet starts its pods. Plain helm cannot change it on a running release, but
-# create-xerv-deploy upgrade can. Releases of the 0.1.0 chart use OrderedReady, which may
-# prevent a quorum after a full outage.
+# create-xerv-deploy upgrade can. Releases of the 0.1.0 chart use OrderedReady, where one pod
+# that is not ready keeps the later ones from starting.
 podManagementPolicy: Parallel
 
 # Update strategy of the Deployment or StatefulSet. Empty: RollingUpdate, or Recreate if one pod
@@ -1551,7 +1554,7 @@ schedulerName: ""
 ## Disruption budget
 
 # How many pods a node drain may evict at once. Set minAvailable or maxUnavailable, not both;
-# with neither, one pod at a time, which keeps the quorum of three or more raft replicas.
+# with neither, one pod at a time.
 podDisruptionBudget:
   # Create a PodDisruptionBudget.
   enabled: false

@@ -2,3 +2,6 @@ import { repository } from '../../package.json';
 
 /** The web address of this project's repository. */
 export const repositoryUrl: string = repository.url.replace(/^git\+|\.git$/g, '');
+
+/** Ends every advice to make a backup. */
+export const backupGuide = `See ${repositoryUrl}/blob/main/docs/operations.md#backing-up-a-volume`;

@@ -25,6 +25,10 @@ export const xervFeatures = {
     ability: 'share work between pods',
     missing: `XERV ${bundledServerVersion} gives each pod its own queue and pipelines, whatever the backend.`,
   },
+  /** xerv-cli/src/commands/serve.rs opens no port for Raft, so the pods never meet. */
+  raftCluster: {
+    missing: `XERV ${bundledServerVersion} forms no Raft cluster yet, so no pod takes over the work or the data of another.`,
+  },
   /** xerv-cli/src/commands/serve.rs starts without pipelines and reads none from disk. */
   keptPipelines: {
     ability: 'keep pipelines on restart',

@@ -125,7 +125,7 @@ function refuseSecrets(values: Tree): void {
   throw new DeployError(
     exitCodes.usage,
     secret.map(({ path }) => ({
-      message: `The values hold a secret at ${printPath(path)}; a plan file holds none.`,
+      message: `The values hold a secret at ${printPath(path)}, so the plan is not saved.`,
       next: 'Put it into a Secret and name that one in the values, or install without --plan.',
       where: '--out',
     })),

@@ -100,8 +100,8 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
     {
       kind: 'scale-members',
       step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
-      why: 'with several at once, raft can lose its majority and XERV goes down',
-      meanwhile: 'XERV keeps running; a new leader may pause it for 1 to 2 s',
+      why: 'the Raft protocol allows only one change of members at a time',
+      meanwhile: 'the other pods keep running',
       writes: true,
       stops: podNames(input.stops.surplus),
       members: { kind: 'scale', replicas: members.after },

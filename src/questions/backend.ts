@@ -27,12 +27,12 @@ export const backendQuestions: readonly Question[] = [
       {
         value: 'redis',
         label: 'Redis',
-        description: 'for high throughput: your Redis or a new one',
+        description: 'your Redis or a new one',
       },
       {
         value: 'nats',
         label: 'NATS',
-        description: 'for streaming: your NATS or a new one',
+        description: 'your NATS or a new one',
       },
     ],
     followedBy: [
@@ -52,7 +52,7 @@ export const backendQuestions: readonly Question[] = [
     section: 'backend',
     title: 'How many replicas?',
     placeholder: 'N',
-    help: 'how many pods; raft needs a majority: 3, 5 or 7',
+    help: 'how many pods; for raft: 3, 5 or 7',
     ...onlyFor({
       name: 'a fixed number of pods',
       holds: (values) => scalerOf(values) === undefined,
@@ -98,16 +98,16 @@ function counts({ dispatch }: Values): readonly QuestionOption[] {
       return [plainOption('1', 'each replica would have its own queue')];
     case 'raft':
       return [
-        plainOption('1', 'for evaluation: its volume is the only copy'),
-        plainOption('3', 'a majority stays up if one fails'),
-        plainOption('5', 'a majority stays up if two fail'),
-        plainOption('7', 'a majority stays up if three fail'),
+        plainOption('1', 'for evaluation: one pod with a volume'),
+        plainOption('3', 'three pods, each with its own data'),
+        plainOption('5', 'five pods, each with its own data'),
+        plainOption('7', 'seven pods, each with its own data'),
       ];
     default:
       return [
         plainOption('1', 'down while it restarts'),
-        plainOption('3', 'two stay up while one restarts'),
-        plainOption('10', 'high throughput'),
+        plainOption('3', 'three pods, each with its own queue'),
+        plainOption('10', 'ten pods, each with its own queue'),
       ];
   }
 }

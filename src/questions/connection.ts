@@ -1,4 +1,5 @@
 import { type ServerName, serverNames, servers, urlKey } from '../base/backends.ts';
+import { hasFeature } from '../base/xerv-features.ts';
 import type { Values } from '../values/schema/index.ts';
 import { encodeCredentials, urlProblem } from '../values/server-url.ts';
 import type { Tree } from '../values/tree.ts';
@@ -17,12 +18,13 @@ import {
 /** Merging the layers clears an earlier address: see `withoutReplacedServer`. */
 function bundledQuestion(backend: ServerName): Question {
   const { product } = servers[backend];
+  const limit = backend === 'nats' && !hasFeature('natsLogin') ? ' (XERV cannot log in yet)' : '';
   return yesNoQuestion({
     id: `${backend}-bundled`,
-    short: 'run for you',
+    short: `run for you${limit}`,
     section: 'connection',
     title: `Run a ${product} for you?`,
-    help: `run a ${product} for evaluation: one pod without a volume`,
+    help: `run a ${product} for evaluation: one pod without a volume${limit}`,
     yes: 'for evaluation: one pod without a volume',
     no: `use your own ${product}`,
     read: ({ dispatch }) => dispatch[backend].bundled.enabled,

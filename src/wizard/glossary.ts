@@ -7,7 +7,7 @@ const glossary: readonly (readonly [RegExp, string, string])[] = [
   [/\bpresets?\b/i, 'preset', 'ready-made settings for a common way to run XERV'],
   [/\bbackend\b/i, 'backend', 'where work waits until XERV runs it'],
   [/\breplicas?\b/i, 'replica', 'one copy of XERV, in a pod of its own'],
-  [/\braft\b/i, 'raft', 'lets several pods keep the same data, so some can fail safely'],
+  [/\braft\b/i, 'raft', 'a fixed set of pods with volumes; XERV 0.1.0 shares no data'],
   [/\bStorageClass\b/, 'StorageClass', 'a kind of disk that your cluster offers'],
   [/\bvolumes?\b/i, 'volume', 'a disk that stays when its pod restarts'],
   [/\bPVCs?\b/, 'PVC', 'a claim on a volume; without it the data can be deleted'],

@@ -61,7 +61,7 @@ test.concurrent('raft is not scaled, and NOTES say so', async () => {
   expect(rendering.find('HorizontalPodAutoscaler')).toBeUndefined();
   expect(rendering.workload).toMatchObject({ kind: 'StatefulSet', spec: { replicas: 3 } });
   expect(await renderNotes(values)).toContain(
-    'WARNING: autoscaling.enabled is ignored: raft has fixed members and would lose its quorum. It keeps 3 replicas.',
+    'WARNING: autoscaling.enabled is ignored: raft has fixed members. It keeps 3 replicas.',
   );
 });
 

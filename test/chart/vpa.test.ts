@@ -161,7 +161,7 @@ describe('a resource that replicas are scaled on is not resized', () => {
 
 test.concurrent('NOTES warn of evictions, more so with raft', async () => {
   expect(await renderNotes({ vpa: on, dispatch: { backend: 'raft' } })).toContain(
-    'the VerticalPodAutoscaler may replace a running pod at any time, and a raft leader with it; podDisruptionBudget.enabled limits how many. vpa.updateMode Initial waits for the next restart.',
+    'the VerticalPodAutoscaler may replace a running pod at any time; podDisruptionBudget.enabled limits how many. vpa.updateMode Initial waits for the next restart.',
   );
   const bounded = await renderNotes({ vpa: on, podDisruptionBudget: on });
   expect(bounded).toContain('replace a running pod at any time. vpa.updateMode');

@@ -124,7 +124,7 @@ describeCluster('a saved plan', (cluster) => {
     const refused = await run(['plan', '-f', 'values.yaml', '--out', 'second.json']);
     expect(refused).toMatchObject({ code: 2 });
     expect(refused.stderr).toMatch(
-      /The values hold a secret at extraEnv.*; a plan file holds none/,
+      /The values hold a secret at extraEnv.*, so the plan is not saved/,
     );
     expectNoSecret(refused.stderr, password);
   });

@@ -80,7 +80,7 @@ describeCluster('leaving the wizard', (cluster) => {
     await next.on(/password of redis:\/\/redis.data:6379/, 'escape');
     await next.on(/Where is Redis\?/, 'escape');
     await next.on(/Where should XERV keep/, 'escape');
-    await next.on(/How do you want to run XERV\?[\s\S]*❯ High throughput with Redis/, 'ctrl-c');
+    await next.on(/How do you want to run XERV\?[\s\S]*❯ Redis backend/, 'ctrl-c');
     await next.exit;
   });
 

@@ -147,6 +147,9 @@ http-monitor: 8222
 {{- $secret := include "xerv.bundled.secretName" . }}
 
 {{ (include "xerv.server" . | fromYaml).product }} runs as {{ include "xerv.bundled.name" . }}, for evaluation: one pod without a volume.
+{{- if eq (include "xerv.backend" .) "nats" }}
+XERV 0.1.0 cannot log in to it.
+{{- end }}
 The pods wait for its password in Secret {{ $secret }}. If that is missing, create it:
   printf %s "$(openssl rand -hex 24)" | kubectl -n {{ .Release.Namespace }} create secret generic {{ $secret }} --from-file=password=/dev/stdin
 {{- end }}

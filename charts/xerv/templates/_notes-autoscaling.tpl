@@ -2,7 +2,7 @@
 {{- $hpa := .Values.autoscaling | default dict -}}
 {{- $keda := .Values.keda | default dict -}}
 {{- if and (include "xerv.isRaft" .) (or $hpa.enabled $keda.enabled) }}
-{{ $keda.enabled | ternary "keda" "autoscaling" }}.enabled is ignored: raft has fixed members and would lose its quorum. It keeps {{ include "xerv.replicas" . }} replicas.
+{{ $keda.enabled | ternary "keda" "autoscaling" }}.enabled is ignored: raft has fixed members. It keeps {{ include "xerv.replicas" . }} replicas.
 {{- end }}
 {{- $scaler := include "xerv.scaler" . -}}
 {{- $path := eq $scaler "keda" | ternary "keda.maxReplicaCount" "autoscaling.maxReplicas" -}}
@@ -51,7 +51,7 @@ replicas are scaled on {{ . }} usage, but {{ eq $path "resources" | ternary "the
 vpa.updateMode {{ .Values.vpa.updateMode }} is {{ $mode }} here{{ eq .Values.vpa.updateMode "Auto" | ternary "; Auto is deprecated" ", since Kubernetes is older than 1.33" }}.
 {{- end }}
 {{- if hasSuffix "Recreate" $mode }}
-the VerticalPodAutoscaler may replace a running pod at any time{{ include "xerv.isRaft" . | empty | ternary "" ", and a raft leader with it" }}{{ (.Values.podDisruptionBudget).enabled | default false | ternary "" "; podDisruptionBudget.enabled limits how many" }}. vpa.updateMode Initial waits for the next restart.
+the VerticalPodAutoscaler may replace a running pod at any time{{ (.Values.podDisruptionBudget).enabled | default false | ternary "" "; podDisruptionBudget.enabled limits how many" }}. vpa.updateMode Initial waits for the next restart.
 {{- end }}
 {{- range include "xerv.scaledResources" . | splitList " " | compact }}
 {{- if ne $mode "Off" }}

@@ -185,6 +185,6 @@ function stuckProblem(claim: PersistentVolumeClaim, requestedSize: string) {
       conditions.length > 0
         ? `The PVC says: ${conditions.join('; ')}.`
         : 'The PVC does not say why: its driver may not be resizing it.',
-    next: 'Some drivers grow a volume only while no pod uses it. If so, scale XERV to 0 and back up. See the events of the PVC and the log of its CSI driver.',
+    next: 'Some drivers grow a volume only while no pod uses it. If so, scale XERV to 0, then up again. See the events of the PVC and the log of its CSI driver.',
   };
 }

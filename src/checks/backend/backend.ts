@@ -1,5 +1,6 @@
 import { serverOf, servers } from '../../base/backends.ts';
 import { bundledServerVersion } from '../../base/bundled-chart.ts';
+import { backupGuide } from '../../base/repository.ts';
 import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Credential, findCredentials, nameSuspected } from '../../values/credentials.ts';
@@ -28,7 +29,7 @@ export const backendChecks: readonly Check[] = [
   {
     id: 'XV-203',
     category: 'backend',
-    title: 'Replicas with the memory backend do not need each other',
+    title: 'The memory backend runs only one replica',
     why: 'With the memory backend each replica has its own queue and pipelines: a client that reaches another pod finds neither its pipeline nor its workflow run.',
     fix: 'Run one replica, without an autoscaler.',
     reads: 'dispatch.backend, replicaCount, the maximum of an autoscaler',
@@ -61,7 +62,7 @@ export const backendChecks: readonly Check[] = [
   {
     id: 'XV-204',
     category: 'backend',
-    title: 'Work is kept while no replica runs',
+    title: 'The memory backend does not scale to zero',
     why: 'The memory backend keeps its queue in the process. Scaling to zero loses the queue, and nothing would wake XERV again.',
     fix: 'Keep one replica: --min-replicas 1.',
     reads: 'dispatch.backend, keda.enabled, keda.minReplicaCount',
@@ -84,7 +85,7 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'The backend does not change',
     why: 'A new backend does not take over the work of the old one: queued work, and with raft its volumes, are left behind, and every pod is replaced.',
-    fix: 'Keep the backend. Or let queued work finish, back up the data, and confirm with the release’s name.',
+    fix: `Keep the backend. Or let queued work finish, back up the data, and confirm with the release’s name. ${backupGuide}`,
     reads: 'dispatch.backend, live and requested',
     needsTypedName: 'always',
     applies: ({ live }) => live !== undefined,
@@ -97,7 +98,7 @@ export const backendChecks: readonly Check[] = [
         evidence: [`dispatch.backend: ${before} in the live release, ${after} requested`],
         remedies: [
           {
-            text: `Queued work does not move: let it finish first.${hasData ? ' Back up the data, too.' : ''}`,
+            text: `Queued work does not move: let it finish first.${hasData ? ` Back up the data, too. ${backupGuide}` : ''}`,
           },
         ],
       });
@@ -161,14 +162,14 @@ export const backendChecks: readonly Check[] = [
   {
     id: 'XV-210',
     category: 'backend',
-    title: 'Replicas share their work',
-    why: 'No public version of XERV up to January 2026 shares work between replicas. Until one does, the pods work independently: a client finds its pipelines and workflow runs only on the pod that it sent them to. With one replica that is always the same pod.',
+    title: 'This version of XERV can use the chosen backend',
+    why: 'XERV 0.1.0 shares no work between replicas, whatever the backend. The pods work independently: a client finds its pipelines and workflow runs only on the pod that it sent them to. With one replica that is always the same pod.',
     fix: 'Give all pods the same pipeline with --pipeline, or run one replica. With KEDA, scale on CPU usage: --keda-triggers cpu.',
     reads: 'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA',
     applies: (input) => backendOf(input) !== 'memory',
     run: ({ values, given }) =>
       hasFeature('sharedQueue', values.image)
-        ? pass(`They share it over ${values.dispatch.backend}.`)
+        ? pass(`The replicas share their work over ${values.dispatch.backend}.`)
         : describeSeparatePods(values, given),
   },
 ];

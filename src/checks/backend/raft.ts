@@ -1,3 +1,4 @@
+import { xervFeatures } from '../../base/xerv-features.ts';
 import { memberClaims } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
@@ -19,8 +20,8 @@ export const raftChecks: readonly Check[] = [
   {
     id: 'XV-205',
     category: 'backend',
-    title: 'The number of raft replicas tolerates a failure',
-    why: 'Raft works while more than half of its members are up: three survive the loss of one, and five the loss of two. An even number adds cost but no safety; two survive no loss.',
+    title: 'Raft has an odd number of replicas, at least three',
+    why: `The Raft protocol needs more than half of its members: two of three, or three of five. An even number only adds cost. ${xervFeatures.raftCluster.missing}`,
     fix: 'Run 3, 5 or 7 replicas.',
     reads: 'dispatch.backend, replicaCount; for the fix, the namespace’s quotas',
     applies: isRaft,
@@ -30,7 +31,7 @@ export const raftChecks: readonly Check[] = [
     id: 'XV-209',
     category: 'backend',
     title: 'Raft members join and leave one at a time',
-    why: 'Raft members agree on who belongs to the cluster. Changing several at once can lose the majority, and the volume of a removed member holds stale state if it comes back.',
+    why: `The Raft protocol can lose its majority if several members join or leave at once. The volume of a removed member holds stale state if it comes back. ${xervFeatures.raftCluster.missing}`,
     fix: 'Change the number with upgrade --replicas, which moves one member at a time. Delete the PVCs of removed members before you add members again.',
     reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
     applies: (input) => isRaft(input) && input.live !== undefined,
@@ -64,18 +65,16 @@ async function judgeMembers(input: CheckInput, cluster: Cluster): Promise<CheckR
       remedies: [await grow(3, 'three')],
     });
   if (count === 2)
-    return fail('Two raft replicas stop as soon as one of them is down.', {
+    return fail('Two raft replicas have no majority if one is down.', {
       evidence,
       remedies: [await grow(3, 'three')],
     });
   if (count > 0 && count % 2 === 0)
-    return warn(`${count} raft replicas tolerate no more failures than ${count - 1} do.`, {
+    return warn(`${count} raft replicas are an even number, which only adds cost.`, {
       evidence,
       remedies: [await grow(count + 1, String(count + 1)), use(count - 1, `Or ${count - 1}.`)],
     });
-  return pass(
-    `${count} raft replicas survive the loss of ${Math.max(0, Math.ceil(count / 2) - 1)}.`,
-  );
+  return pass(`There are ${count} raft replicas.`);
 }
 
 /** Without room, XV-802 or XV-309 would ask for fewer members again. */

@@ -1,4 +1,5 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
+import { backupGuide } from '../../base/repository.ts';
 import { isNewer, oldestKubernetes } from '../../base/versions.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { chartLabel } from '../../cluster/objects/xerv-workloads.ts';
@@ -21,9 +22,9 @@ const labelledVersion = ({ current }: CheckInput): string | undefined =>
 export const chartVersionCheck: Check = {
   id: 'XV-904',
   category: 'release',
-  title: 'The chart is not older, and no rollback leads to an older XERV',
+  title: 'You do not downgrade the chart or roll back to an older XERV',
   why: 'An older XERV may not read the data that a newer one has written. A rollback can lead to an older XERV, and so can an upgrade with an older chart. npx keeps the version that it downloaded first, so your copy of this program may be old.',
-  fix: 'Before a rollback, back up the volumes. For an upgrade, use the newest version of this program.',
+  fix: `For an upgrade, use the newest version of this program. Before a rollback, back up the volumes. ${backupGuide}`,
   reads:
     "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",
   needsTypedName: 'always',

@@ -72,7 +72,7 @@ export const istioStrictChecks: readonly Check[] = [
   {
     id: 'XV-504',
     category: 'mesh',
-    title: 'Prometheus can scrape the metrics under STRICT',
+    title: 'Istio’s STRICT mTLS does not block Prometheus',
     why: 'Under STRICT a Prometheus outside the mesh cannot scrape XERV’s own port. The sidecar serves the metrics on port 15020 instead, unless the mesh turns that off.',
     fix: 'Turn on Istio’s meshConfig.enablePrometheusMerge, add Prometheus to the mesh, or accept plaintext on the metrics port.',
     reads:
@@ -113,7 +113,7 @@ export const istioStrictChecks: readonly Check[] = [
   {
     id: 'XV-505',
     category: 'mesh',
-    title: 'STRICT does not refuse clients from outside',
+    title: 'Istio’s STRICT mTLS does not block outside clients',
     why: 'Under STRICT the pods accept connections from the mesh only. Load balancers, node ports and ingress controllers without a sidecar are refused, and every request from outside fails.',
     fix: 'Publish the API through an Istio gateway, add the ingress controller to the mesh, or accept plaintext on the API port.',
     reads:

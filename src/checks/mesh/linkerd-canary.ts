@@ -42,7 +42,7 @@ export const linkerdCanaryChecks: readonly Check[] = [
   {
     id: 'XV-524',
     category: 'mesh',
-    title: 'The canary can serve its share',
+    title: 'The canary has replicas, a weight and its own image',
     why: 'If one side has no replicas, Linkerd sends its requests to the other. With both weights 0 every request fails. A canary with the same image, the default, works but tests nothing.',
     fix: 'Give the canary its own image, give each side with a weight a replica, and keep one weight above 0.',
     reads: 'serviceMesh.linkerd.trafficSplit.canary; image, replicaCount, dispatch.backend',

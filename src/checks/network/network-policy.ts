@@ -119,7 +119,7 @@ export const networkPolicyChecks: readonly Check[] = [
   {
     id: 'XV-713',
     category: 'network',
-    title: 'Your own NetworkPolicy rules select something',
+    title: 'Your own NetworkPolicy rules match existing namespaces',
     why: 'Namespaces have no label “name”, although many examples use it: such a rule lets nothing through. Each has kubernetes.io/metadata.name.',
     fix: 'Select namespaces by the label kubernetes.io/metadata.name, or give them the label that your rule names.',
     reads: 'networkPolicy.ingress, networkPolicy.egress; the labels of all namespaces',

@@ -18,7 +18,7 @@ export const networkChecks: readonly Check[] = [
   {
     id: 'XV-705',
     category: 'network',
-    title: 'XERV tells its clients apart',
+    title: 'Clients do not share one rate limit behind a proxy',
     why: 'Some images of XERV limit a client address to 20 requests per second, and answer more with 429. Behind a proxy (such as the one for the API key), an ingress controller or a gateway, all clients of a pod share one address.',
     fix: 'Let the proxy preserve client addresses, or run more replicas: each pod counts separately.',
     reads: 'the mesh and its mode; Ingress and HTTPRoute; podAnnotations',

@@ -29,7 +29,7 @@ export const collectionChecks: readonly Check[] = [
   {
     id: 'XV-605',
     category: 'observability',
-    title: 'The metrics that are read are collected',
+    title: 'Prometheus scrapes XERV for the alerts and autoscalers',
     why: 'Alerts and KEDA query Prometheus, not XERV. If Prometheus does not scrape XERV, alerts stay silent and KEDA always sees 0.',
     fix: 'Add --service-monitor or metrics.scrapeAnnotations. If Prometheus collects them another way, set metrics.matchers.',
     reads:

@@ -13,7 +13,7 @@ export const scrapingChecks: readonly Check[] = [
   {
     id: 'XV-604',
     category: 'observability',
-    title: 'Alerts and monitors have metrics',
+    title: 'Metrics are turned on if alerts or monitors are',
     why: 'Without metrics.enabled the chart creates no monitors and no alerts, even if they are turned on.',
     fix: 'Turn metrics on with --metrics, or turn monitors and alerts off.',
     reads: 'metrics.enabled, metrics.serviceMonitor, metrics.podMonitor, monitoring.alerts',
@@ -66,7 +66,7 @@ export const scrapingChecks: readonly Check[] = [
     id: 'XV-607',
     category: 'observability',
     title: 'XERV serves metrics',
-    why: 'No public version of XERV up to January 2026 starts its metrics. Alerts other than XervInstanceDown stay silent, and autoscalers that read them see 0. With some images every scrape fails, so XervInstanceDown fires permanently.',
+    why: 'XERV 0.1.0 has no metrics yet. Alerts other than XervInstanceDown stay silent, and autoscalers that read them see 0. With some images every scrape fails, so XervInstanceDown fires permanently.',
     fix: 'Watch CPU, memory and the pods’ readiness until XERV has metrics.',
     reads: 'image.tag, monitors, alerts, the triggers of autoscalers',
     applies: isRead,

@@ -71,7 +71,7 @@ export const telemetryChecks: readonly Check[] = [
     id: 'XV-613',
     category: 'observability',
     title: 'XERV sends traces',
-    why: 'No public version of XERV up to January 2026 reads the settings for OpenTelemetry, not even one that is built with otel: the collector stays empty.',
+    why: 'XERV 0.1.0 ignores the settings for OpenTelemetry, even if it is built with otel: the collector stays empty.',
     fix: 'Turn tracing off, or leave it on until XERV sends traces.',
     reads: 'monitoring.tracing.enabled, image.tag',
     applies: tracingIsOn,

@@ -14,7 +14,7 @@ import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
-import { describeLostVolume, hasQuorum, lostVolumeRemedies } from '../storage/lost-volumes.ts';
+import { describeLostVolume, lostVolumeRemedies } from '../storage/lost-volumes.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { capacityFixes } from './capacity-fixes.ts';
 import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
@@ -51,7 +51,7 @@ export const capacityChecks: readonly Check[] = [
 
 /** A running release keeps its other pods, so a volume that is lost does not forbid an upgrade. */
 function judgeLostVolumes(
-  { action, target, values }: CheckInput,
+  { action, target }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   { lost }: Room,
 ): readonly CheckResult[] {
@@ -63,12 +63,10 @@ function judgeLostVolumes(
       workload.pvcNames(ordinal).includes(volume.claim),
     );
     if (!user) return [];
-    const { kind, name, replicas } = user.workload;
+    const { kind, name } = user.workload;
     const message = `${capitalise(describeLostVolume(volume))}.`;
-    const remedies = lostVolumeRemedies(volume, target.namespace, {
-      pod: kind === 'StatefulSet' ? `${name}-${user.ordinal}` : undefined,
-      hasCopies: values.dispatch.backend === 'raft' && hasQuorum(replicas, lost.length),
-    });
+    const pod = kind === 'StatefulSet' ? `${name}-${user.ordinal}` : undefined;
+    const remedies = lostVolumeRemedies(volume, target.namespace, pod);
     return [(action === 'upgrade' ? warn : fail)(message, { remedies })];
   });
 }

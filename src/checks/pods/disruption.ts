@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { counted } from '../../base/text.ts';
+import { xervFeatures } from '../../base/xerv-features.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -48,7 +49,7 @@ export const disruptionChecks: readonly Check[] = [
     id: 'XV-805',
     category: 'pods',
     title: 'The disruption budget keeps the raft quorum',
-    why: 'A drain evicts as many pods as the budget allows. Without a majority raft cannot decide anything, and XERV stops.',
+    why: `A drain evicts as many pods as the budget allows, and the Raft protocol needs more than half of its members. ${xervFeatures.raftCluster.missing}`,
     fix: 'Remove minAvailable and maxUnavailable from podDisruptionBudget. The chart then allows one pod at a time.',
     reads: 'podDisruptionBudget, replicaCount',
     applies: (input) => isRaft(input) && input.values.podDisruptionBudget.enabled,

@@ -178,7 +178,7 @@ export const takeOverCheck: Check = {
   category: 'release',
   title: 'No XERV runs without a helm record',
   why: 'An install takes over objects that have no helm record, such as the output of render. From then on helm changes and deletes them. It cannot know their values, and leaves running any workload that the new manifest lacks.',
-  fix: 'Stop the script or pipeline that applies them, then install with the values that they run with.',
+  fix: 'Stop the script or CI job that applies them, then install with the values that they run with.',
   reads:
     'the release’s live workloads; the labels, annotations and owners of existing objects with the name of a rendered one',
   needsTypedName: 'always',

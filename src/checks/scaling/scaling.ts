@@ -21,7 +21,7 @@ export const scalingChecks: readonly Check[] = [
     id: 'XV-401',
     category: 'scaling',
     title: 'No autoscaler scales raft',
-    why: 'A raft cluster has fixed members. An autoscaler that removed some could lose the majority, and XERV would stop.',
+    why: `The Raft protocol has fixed members, and needs more than half of them. An autoscaler could remove too many. ${xervFeatures.raftCluster.missing}`,
     fix: 'Turn the autoscaler off with --autoscaling none, or use Redis or NATS as the backend.',
     reads: 'dispatch.backend, autoscaling.enabled, keda.enabled',
     applies: ({ values }) => values.dispatch.backend === 'raft',
@@ -43,7 +43,7 @@ export const scalingChecks: readonly Check[] = [
   {
     id: 'XV-403',
     category: 'scaling',
-    title: 'The minimum is not above the maximum',
+    title: 'The autoscaler’s minimum is not above its maximum',
     why: 'An autoscaler whose minimum exceeds its maximum is refused or misbehaves.',
     fix: 'Raise --max-replicas, or lower --min-replicas.',
     reads: 'minimum and maximum of the autoscaler; replicaCount',

@@ -11,7 +11,7 @@ import { newClaims } from './claims.ts';
 export const leftDataCheck: Check = {
   id: 'XV-311',
   category: 'storage',
-  title: 'No removed release left its data here',
+  title: 'The namespace has no volumes of an uninstalled release',
   why: 'The names of the PVCs begin with the release’s name. Under another name XERV gets new, empty volumes, and the old data stays where it is.',
   fix: 'To use the old data, install under the old name, or set fullnameOverride or persistence.existingClaim.',
   reads: 'the PVCs of XERV in the namespace, and whether their release still has a workload',
@@ -29,7 +29,7 @@ export const leftDataCheck: Check = {
       return isRaft === (set !== undefined) ? [{ release, claim, set }] : [];
     });
     const [first] = usable;
-    if (!first) return pass('None did.');
+    if (!first) return pass('It has none.');
     const change =
       first.set === undefined
         ? { path: ['persistence', 'existingClaim'], value: first.claim }

@@ -27,14 +27,13 @@ export const describeLostVolume = (volume: LostVolume): string =>
   }`;
 
 /**
- * The two fixes: restore the node or zone, or use a new volume.
+ * The two fixes: restore the node or zone, or use a new volume. XERV keeps no copy on other pods.
  * @param pod the pod of a StatefulSet, which makes a new PVC for it; undefined if helm makes the PVC
- * @param hasCopies whether other Raft members have the data
  */
 export function lostVolumeRemedies(
   volume: LostVolume,
   namespace: string,
-  { pod, hasCopies }: { readonly pod: string | undefined; readonly hasCopies: boolean },
+  pod: string | undefined,
 ): readonly Remedy[] {
   const objects = [`pvc/${volume.claim}`, ...(pod ? [`pod/${pod}`] : [])];
   // Without --wait=false, kubectl may wait forever: the StatefulSet recreates both at once.
@@ -47,14 +46,8 @@ export function lostVolumeRemedies(
           : `Add a node in zone ${names(volume)}.`,
     },
     {
-      text: hasCopies
-        ? 'Or, if the node is gone for good, delete the PVC and its pod. The member starts empty and copies the data from the others:'
-        : `Or, if the node is gone for good, its data is lost. Delete the PVC to start with an empty volume${pod ? '' : ', then install or upgrade again'}:`,
+      text: `Or, if the node is gone for good, its data is lost. Delete the PVC to start with an empty volume${pod ? '' : ', then install or upgrade again'}:`,
       command,
     },
   ];
 }
-
-/** Whether enough Raft members are left to copy the data from. */
-export const hasQuorum = (replicas: number, lost: number): boolean =>
-  replicas - lost > replicas / 2;

@@ -94,7 +94,7 @@ export const storageChecks: readonly Check[] = [
   {
     id: 'XV-304',
     category: 'storage',
-    title: 'An upgrade releases the volume first',
+    title: 'The old pod frees its volume before the new pod starts',
     why: 'A rolling update starts the new pod while the old one still holds the volume: the new pod waits for it forever, and the old one stays until the new one is ready.',
     fix: 'Remove updateStrategy from the values. The chart then uses Recreate.',
     reads: 'updateStrategy as you set it, persistence',
@@ -126,7 +126,7 @@ export const storageChecks: readonly Check[] = [
   {
     id: 'XV-305',
     category: 'storage',
-    title: 'Data outlives the pod',
+    title: 'XERV still has its pipeline after a restart',
     why: 'XERV 0.1.0 holds deployed pipelines, queued work and workflow runs in the process, with every backend and with a volume too. After a restart all of them are gone. A pipeline that is part of the release (--pipeline FILE) is loaded again at every start.',
     fix: 'Make the pipeline part of the release with --pipeline FILE.',
     reads:

@@ -96,7 +96,7 @@ export const valuesFlags = [
     name: 'reuse-values',
     kind: 'boolean',
     group: 'base',
-    help: 'start from the live values, as upgrade does',
+    help: 'start from the live values, as upgrade does (the default if you give no values)',
   },
   {
     name: 'kube-version',

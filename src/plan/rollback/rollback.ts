@@ -4,6 +4,7 @@ import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { refuseProblems } from '../../base/refuse.ts';
+import { backupGuide } from '../../base/repository.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
@@ -299,7 +300,7 @@ function checkServerDowngrade(
   if (!newer || !older || !isNewer(newer, older)) return [];
   const { id, category, title } = chartVersionCheck;
   const message = `XERV ${older} may not read the data that XERV ${newer} has written.`;
-  const remedies = [{ text: 'Back up the volumes first.' }];
+  const remedies = [{ text: `Back up the volumes first. ${backupGuide}` }];
   return [{ check: id, category, title, status: 'warn', message, remedies }];
 }
 

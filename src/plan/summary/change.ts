@@ -8,7 +8,7 @@ import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Draft } from '../draft.ts';
-import { describeLeftQueue, readQueue, withQueue } from './queue.ts';
+import { describeLeftQueue, describeUnusedLogin, readQueue, withQueue } from './queue.ts';
 import { liveSide, type Rendered, settingsWithRoutes, workloadOf } from './settings.ts';
 
 export interface ChangeSummary {
@@ -58,6 +58,7 @@ export async function describeChange(
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
       ...(version && storesData(newSettings, data) ? describeDataFormat(version, action) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
+      ...(moves ? describeUnusedLogin(newQueue, newSettings.values) : []),
     ],
   };
 }

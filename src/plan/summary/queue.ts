@@ -1,5 +1,5 @@
 import { type ServerName, serverOf, servers } from '../../base/backends.ts';
-import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
+import { describeMissing, hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -75,4 +75,11 @@ export function describeLeftQueue(
   return after.place !== 'bundled' && [before.place, after.place].includes('unknown')
     ? [`If this is another ${product}, the queue does not move to it. ${advice}`]
     : [`The queue stays in ${before.text} and does not move. ${advice}`];
+}
+
+/** Warns of a move to the bundled NATS, which requires a login. */
+export function describeUnusedLogin(after: Queue | undefined, { image }: Values): string[] {
+  if (after?.server !== 'nats' || after.place !== 'bundled' || hasFeature('natsLogin', image))
+    return [];
+  return [`The bundled NATS requires a login. ${describeMissing('natsLogin', image)}`];
 }

@@ -16,7 +16,7 @@ export const common = {
   replicaCount: value(
     whole(0),
     1,
-    'Number of replicas. For raft 3, 5 or 7: an even number adds no fault tolerance. With the memory backend each replica has its own queue.',
+    'Number of replicas. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.',
   ),
   image: section('The XERV server image.', {
     repository: value(imageRepository, defaultRepository, 'Image repository, with its registry.'),

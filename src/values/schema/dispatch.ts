@@ -28,7 +28,7 @@ const addressOf = (name: ServerName) => ({
     enabled: value(
       z.boolean(),
       false,
-      `Run ${servers[name].product} in the release; replaces url and existingSecret.`,
+      `Run ${servers[name].product} in the release; replaces url and existingSecret.${name === 'nats' ? ' XERV 0.1.0 cannot log in to it.' : ''}`,
     ),
     existingSecret: value(
       optionalName,
@@ -55,7 +55,7 @@ export const dispatch = {
       backend: value(
         z.enum(backends),
         'memory',
-        'Backend type: memory (one process), raft (fixed members, each with a volume), redis or nats (stateless replicas on your own queue).',
+        'Backend type: memory (one process), raft (fixed members, each with a volume), redis or nats (a Deployment that gets the URL of that server). XERV 0.1.0 gives each pod its own queue, whatever the backend.',
       ),
       raft: section('Used with backend raft.', {
         electionTimeoutMs: value(

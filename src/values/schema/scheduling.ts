@@ -42,7 +42,7 @@ export const scheduling = {
 
 export const disruption = {
   podDisruptionBudget: section(
-    'How many pods a node drain may evict at once. Set minAvailable or maxUnavailable, not both; with neither, one pod at a time, which keeps the quorum of three or more raft replicas.',
+    'How many pods a node drain may evict at once. Set minAvailable or maxUnavailable, not both; with neither, one pod at a time.',
     {
       enabled: value(z.boolean(), false, 'Create a PodDisruptionBudget.'),
       minAvailable: value(

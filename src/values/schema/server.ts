@@ -13,7 +13,11 @@ export const serverSettings = {
       'Address to listen on. With IPv6 or dual-stack pods, use "::" (both families).',
     ),
     apiPort: value(port, 8080, 'HTTP API port, of the container and of the Service.'),
-    grpcPort: value(port, 5000, 'gRPC port between raft peers. Opened with backend raft only.'),
+    grpcPort: value(
+      port,
+      5000,
+      'gRPC port between raft peers. Declared with backend raft only. XERV 0.1.0 does not listen on it.',
+    ),
   }),
 };
 

@@ -11,7 +11,7 @@ export const workloadSettings = {
   podManagementPolicy: value(
     z.enum(['Parallel', 'OrderedReady']),
     'Parallel',
-    'How a raft StatefulSet starts its pods. Plain helm cannot change it on a running release, but create-xerv-deploy upgrade can. Releases of the 0.1.0 chart use OrderedReady, which may prevent a quorum after a full outage.',
+    'How a raft StatefulSet starts its pods. Plain helm cannot change it on a running release, but create-xerv-deploy upgrade can. Releases of the 0.1.0 chart use OrderedReady, where one pod that is not ready keeps the later ones from starting.',
   ),
   updateStrategy: value(
     z.looseObject({ type: z.optional(z.enum(['RollingUpdate', 'Recreate', 'OnDelete'])) }),

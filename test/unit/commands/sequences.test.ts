@@ -69,3 +69,12 @@ test('helm’s lines mean what they mean to helm', async () => {
     "web is not XERV's chart",
   );
 });
+
+test('the review says that XERV cannot log in to a new bundled NATS', async () => {
+  const { run } = await open();
+  const nats = '--backend nats --nats-bundled';
+  expect(await run(`install ${nats} --dry-run`)).toContain('XERV cannot log in');
+  await run('install --preset evaluation --yes');
+  expect(await run(`upgrade ${nats} --confirm=xerv`)).toContain('requires a login');
+  expect(await run('upgrade --log-level warn --dry-run')).not.toContain('requires a login');
+});

@@ -155,7 +155,10 @@ test.each([
 test('no risk places the queue in a server that XERV does not use, or repeats XV-206', async () => {
   expect((await describe(bundled, from('first'))).at(-1)).toMatch(/^The queue is in the pods/);
   const nats = { values: { dispatch: { backend: 'nats', nats: { bundled: { enabled: true } } } } };
-  expect(await describe(bundled, nats)).toEqual(['Backend: bundled Redis → bundled NATS']);
+  expect(await describe(bundled, nats)).toEqual([
+    'Backend: bundled Redis → bundled NATS',
+    expect.stringContaining('requires a login'),
+  ]);
 });
 
 test('a log filter is named in place of the level', async () => {

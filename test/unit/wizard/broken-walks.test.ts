@@ -21,7 +21,7 @@ const password = 's3cret-word';
 const address = 'redis://cache.example.com:6380/2';
 /** The answers that lead to a URL with a password, by the start of their questions. */
 const toOwnRedis = Object.entries({
-  'How do you want to run': 'High throughput with Redis',
+  'How do you want to run': 'Redis backend',
   'Where should XERV keep': 'enter',
   'Where is Redis': 'Type its URL…',
 });

@@ -9,7 +9,7 @@ import { type Lab, openLab } from '../../support/memory/lab.ts';
 
 const here = '--context lab';
 const resume = `${here} --resume`;
-const toServer = ['High throughput with Redis', 'tab'];
+const toServer = ['Redis backend', 'tab'];
 const ownRedis = [...toServer, 'Type its host…', 'cache.test', 'p@ss/word'];
 const sessionsOf = ({ env }: Lab) => readSessions({ env, homeDirectory: env.HOME ?? '' });
 

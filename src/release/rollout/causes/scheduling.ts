@@ -8,7 +8,6 @@ import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { hadTaints } from '../read-nodes.ts';
-import { isPodReady } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -81,12 +80,7 @@ function replaceVolume(
     pods.some((one) => one.metadata.uid === metadata.uid),
   );
   const isMember = workload?.kind === 'StatefulSet';
-  const { pods = [], replicas = 1 } = workload ?? {};
-  const hasCopies = isMember && pods.filter(isPodReady).length > replicas / 2;
-  return lostVolumeRemedies(lost, target.namespace, {
-    pod: isMember ? metadata.name : undefined,
-    hasCopies,
-  })
+  return lostVolumeRemedies(lost, target.namespace, isMember ? metadata.name : undefined)
     .flatMap(({ text, command }) => [text, ...(command ? [onCluster(target, command)] : [])])
     .join('\n');
 }

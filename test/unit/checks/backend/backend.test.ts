@@ -114,20 +114,16 @@ test('a password is never quoted', async () => {
   expect(result?.evidence).toEqual(['extraEnv[0].value']);
 });
 
-test.each([
-  [3, 1],
-  [5, 2],
-  [7, 3],
-])('%i raft replicas survive the loss of %i', async (replicaCount, lost) => {
+test.each([3, 5])('%i raft replicas promise no fault tolerance', async (replicaCount) => {
   expect(
     (await runCheck('XV-205', { values: backend('raft', { replicaCount }) }))[0]?.message,
-  ).toBe(`${replicaCount} raft replicas survive the loss of ${lost}.`);
+  ).toBe(`There are ${replicaCount} raft replicas.`);
 });
 
 test('suggests odd numbers', async () => {
   const [result] = await runCheck('XV-205', { values: backend('raft', { replicaCount: 4 }) });
   expect(result).toMatchObject({
-    message: '4 raft replicas tolerate no more failures than 3 do.',
+    message: '4 raft replicas are an even number, which only adds cost.',
     remedies: [
       { text: 'Run 5.', changes: [{ path: ['replicaCount'], value: 5 }] },
       { text: 'Or 3.', changes: [{ path: ['replicaCount'], value: 3 }] },
@@ -218,5 +214,5 @@ test('XV-206 speaks of queued work once, and of data only if there is a volume',
   const redis = await from('redis');
   expect(redis.match(/queued work/gi)).toHaveLength(1);
   expect(redis).not.toMatch(/PVC|back up/i);
-  expect(await from('raft')).toMatch(/back up/i);
+  expect(await from('raft')).toMatch(/back up.*operations\.md#backing-up-a-volume/i);
 });

@@ -387,13 +387,10 @@ describe('a volume whose zone or node is gone', () => {
     expect(await judge({ ...situation, live: {} })).toMatchObject({ status: 'warn' });
   });
 
-  test('may be replaced by a copy only if most members are left', async () => {
+  test('loses its data, even if most members are left', async () => {
     expect(remedyOf(await judge(situation))).toMatchObject({
-      text: expect.stringContaining('copies the data from the others'),
+      text: expect.stringContaining('its data is lost'),
       command: expect.stringContaining('delete pvc/data-xerv-2 pod/xerv-2'),
     });
-    const hosts = ['gone'];
-    const claims = ['data-xerv-1', 'data-xerv-2'].map((name) => ({ name, zones: [], hosts }));
-    expect(remedyOf(await judge({ ...situation, claims }))?.text).toContain('its data is lost');
   });
 });

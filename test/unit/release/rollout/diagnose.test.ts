@@ -778,7 +778,7 @@ describe('a pod that no node with its volume can take', () => {
     });
     const lostVolumes = [{ claim: 'data-xerv-2', boundTo: 'node', places: ['node-3'] }] as const;
     expect(next({ ...snapshot, lostVolumes })).toMatch(
-      /^Bring node node-3 back\.\n.*copies the data from the others:\nkubectl --context lab -n xerv delete pvc\/data-xerv-2 pod\/xerv-2/,
+      /^Bring node node-3 back\.\n.*its data is lost.*:\nkubectl --context lab -n xerv delete pvc\/data-xerv-2 pod\/xerv-2/,
     );
   });
 });

@@ -40,8 +40,12 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const args = hideContentInArguments(proc.argv.slice(2));
   trimVariables(proc.env);
   const warnings = hideContentInVariables(proc.env);
-  const parsed = parseInvocation(args, proc.env, findOwnProgram(packageRoot, proc.env), (folder) =>
-    existsSync(join(folder, 'Chart.yaml')),
+  const parsed = parseInvocation(
+    args,
+    proc.env,
+    findOwnProgram(packageRoot, proc.env),
+    (folder) => existsSync(join(folder, 'Chart.yaml')),
+    (name) => existsSync(join(packageRoot, 'presets', `${name}.yaml`)),
   );
   const terminal = detectTerminal(proc, parsed.flags);
   const palette = createPalette(terminal);
@@ -49,7 +53,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   proc.stderr.on('error', () => {});
   const answer = ['--version', '-V', 'version'].includes(args[0] ?? '')
     ? `${version}\n`
-    : helpFor(args, proc.stdout.columns || undefined);
+    : helpFor(args, proc.stdout.columns || undefined, proc.stdout.isTTY);
   // The exit code of a change describes the cluster, even if its output is lost.
   const changes =
     answer === undefined && changesCluster(parsed.command) && !parsed.flags.isOn('dry-run');

@@ -1,9 +1,14 @@
 import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { capitalise } from '../base/text.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
-import { commandTable, type FlagGroup, findCommand } from './command-table.ts';
+import {
+  type CommandDescription,
+  commandTable,
+  type FlagGroup,
+  findCommand,
+} from './command-table.ts';
 import type { Flag } from './flag.ts';
-import { flagsOf, flagText } from './flag-table.ts';
+import { type FlagName, flagsOf, flagText } from './flag-table.ts';
 
 /** Headings of the groups of flags. */
 export const groupTitles: Readonly<Record<FlagGroup, string>> = {
@@ -40,12 +45,38 @@ export const groupTitles: Readonly<Record<FlagGroup, string>> = {
 /**
  * The help for a command or the program; undefined if none was requested.
  * @param columns the terminal's width. A pipe gets the usual one, since it often ends in a pager.
+ * @param isTerminal only there is `-h` short: scripts search it for flags
  */
-export function helpFor(args: readonly string[], columns = 80): string | undefined {
+export function helpFor(
+  args: readonly string[],
+  columns = 80,
+  isTerminal = false,
+): string | undefined {
   if (args[0] !== 'help' && !args.includes('--help') && !args.includes('-h')) return undefined;
   const command = findCommand(args);
-  return command ? commandHelp(command, columns) : programHelp(columns);
+  const describe = (isShort: boolean) =>
+    command ? commandHelp(command, columns, isShort) : programHelp(columns, isShort);
+  const complete = describe(false);
+  const wantsShort = isTerminal && args.includes('-h') && !args.includes('--help');
+  return wantsShort && complete.split('\n').length > maxShortLines ? describe(true) : complete;
 }
+
+const maxShortLines = 48;
+
+/** The most used flags. The short help also explains those of the command's examples. */
+const commonFlags: readonly FlagName[] = [
+  'context',
+  'namespace',
+  'release',
+  'preset',
+  'values',
+  'set',
+  'pipeline',
+  'yes',
+  'confirm',
+  'dry-run',
+  'output',
+];
 
 /** A very narrow terminal still gets this many columns for each text. */
 const minTextColumns = 20;
@@ -57,9 +88,9 @@ function paragraph(text: string, columns: number, lead = ''): string {
   return lead + rows.map((row) => row.trimEnd()).join(`\n${' '.repeat(lead.length)}`);
 }
 
-function programHelp(columns: number): string {
+function programHelp(columns: number, isShort: boolean): string {
   const say = (text: string, lead?: string) => paragraph(text, columns, lead);
-  return [
+  const overview = [
     say('Deploys XERV, the workflow orchestration platform, on Kubernetes.'),
     '',
     'Usage: create-xerv-deploy [COMMAND] [FLAGS]',
@@ -71,6 +102,17 @@ function programHelp(columns: number): string {
       'Without a command, a terminal gets the wizard. Otherwise a call with values is install, and one without values is upgrade --install.',
     ),
     'Flags of a command: create-xerv-deploy COMMAND --help',
+  ];
+  if (isShort)
+    return [
+      ...overview,
+      'Variables and exit codes: create-xerv-deploy --help',
+      'Examples:',
+      ...[commandTable.install, commandTable.upgrade].map(({ examples }) => `  ${examples[0]}`),
+      '',
+    ].join('\n');
+  return [
+    ...overview,
     'The version of this program: create-xerv-deploy --version',
     'helm commands for XERV work, too:',
     '  create-xerv-deploy upgrade --install NAME xerv/xerv -f FILE',
@@ -86,7 +128,7 @@ function programHelp(columns: number): string {
   ].join('\n');
 }
 
-function commandHelp(name: CommandName, columns: number): string {
+function commandHelp(name: CommandName, columns: number, isShort: boolean): string {
   const command = commandTable[name];
   const operand = command.operand ? ` ${command.operand}` : '';
   const summary = `${capitalise(command.summary)}.`;
@@ -98,15 +140,34 @@ function commandHelp(name: CommandName, columns: number): string {
     'Examples:',
     ...command.examples.map((example) => describeExample(example, columns)),
     '',
-    ...command.groups.flatMap((group) => [
-      paragraph(`${groupTitles[group]}:`, columns),
-      ...flagsOf([group]).flatMap((flag, index, flags) => [
-        ...describeHeading(flag, flags[index - 1]),
-        ...describeFlag(flag, columns),
-      ]),
-      '',
-    ]),
+    ...(isShort ? describeCommonFlags : describeAllFlags)(command, columns),
   ].join('\n');
+}
+
+function describeCommonFlags(
+  { name, groups, examples }: CommandDescription,
+  columns: number,
+): string[] {
+  const shown = [...commonFlags.map((flag) => `--${flag}`), ...examples.join(' ').split(/[ =]/)];
+  const flags = flagsOf(groups).filter((flag) => shown.includes(`--${flag.name}`));
+  return [
+    'Most used flags:',
+    ...flags.flatMap((flag) => describeFlag(flag, columns)),
+    '',
+    `All flags: create-xerv-deploy ${name} --help`,
+    '',
+  ];
+}
+
+function describeAllFlags({ groups }: CommandDescription, columns: number): string[] {
+  return groups.flatMap((group) => [
+    paragraph(`${groupTitles[group]}:`, columns),
+    ...flagsOf([group]).flatMap((flag, index, flags) => [
+      ...describeHeading(flag, flags[index - 1]),
+      ...describeFlag(flag, columns),
+    ]),
+    '',
+  ]);
 }
 
 /** Windows does not read a backslash, so only examples for POSIX shells continue: with a variable or `~`. */

@@ -15,6 +15,7 @@ import { readEnvironment } from './environment-flags.ts';
 import { resolveFlagConflicts } from './exclusive-flags.ts';
 import { flagsOf } from './flag-table.ts';
 import { type FlagValues, readFlagValues } from './flag-values.ts';
+import { findGuesses, type Guess, type IsPreset } from './guesses.ts';
 import {
   addAsFlags,
   type HasChart,
@@ -64,28 +65,43 @@ export function parseInvocation(
   environment: Environment,
   program?: Command,
   hasChart: HasChart = () => false,
+  isPreset: IsPreset = () => false,
 ): Invocation {
-  const { isCutByNpm, ...typed } = parseArguments(given, environment, program, hasChart);
+  const parse = (args: readonly string[]) =>
+    parseArguments(args, environment, program, hasChart, isPreset);
+  const { invocation: typed, isCutByNpm } = parse(given);
+  if (isCutByNpm || (typed.chart && typed.problems.length === 0)) return typed;
   const joined = joinSplitSets(given);
-  if (isCutByNpm || joined === given || (typed.chart && typed.problems.length === 0)) return typed;
-  const { isCutByNpm: _, ...invocation } = parseArguments(joined, environment, program, hasChart);
-  const split = {
-    message: 'Each --set takes one PATH=VALUE, without spaces.',
-    // Only if it can run.
-    ...(invocation.problems.length === 0 && {
-      next: `Run this instead: ${typedCommand(commandTarget(invocation))}`,
-    }),
+  const args = joined.filter((argument) => argument !== '--json');
+  const { guesses } = parse(args);
+  const meant = guesses.reduce((line, guess) => line.with(guess.index, guess.meant), args);
+  const { invocation } = parse(meant);
+  const hasJson = args.length < joined.length;
+  const { groups } = commandTable[invocation.command];
+  if (hasJson && !flagsOf(groups).some(({ name }) => name === 'output')) return typed;
+  const messages = [
+    ...(joined === given ? [] : ['Each --set takes one PATH=VALUE, without spaces.']),
+    ...guesses.map(({ message }) => message),
+    ...(hasJson ? ['There is no flag --json. Use -o json.'] : []),
+  ];
+  if (messages.length === 0) return typed;
+  const command = typedCommand(commandTarget(invocation), hasJson ? { output: ['json'] } : {});
+  const mistake = {
+    message: messages.join(' '),
+    // The command is printed only if it can run.
+    ...(invocation.problems.length === 0 && { next: `Run this instead: ${command}` }),
   };
-  return { ...invocation, problems: [split, ...invocation.problems] };
+  return { ...invocation, problems: [mistake, ...invocation.problems] };
 }
 
-/** @returns also whether npm kept some of the flags for itself */
+/** @returns also whether npm kept some of the flags for itself, and the arguments that lack their flag */
 function parseArguments(
   given: readonly string[],
   environment: Environment,
   program: Command | undefined,
   hasChart: HasChart,
-): Invocation & { readonly isCutByNpm: boolean } {
+  isPreset: IsPreset,
+): { invocation: Invocation; isCutByNpm: boolean; guesses: readonly Guess[] } {
   const problems: Problem[] = [...findPasswordsInArguments(given)];
   const notices = warnOfMistypedVariables(environment);
   const args = given.map((argument) => withPlainDashes(argument, problems));
@@ -131,7 +147,7 @@ function parseArguments(
     if (content) problems.push(content);
   }
   if (chart && impliesReuse(command, values)) typed.set('reuse-values', [true]);
-  return {
+  const invocation = {
     command,
     commandGiven: words.length > 0,
     operands: operands.own.map(({ value }) => value),
@@ -144,7 +160,11 @@ function parseArguments(
     notices,
     // The other problems are consequences of this one.
     problems: kept ? [kept] : [...problems, ...helm.problems],
+  };
+  return {
+    invocation,
     isCutByNpm: kept !== undefined,
+    guesses: findGuesses(operands, flags, isPreset),
   };
 }
 

@@ -44,6 +44,6 @@ export const screenFlags = [
     short: 'h',
     kind: 'boolean',
     group: 'screen',
-    help: 'show this help',
+    help: 'show the help; on a terminal, -h keeps it short',
   },
 ] as const satisfies readonly Flag[];

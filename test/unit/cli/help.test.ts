@@ -32,6 +32,16 @@ describe('help', () => {
     for (const flag of flagsOf(commandTable.install.groups)) expect(text).toContain(flag.help);
   });
 
+  it.each(['', ...commandNames])('of %j fits 48 lines with -h on a terminal', (name) => {
+    const short = helpFor([name, '-h'], 80, true) ?? '';
+    expect(short.split('\n').length).toBeLessThanOrEqual(48);
+    expect(short).not.toMatch(/.{81}/);
+    expect(short).toContain('Examples:');
+    expect(short).toContain('--help');
+    expect(helpFor([name, '-h'])).toBe(helpOf(name));
+    expect(helpFor([name, '--help'], 80, true)).toBe(helpOf(name));
+  });
+
   it('a flag in two groups is parsed the same way in both', () => {
     for (const flag of flagTable) {
       const twins = flagTable.filter(({ name }) => name === flag.name);

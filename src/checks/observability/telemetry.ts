@@ -20,7 +20,7 @@ const endpointPath = ['monitoring', 'tracing', 'endpoint'] as const;
 
 /** Changes are printed, so do not offer one that may contain a password. */
 const useEndpoint = (value: string, text: string): Remedy =>
-  value.includes('@') ? { text } : { text, changes: [{ path: endpointPath, value }] };
+  /[@?]/.test(value) ? { text } : { text, changes: [{ path: endpointPath, value }] };
 
 const tracingOff: Remedy = {
   ...orElse('turn tracing off.'),
@@ -209,12 +209,11 @@ function judgeEndpoint(endpoint: string): CheckResult {
   );
 }
 
-/** Hides user and password. */
+/** Hides user and password, and the query, which may hold a token. */
 const withoutCredentials = (endpoint: string) =>
-  findUserInfo(endpoint).reduceRight(
-    (text, { start, end }) => `${text.slice(0, start)}…${text.slice(end)}`,
-    endpoint,
-  );
+  findUserInfo(endpoint)
+    .reduceRight((text, { start, end }) => `${text.slice(0, start)}…${text.slice(end)}`, endpoint)
+    .replace(/\?.*/, '?…');
 
 function judgeEnvironment(values: CheckInput['values']): CheckResult {
   const managed = new Map(managedVariables(values).map((one) => [one.name, one]));

@@ -52,9 +52,11 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   const isOutdated = outdated.isOutdated || editedPipeline.length > 0 || plan.valuesFile?.hasEdits;
   const upToDate = isOutdated ? [] : ['Already up to date.'];
   const deployed = `Release ${target.release} is deployed in namespace ${target.namespace}.`;
-  const notices = [...outdated.notices, ...editedPipeline, ...leftBehind].flatMap((text) =>
-    text.split('\n'),
-  );
+  const notices = [
+    ...[...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n')),
+    // The wizard drops repeated entries, so YAML must stay in one piece.
+    ...leftBehind,
+  ];
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
     withLeftRoutes(plan, objects),

@@ -159,7 +159,7 @@ describe('a resource that replicas are scaled on is not resized', () => {
   });
 });
 
-test.concurrent('NOTES warn of evictions, more so with raft', async () => {
+test.concurrent('NOTES warn of evictions, also with raft', async () => {
   expect(await renderNotes({ vpa: on, dispatch: { backend: 'raft' } })).toContain(
     'the VerticalPodAutoscaler may replace a running pod at any time; podDisruptionBudget.enabled limits how many. vpa.updateMode Initial waits for the next restart.',
   );

@@ -2,9 +2,11 @@ import { resolve } from 'node:path';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
-import { type Difference, describeValue } from '../../values/diff.ts';
+import type { Difference } from '../../values/diff.ts';
 import { withEdits } from '../../values/file/drift.ts';
+import { formatYaml, styleOf } from '../../values/file/format.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
+import { maskNode } from '../../values/mask.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
@@ -32,8 +34,8 @@ interface UserFile {
 /** An edit that the user has to make in a file. */
 interface Edit {
   readonly file: UserFile;
-  readonly verb: 'set' | 'remove';
-  readonly what: string;
+  /** A value to copy, or a sentence about one that cannot be shown. */
+  readonly task: Difference | string;
 }
 
 /** Names each noted file of this folder that lacks the change, with the values to change there. */
@@ -96,7 +98,7 @@ function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined
   if (!backend) return undefined;
   const { url } = connectionPaths(backend);
   const file = files.findLast(({ values }) => hasPassword(String(getNode(values, url) ?? '')));
-  return file && { file, verb: 'set', what: `${printPath(url)} to the URL of this change` };
+  return file && { file, task: `Set ${printPath(url)} to the URL of this change.` };
 }
 
 /**
@@ -107,24 +109,30 @@ function editsFor(files: readonly UserFile[], change: Difference): Edit[] {
   const { path } = change;
   const holders = files.filter(({ values }) => hasNode(values, path));
   if (change.kind === 'removed')
-    return holders.map((file) => ({ file, verb: 'remove', what: printPath(path) }));
-  const isSecret = mayHoldPassword(withEdits({}, [change]));
+    return holders.map((file) => ({ file, task: `Remove ${printPath(path)}.` }));
+  const changed = withEdits({}, [change]);
+  const isSecret = mayHoldPassword(changed) || !areEqual(changed, maskNode(changed));
   const file =
     holders.at(-1) ??
     files.findLast(({ values }) => mayHoldPassword(values) === isSecret) ??
     files.at(-1);
-  const what = describeValue({ kind: 'added', path, after: change.after });
-  return file ? [{ file, verb: 'set', what }] : [];
+  const task = isSecret ? `Update ${printPath(path)}, which may hold a password.` : change;
+  return file ? [{ file, task }] : [];
 }
 
+/** YAML of this width fits the smallest screen. If a screen wrapped it, a copy would be invalid. */
+const yamlWidth = 53;
+
 function describeFile(file: UserFile, edits: readonly Edit[]): string[] {
-  const tasks = (['set', 'remove'] as const).flatMap((verb) => {
-    const matching = edits.filter((edit) => edit.file === file && edit.verb === verb);
-    const items = [...new Set(matching.map(({ what }) => what))];
-    return items.length > 0 ? `${verb} ${items.join(', ')}` : [];
-  });
+  const tasks = edits.filter((edit) => edit.file === file).map(({ task }) => task);
   if (tasks.length === 0) return [];
-  return [
-    `${file.path} lacks this change, so a later install with that file undoes it. In ${file.path}, ${tasks.join(' and ')}.`,
-  ];
+  const sentences = new Set(tasks.filter((task) => typeof task === 'string'));
+  const values = tasks.filter((task) => typeof task !== 'string');
+  const text = [
+    `${file.path} lacks this change, so a later install with that file undoes it.`,
+    ...sentences,
+  ].join(' ');
+  if (values.length === 0) return [text];
+  const yaml = formatYaml(withEdits({}, values), styleOf(''), { width: yamlWidth });
+  return [`${text} Set these values in it:\n${yaml.replace(/\n$/, '').replace(/^/gm, '  ')}`];
 }

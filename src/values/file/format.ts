@@ -1,4 +1,4 @@
-import { Document, isCollection, Scalar, visit } from 'yaml';
+import { Document, isCollection, isPair, Scalar, visit } from 'yaml';
 import type { TreeNode } from '../tree.ts';
 import { escapeUnreadable, helmYaml, unreadableCharacter } from '../yaml.ts';
 
@@ -31,31 +31,63 @@ interface FormatOptions {
   readonly flow?: boolean;
   /** The quotes of the string that the value replaces. */
   readonly quotes?: Scalar.Type | undefined;
+  /** Longer strings continue on the next line. By default, none does. */
+  readonly width?: number;
 }
 
 /** Formats a value so that helm reads exactly that value back. */
 export function formatYaml(
   value: TreeNode,
   style: Style,
-  { flow = false, quotes }: FormatOptions = {},
+  { flow = false, quotes, width = Infinity }: FormatOptions = {},
 ): string {
   const document = new Document(value, { ...helmYaml, aliasDuplicateObjects: false });
   if (flow && isCollection(document.contents)) document.contents.flow = true;
   visit(document, {
-    Scalar(position, node) {
+    Scalar(position, node, parents) {
       if (typeof node.value !== 'string') return;
       const hasLines = node.value.includes('\n');
-      if (mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
+      // Only double quotes let a line break inside a word.
+      const isLong = position !== 'key' && lastColumn(node.value, parents, style) > width;
+      if (isLong || mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
       else if (quotes && position !== 'key' && !hasLines) node.type = quotes;
     },
   });
-  return escapeUnreadable(
+  const text = escapeUnreadable(
     document.toString({
       ...style,
       lineWidth: 0,
       doubleQuotedMinMultiLineLength: Number.MAX_SAFE_INTEGER,
     }),
   );
+  return text.replace(/.+/g, (line) => (line.length > width ? fold(line, width) : line));
+}
+
+/** Moves a quoted value below its key. The yaml package's own folding overruns the width in nested maps. */
+function fold(line: string, width: number): string {
+  const [, lead = '', key = '', value] =
+    /^( *(?:- )*)(.*?: )??("(?:\\.|[^"\\])*")$/.exec(line) ?? [];
+  if (value === undefined) return line;
+  const indent = ' '.repeat(lead.length + 2);
+  const rows = [(lead + key).trimEnd()];
+  let row = indent;
+  for (const [character] of value.matchAll(/\\(?:x..|u.{4}|.)|./gu)) {
+    if (row.length + character.length >= width) {
+      rows.push(`${row}\\`);
+      // YAML drops a space at the start of a row, unless it is escaped.
+      row = character === ' ' ? `${indent}\\` : indent;
+    }
+    row += character;
+  }
+  return [...rows, row].join('\n');
+}
+
+/** Estimates where a string's longest line ends, after its indent and its key. */
+function lastColumn(text: string, parents: readonly unknown[], { indent }: Style): number {
+  const parent = parents.at(-1);
+  const key = isPair(parent) ? String(parent.key) : '';
+  const longest = Math.max(...text.split('\n').map(({ length }) => length));
+  return parents.filter(isCollection).length * indent + key.length + longest;
 }
 
 /** Whether helm would misread the text, or refuse it, without double quotes. */

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openLab, unpullable } from '../../support/memory/lab.ts';
 import { lockRecord } from '../../support/memory/others.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
 
 // What a command decides from the files and revisions that earlier commands have left.
 
@@ -26,13 +27,15 @@ test('the user’s own files list what they undo after a saved plan and a failur
   await run(`plan ${files} --out plan.json`);
   expect(await run('install --plan plan.json --yes')).not.toContain('lacks this change');
   expect(await run('upgrade --set podLabels.tier=new --yes')).toMatch(
-    /XERV is running.*In prod\.yaml, set podLabels\.tier: new\./s,
+    /XERV is running.*prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/s,
   );
 
   const undoes = 'undoes 1 newer change: podLabels.tier: old (was new)';
   expect(await run(`install ${files} ${unpullable} --atomic --yes`, 4)).toContain(undoes);
   expect(await run(`install ${files} --yes -o json`)).toContain(undoes);
-  expect(await run('rollback --dry-run')).toContain('In prod.yaml, set podLabels.tier: new.');
+  expect(await run('rollback --dry-run')).toMatch(
+    /prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/,
+  );
 });
 
 test('a failure after a repair does not claim that nothing was changed', async () => {
@@ -77,4 +80,13 @@ test('the review says that XERV cannot log in to a new bundled NATS', async () =
   await run('install --preset evaluation --yes');
   expect(await run(`upgrade ${nats} --confirm=xerv`)).toContain('requires a login');
   expect(await run('upgrade --log-level warn --dry-run')).not.toContain('requires a login');
+});
+
+test.each(['token', 'sig'])('no fix of check -o json repeats the %s of a URL', async (name) => {
+  const { run, write } = await open();
+  const endpoint = `grpc://otel.example.com:4317?${name}=hunter2hunter2`;
+  await write('own.yaml', JSON.stringify({ monitoring: { tracing: { enabled: true, endpoint } } }));
+  const text = await run('check -f own.yaml -o json');
+  expect(text).toContain('Use a scheme');
+  expectNoSecret(text, 'hunter2');
 });

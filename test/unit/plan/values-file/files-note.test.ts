@@ -7,6 +7,9 @@ import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { FilesNote } from '../../../../src/cluster/helm/storage/files-note.ts';
 import { parseFilesNote } from '../../../../src/cluster/helm/storage/record.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
+import { formatLines } from '../../../../src/plain/line.ts';
+import { createPalette } from '../../../../src/plain/palette.ts';
+import { wrap } from '../../../../src/plain/wrap.ts';
 import type { Draft } from '../../../../src/plan/draft.ts';
 import { fileText, headerFor } from '../../../../src/plan/values-file/file-text.ts';
 import { compareUserFiles, type FilesReport } from '../../../../src/plan/values-file/files-note.ts';
@@ -118,15 +121,53 @@ describe('a change without the user’s files', () => {
     const site = await installed();
     const flags = { ...tag('0.1.1'), replicaCount: 5, podLabels: { team: 'shop' } };
     expect((await site.upgrade({ flags })).split('\n')).toEqual([
-      'base.yaml lacks this change, so a later install with that file undoes it. In base.yaml, set replicaCount: 5.',
-      'prod.yaml lacks this change, so a later install with that file undoes it. In prod.yaml, set image.tag: 0.1.1, podLabels.team: shop.',
+      'base.yaml lacks this change, so a later install with that file undoes it. Set these values in it:',
+      '  replicaCount: 5',
+      'prod.yaml lacks this change, so a later install with that file undoes it. Set these values in it:',
+      '  image:',
+      '    tag: 0.1.1',
+      '  podLabels:',
+      '    team: shop',
     ]);
+  });
+
+  it('prints YAML that can be copied from a narrow terminal', async () => {
+    const site = await installed();
+    const flags = {
+      image: { repository: `registry.example.com/${'team/'.repeat(12)}xerv` },
+      podAnnotations: {
+        'service.beta.kubernetes.io/aws-load-balancer': 'internet-facing',
+        note: 'many words '.repeat(12),
+        lines: 'one\n\n  two\n',
+        on: 'yes',
+      },
+      args: ['say: "a\\b"  '.repeat(20)],
+      tolerations: [...'abcdef'].map((key) => ({ key: key.repeat(50), operator: 'Exists' })),
+    };
+    const text = await site.upgrade({ flags });
+    const lines = formatLines(
+      [{ text, sign: 'warning' }],
+      createPalette({ colors: false, unicode: true }),
+    );
+    const shown = wrap(lines.join('\n'), 58);
+    expect(shown).not.toMatch(/.{59}/);
+    expect(parse(shown.split('it:\n')[1] ?? '', { version: '1.1' })).toEqual(flags);
+  });
+
+  it.each<Tree>([
+    { extraEnv: [{ name: 'DB_PASS', value: 'hunter2' }] },
+    { podAnnotations: { password: 'hunter2' } },
+    { podAnnotations: { API_TOKEN: 'hunter2' } },
+    { args: ['--password=hunter2'] },
+  ])('names only the path of %j', async (flags) => {
+    const site = await installed();
+    expect(await site.upgrade({ flags })).toMatch(/it\. Update \S+, which may hold a password\.$/);
   });
 
   it('names a value that it removes', async () => {
     const site = await installed();
     expect(await site.install({ preset: { replicaCount: 3 } })).toMatch(
-      /^prod\.yaml .* remove image\.tag\.$/,
+      /^prod\.yaml .* Remove image\.tag\.$/,
     );
   });
 
@@ -153,7 +194,9 @@ describe('a change without the user’s files', () => {
   it('counts an edit of the written file, and never names that file', async () => {
     const site = await installed();
     site.saveWritten({ replicaCount: 3, ...tag('0.1.1') });
-    expect(await site.install({ files: ['xerv-values.yaml'] })).toMatch(/^prod\.yaml .*0\.1\.1\.$/);
+    expect(await site.install({ files: ['xerv-values.yaml'] })).toMatch(
+      /^prod\.yaml .*\n.*\n +tag: 0\.1\.1$/,
+    );
     expect(await site.install({ files: ['xerv-values.yaml', 'base.yaml'] })).toBe('');
     expect(await site.upgrade({ flags: tag('0.1.2') })).toBe('');
   });
@@ -183,7 +226,7 @@ describe('a command with the user’s files', () => {
   it('names the values of its own flags once, and lists them when a flag is missing', async () => {
     const site = openSite();
     const command = { files: both, flags: tag('0.1.1') };
-    expect(await site.install(command)).toMatch(/^prod\.yaml .* set image\.tag: 0\.1\.1\.$/);
+    expect(await site.install(command)).toMatch(/^prod\.yaml .*\n +image:\n +tag: 0\.1\.1$/);
     expect(await site.install(command)).toBe('');
     expect(await site.install({ files: both, flags: tag('0.1.2') })).not.toContain('newer');
     expect(await site.install({ files: both })).toContain('image.tag: 0.1.0 (was 0.1.2)');
@@ -223,8 +266,8 @@ describe('secrets', () => {
     const extraEnv = [{ name: 'API_TOKEN', value: 'hunter2' }];
     const flags = { ...redis('second-password'), extraEnv, podLabels: { a: 'b' } };
     const behind = await site.upgrade({ flags });
-    expect(behind).toMatch(/In prod\.yaml, set podLabels\.a: b\.\n/);
-    expect(behind).toMatch(/In secrets\.yaml, set dispatch\.redis\.url to the URL .*extraEnv/);
+    expect(behind).toMatch(/^prod\.yaml .*\n {2}podLabels:\n {4}a: b\n/);
+    expect(behind).toMatch(/secrets\.yaml .* Set dispatch\.redis\.url to the URL .*extraEnv/);
     const note = JSON.stringify(site.note());
     const undone = await site.install({ files: Object.keys(withSecrets) });
     expect(undone).toContain('dispatch.redis.existingSecret');

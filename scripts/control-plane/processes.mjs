@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from '../run.mjs';
@@ -98,7 +99,15 @@ export async function findOwnProcesses(pids, directory) {
  * Prints a line for each process: its id and its command line. One that has ended has no arguments.
  * @param {readonly number[]} pids
  */
-function listCommandLines(pids) {
+async function listCommandLines(pids) {
+  // Node's slim images have no ps, and Alpine's ps lacks -p.
+  if (process.platform === 'linux') {
+    const lines = pids.map(async (pid) => {
+      const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
+      return `${pid} ${command.replace(/[\0\n]/g, ' ')}`;
+    });
+    return { stdout: (await Promise.all(lines)).join('\n') };
+  }
   if (process.platform !== 'win32')
     return run('ps', ['-ww', '-o', 'pid=,args=', '-p', pids.join(',')], { capture: true });
   const filter = pids.map((pid) => `ProcessId=${pid}`).join(' OR ');

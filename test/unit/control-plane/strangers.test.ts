@@ -43,6 +43,12 @@ describe.skipIf(process.platform === 'win32')('a recorded process id', () => {
       .toEqual(strangers);
   });
 
+  test.runIf(process.platform === 'linux')('is checked on a Linux without ps', async () => {
+    const own = start('/cache/etcd --data-dir=/cache/play/etcd');
+    vi.stubEnv('PATH', await makeTestDirectory());
+    expect(await findOwnProcesses([own], '/cache/play')).toEqual([own]);
+  });
+
   test('is checked on Windows, too', async () => {
     const own = start('cat');
     const stranger = start('cat');

@@ -3,6 +3,7 @@ import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import type { TestCase } from 'vitest/node';
 import './test/support/home.ts';
+import './test/support/no-downloads.ts';
 import { retryOn } from './test/support/retry.ts';
 import { summary } from './test/support/summary.ts';
 

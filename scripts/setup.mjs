@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheDirectory } from './cache.mjs';
 import { executable } from './programs/conda-forge.mjs';
-import { ensureGo, MissingGo } from './programs/go.mjs';
+import { ensureGo, GoFailed, MissingGo } from './programs/go.mjs';
 import { ensurePrograms } from './programs/programs.mjs';
 import { run, runOrThrow } from './run.mjs';
 
@@ -41,6 +41,7 @@ const options = {
  * @throws if a download or the build fails
  */
 export async function setUp({ forTests = false } = {}) {
+  if (forTests) checkNodeForTests();
   const bundle = ensurePackages().then(() =>
     runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]),
   );
@@ -54,7 +55,7 @@ export async function setUp({ forTests = false } = {}) {
   };
   const [programs] = await Promise.all([
     install().catch(async (error) => {
-      if (!(error instanceof MissingGo)) throw error;
+      if (!(error instanceof MissingGo || error instanceof GoFailed)) throw error;
       await bundle;
       say(error.message);
       return process.exit(1);
@@ -68,15 +69,28 @@ export async function setUp({ forTests = false } = {}) {
   };
 }
 
+/** On these versions, npm silently leaves out the native parts of vitest and knip. */
+function checkNodeForTests() {
+  const { node } = process.versions;
+  const [major, minor = 0] = node.split('.').map(Number);
+  if (major === 21 || (major === 22 && minor < 12)) {
+    say(
+      `The tests cannot run on Node.js ${node}, which vitest and knip do not support. Get 22.12 or newer from https://nodejs.org`,
+    );
+    process.exit(3);
+  }
+}
+
 /**
- * Installs the npm packages if the lock file has changed since the last installation.
+ * Installs the npm packages if the lock file or Node has changed since the last installation. npm
+ * chooses optional packages by Node's version.
  * @returns {Promise<void>}
  * @throws if npm fails
  */
 async function ensurePackages() {
   const marker = join(root, 'node_modules/.installed-lock');
   const lock = await readFile(join(root, 'package-lock.json'));
-  const current = createHash('sha256').update(lock).digest('hex');
+  const current = createHash('sha256').update(lock).update(process.versions.node).digest('hex');
   const installed = await readFile(marker, 'utf8').catch(() => '');
   if (installed === current) return;
   say('Installing the npm packages of package-lock.json');

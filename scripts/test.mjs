@@ -9,6 +9,8 @@
 //   npm run test:addons          the real add-ons: Istio, KEDA, Prometheus and others
 //   npm run test:windows         Windows builds under Wine
 import { join } from 'node:path';
+import { cacheDirectory } from './cache.mjs';
+import { certificatesForGo } from './programs/go-certificates.mjs';
 import { run } from './run.mjs';
 import { root, say, setUp } from './setup.mjs';
 
@@ -56,10 +58,12 @@ async function runStages() {
  */
 async function runTests(selection) {
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
+  // Go fetches the CRDs within vitest, where NODE_EXTRA_CA_CERTS is no longer set.
+  const certificates = await certificatesForGo({ cacheDirectory: cacheDirectory() });
   const { code } = await run(process.execPath, [vitest, 'run', ...selection], {
     cwd: root,
     // Node 20 reads this file at every start, which takes longer than the tested commands.
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
+    env: { ...process.env, ...certificates, NODE_EXTRA_CA_CERTS: undefined },
   });
   return code;
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { runGo } from './go.mjs';
+import { GoFailed, runGo } from './go.mjs';
 
 /** Milliseconds between two lines of progress, where no line can be redrawn. */
 const LOG_EVERY = 60_000;
@@ -10,11 +10,11 @@ const LOG_EVERY = 60_000;
  * Compiles programs with a Go module, and reports progress.
  * @param {{go: import('./go.mjs').Go, module: string, packages?: readonly string[], output: string,
  *   name: string, variables?: readonly string[], flags?: readonly string[], env?: NodeJS.ProcessEnv}
- *   & import('./go-archive.mjs').Progress} options
+ *   & import('./download.mjs').Progress} options
  *   module: folder of the go.mod; packages: of the programs, where they are not the module's own;
  *   output: the program's file, or a folder that exists; name: shown to the user;
  *   variables: NAME=VALUE; flags and env: for Go, such as GOOS
- * @throws with Go's error output
+ * @throws GoFailed
  */
 export async function compile(options) {
   const { go, module, packages = ['.'], output, name, variables = [], log, showProgress } = options;
@@ -69,6 +69,6 @@ export async function compile(options) {
     } else errors.push(line);
   }
   const [code] = await closed;
-  if (code !== 0) throw new Error(`go build failed (${code}):\n${errors.slice(-20).join('\n')}`);
+  if (code !== 0) throw new GoFailed(['build'], code, errors.join('\n'));
   log(`Compiled ${name} in ${Math.ceil((Date.now() - began) / 60_000)} min.`);
 }

@@ -1,7 +1,4 @@
-import { createHash } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { runOrThrow } from '../run.mjs';
+import { downloadArchive } from './download.mjs';
 
 const VERSION = '1.26.7';
 
@@ -37,74 +34,20 @@ const ARCHIVES = {
   },
 };
 
-/** The tar of Windows reads a zip file, but Git's tar, which may come first on the PATH, does not. */
-const TAR =
-  process.platform === 'win32' ? join(process.env.SystemRoot ?? '', 'System32/tar.exe') : 'tar';
-
-/**
- * @typedef {object} Progress
- * @property {(line: string) => void} log receives the start and the end
- * @property {(text: string) => void} [showProgress] draws the text in place of the last one; where
- *   it is missing, log gets a line now and then
- */
-
 /**
  * Downloads Go's archive for this machine, verifies it, and unpacks it as `go/`.
  * @param {string} folder
- * @param {Progress & {stallSeconds?: number}} options
+ * @param {import('./download.mjs').Options} options
  * @throws an error whose message is the reason
  */
 export async function downloadGo(folder, options) {
   const system = `${process.platform}-${process.arch}`;
   const pin = ARCHIVES[system];
   if (!pin) throw new Error(`no archive is pinned for ${system}`);
-  const url = process.env.XERV_DEPLOY_GO_URL || `https://dl.google.com/go/go${VERSION}.${pin.file}`;
-  const expected = process.env.XERV_DEPLOY_GO_SHA256 || pin.sha256;
-  const { host, username, password } = new URL(url);
-  // fetch refuses such an address, too, but prints it.
-  if (username || password) throw new Error('XERV_DEPLOY_GO_URL cannot hold a login');
-  options.log(`Downloading Go from ${host} (about 70 MB, once)`);
-  const content = await download(url, options);
-  const found = createHash('sha256').update(content).digest('hex');
-  if (found !== expected) throw new Error(`the archive has the SHA-256 ${found}, not ${expected}`);
-  await writeFile(join(folder, pin.file), content);
-  await runOrThrow(TAR, ['-xf', pin.file], { cwd: folder });
-  await rm(join(folder, pin.file));
-}
-
-/**
- * @param {string} url
- * @param {Parameters<typeof downloadGo>[1]} options
- * @returns {Promise<Buffer>}
- */
-async function download(url, { log, showProgress, stallSeconds = 30 }) {
-  const stalled = new AbortController();
-  const giveUp = () => stalled.abort(new Error(`no data came for ${stallSeconds} s`));
-  const timer = setTimeout(giveUp, stallSeconds * 1000);
-  const chunks = [];
-  try {
-    const { ok, status, headers, body } = await fetch(url, { signal: stalled.signal });
-    if (!ok || !body) throw new Error(`the server answered with status ${status}`);
-    const total = Math.round(Number(headers.get('content-length')) / 1e6);
-    const step = showProgress ? 1 : 20;
-    let megabytes = 0;
-    let shown = 0;
-    for await (const chunk of body) {
-      timer.refresh();
-      chunks.push(chunk);
-      megabytes += chunk.length / 1e6;
-      if (megabytes < shown + step) continue;
-      shown = Math.floor(megabytes);
-      (showProgress ?? log)(`Downloading Go: ${shown}${total ? ` of ${total}` : ''} MB`);
-    }
-    return Buffer.concat(chunks);
-  } catch (error) {
-    // fetch itself says only "fetch failed" or "terminated".
-    const { cause } = /** @type {{cause?: NodeJS.ErrnoException}} */ (error);
-    if (!cause) throw error;
-    const how = chunks.length > 0 ? 'broke off' : 'failed';
-    throw new Error(`the connection ${how} (${cause.message || cause.code})`);
-  } finally {
-    clearTimeout(timer);
-  }
+  const url = `https://dl.google.com/go/go${VERSION}.${pin.file}`;
+  await downloadArchive(
+    { title: 'Go', variable: 'XERV_DEPLOY_GO', url, sha: 256, checksum: pin.sha256, paths: ['go'] },
+    folder,
+    options,
+  );
 }

@@ -6,6 +6,7 @@ import { ensureFolder } from './cached-folder.mjs';
 import { canStart } from './can-start.mjs';
 import { executable, findCondaClient, installFromCondaForge, MICROMAMBA } from './conda-forge.mjs';
 import { downloadGo } from './go-archive.mjs';
+import { certificatesForGo } from './go-certificates.mjs';
 
 /** What our modules need. */
 const NEEDED = [1, 26];
@@ -19,6 +20,29 @@ const CANDIDATES = ['go', '/usr/local/go/bin/go'];
 
 /** The message says what to install. */
 export class MissingGo extends Error {}
+
+/** The message has the end of Go's output, and says what to check. */
+export class GoFailed extends Error {
+  /**
+   * @param {readonly string[]} args
+   * @param {number} code
+   * @param {string} output
+   */
+  constructor([command], code, output) {
+    // The address of a proxy can hold a password.
+    const lines = output
+      .replace(/:\/\/[^\s/]*@/g, '://***@')
+      .trim()
+      .split('\n');
+    const advice =
+      command === 'build'
+        ? 'Check that enough disk space and memory are free'
+        : 'Go has to download modules. Check your network, GOPROXY, HTTPS_PROXY and SSL_CERT_FILE';
+    super(
+      `go ${command} failed (${code}):\n${lines.slice(-20).join('\n')}\n${advice}, then try again.`,
+    );
+  }
+}
 
 /**
  * @param {readonly string[]} [candidates]
@@ -38,7 +62,7 @@ export async function findGo(candidates = CANDIDATES) {
 
 /**
  * @typedef {{path: string, env: NodeJS.ProcessEnv}} Go the go command, and the environment for it
- * @typedef {{cacheDirectory: string, candidates?: readonly string[]} &
+ * @typedef {{candidates?: readonly string[]} & Parameters<typeof certificatesForGo>[0] &
  *   Parameters<typeof downloadGo>[1]} Options
  */
 
@@ -50,7 +74,7 @@ export async function findGo(candidates = CANDIDATES) {
  */
 export async function ensureGo(options) {
   // Without a C compiler the result is the same.
-  const env = { ...process.env, CGO_ENABLED: '0' };
+  const env = { ...process.env, CGO_ENABLED: '0', ...(await certificatesForGo(options)) };
   const found = await findGo(options.candidates);
   if (found) return { path: found, env };
   const folder = await ensureFolder(
@@ -104,8 +128,8 @@ async function install(folder, options) {
   } catch (error) {
     const instead = client ? '' : ` or micromamba (${MICROMAMBA})`;
     throw new MissingGo(
-      `Cannot install Go, which builds the playground: ${/** @type {Error} */ (error).message}.\n` +
-        `Try again, or install Go ${NEEDED.join('.')} (https://go.dev/dl)${instead} first.`,
+      `Cannot install Go: ${/** @type {Error} */ (error).message}.\n` +
+        `Try again, set XERV_DEPLOY_GO_URL to a mirror of its archive, or install Go ${NEEDED.join('.')} (https://go.dev/dl)${instead} first.`,
     );
   }
 }
@@ -129,11 +153,10 @@ function isAtLeast(version, min) {
  * @param {string} directory of the module
  * @param {string[]} args
  * @returns {Promise<string>} its output
- * @throws with the end of its output
+ * @throws GoFailed
  */
 export async function runGo({ path, env }, directory, args) {
   const { code, stdout, stderr } = await run(path, args, { cwd: directory, env, capture: true });
   if (code === 0) return stdout;
-  const reason = `${stderr}${stdout}`.trim().split('\n').slice(-20).join('\n');
-  throw new Error(`go ${args.slice(0, 2).join(' ')} failed (${code}):\n${reason}`);
+  throw new GoFailed(args, code, `${stderr}${stdout}`);
 }

@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import '../support/no-downloads.ts';
 
 /** The real add-ons, apart from all other tests: compiling them takes half an hour. */
 export default defineConfig({

@@ -1,12 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import {
-  HELM_4,
-  KUBERNETES,
-  NEWEST_HELM,
-  NEWEST_KUBERNETES,
-} from '../../scripts/programs/programs.mjs';
+import { HELM_4, KUBERNETES } from '../../scripts/programs/official-archives.mjs';
+import { NEWEST_HELM, NEWEST_KUBERNETES } from '../../scripts/programs/programs.mjs';
 import { describeCluster } from '../support/cluster.ts';
 
 describeCluster('the tested versions', ({ tools, kubeconfigs }) => {

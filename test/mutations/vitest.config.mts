@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import '../support/no-downloads.ts';
 import '../support/home.ts';
 
 /** The tests of `npm test` that concern the files in stryker.json. */

@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import '../support/no-downloads.ts';
 
 /** For scripts/record-release.mjs: a recording needs the control plane and terminal of the tests. */
 export default defineConfig({

@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import '../support/no-downloads.ts';
 
 /** Windows builds under Wine, apart from all other tests: they need Wine, and minutes to compile. */
 export default defineConfig({

@@ -8,7 +8,7 @@ import {
   installFromCondaForge,
   programFiles,
 } from '../../../scripts/programs/conda-forge.mjs';
-import { KUBERNETES } from '../../../scripts/programs/programs.mjs';
+import { KUBERNETES } from '../../../scripts/programs/official-archives.mjs';
 import { run } from '../../../scripts/run.mjs';
 
 /** From conda-forge. */

@@ -1,9 +1,10 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { installFromCondaForge } from '../../../scripts/programs/conda-forge.mjs';
 import { ensurePrograms } from '../../../scripts/programs/programs.mjs';
+import { fakeGo, laptopWith, serveOfficialArchives } from '../../support/laptop.ts';
 
 /**
  * A client that has every package except `lacking`. It installs the file bin/NAME of each package,
@@ -27,15 +28,6 @@ for package; do
   done
 done
 echo more > "$2/bin/more"
-`;
-
-/** A Go that writes the packages of a build into the file that it would make for etcd. */
-const go = `#!/bin/sh
-[ "$1" = env ] && echo go1.26.0
-[ "$1" = build ] || exit 0
-while [ "\${1#-o=}" = "$1" ]; do shift; done
-folder=\${1#-o=}; shift
-echo "$@" >> "$folder/server"
 `;
 
 describe.skipIf(process.platform === 'win32')('installing from conda-forge', () => {
@@ -73,15 +65,10 @@ describe.skipIf(process.platform === 'win32')('installing from conda-forge', () 
   });
 
   const machineWith = async (micromamba: string) => {
-    const directory = await mkdtemp(join(tmpdir(), 'xerv-conda-'));
-    onTestFinished(async () => {
-      vi.unstubAllEnvs();
-      await rm(directory, { recursive: true });
-    });
-    await writeFile(join(directory, 'micromamba'), micromamba, { mode: 0o755 });
-    await writeFile(join(directory, 'go'), go, { mode: 0o755 });
-    vi.stubEnv('PATH', `${directory}:${process.env.PATH}`);
-    return { cacheDirectory: directory, log: vi.fn() };
+    const options = await laptopWith({ micromamba, go: fakeGo });
+    for (const { answer } of Object.values(await serveOfficialArchives()))
+      answer.mockImplementation((response) => response.writeHead(404).end());
+    return options;
   };
 
   test.each([

@@ -1,46 +1,25 @@
-import { spawn } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
+import { spawn, spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { rootCertificates } from 'node:tls';
+import { describe, expect, test, vi } from 'vitest';
 import { ensureGo, MissingGo } from '../../../scripts/programs/go.mjs';
 import { runOrThrow } from '../../../scripts/run.mjs';
-import { foldersWith } from '../../support/folders.ts';
+import { type Answer, laptopWith, script, serveArchive } from '../../support/laptop.ts';
 import { onWindows } from '../../support/platform.ts';
-
-type Answer = (response: ServerResponse, archive: Buffer) => unknown;
 
 const stall: Answer = (response, archive) => response.write(archive.subarray(0, 1_500_000));
 
 /** A machine without Go and without a conda client, and a local server that has Go's archive. */
-async function openLaptop(go = '#!/bin/sh\necho go1.26.7\n') {
-  const { workingDirectory: folder } = await foldersWith();
-  await mkdir(join(folder, 'go/bin'), { recursive: true });
-  await writeFile(join(folder, 'go/bin/go'), go, { mode: 0o755 });
-  await writeFile(join(folder, 'go/library'), randomBytes(2_000_000));
-  await runOrThrow('tar', ['-czf', 'go.tar.gz', 'go'], { cwd: folder });
-  const archive = await readFile(join(folder, 'go.tar.gz'));
-  for (const client of ['micromamba', 'mamba', 'conda'])
-    await writeFile(join(folder, client), '#!/bin/sh\nexit 127\n', { mode: 0o755 });
-
-  const answer = vi.fn<Answer>((response) => response.end(archive));
-  const server = createServer((_, response) => answer(response, archive)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    server.close().closeAllConnections();
+async function openLaptop(go = script('echo go1.26.7'), programs = {}) {
+  const options = { ...(await laptopWith(programs)), candidates: [] };
+  const server = await serveArchive('GO', {
+    'go/bin/go': go,
+    'go/library': randomBytes(2_000_000),
   });
-  vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
-  vi.stubEnv('MAMBA_EXE', '');
-  vi.stubEnv('CONDA_EXE', '');
-  vi.stubEnv('XERV_DEPLOY_GO_URL', `http://127.0.0.1:${(server.address() as AddressInfo).port}/go`);
-  vi.stubEnv('XERV_DEPLOY_GO_SHA256', createHash('sha256').update(archive).digest('hex'));
-  const cacheDirectory = join(folder, 'my cache');
-  const options = { cacheDirectory, candidates: [], log: vi.fn(), showProgress: vi.fn() };
-  return { options, answer, cached: () => readdir(join(cacheDirectory, 'go')) };
+  return { options, ...server, cached: () => readdir(join(options.cacheDirectory, 'go')) };
 }
 
 describe.skipIf(onWindows)('without Go and a conda client', () => {
@@ -64,7 +43,7 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
       send: (response) => response.write('start', () => response.destroy()),
       says: /the connection/,
     },
-    { fault: 'a stalled download', send: stall, says: /no data came/, stallSeconds: 1 },
+    { fault: 'a stalled download', send: stall, says: /no data came for 1 s/, stallSeconds: 1 },
   ])('$fault is explained, and leaves nothing', async ({ send, says, stallSeconds = 60 }) => {
     const { options, answer, cached } = await openLaptop();
     answer.mockImplementation(send);
@@ -83,6 +62,38 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
     await expect(ensureGo(options)).rejects.toThrow(/SHA-256 \w{64}, not \w{64}/);
   });
 
+  test.each(['http://me:hunter2@', 'me:hunter2@', 'http://me:hunter2/@'])(
+    'the address %s… is refused, and never shown',
+    async (start) => {
+      const { options, host } = await openLaptop();
+      vi.stubEnv('XERV_DEPLOY_GO_URL', start + host);
+      const { message } = await ensureGo(options).catch((error) => error);
+      expect(message).toContain('without a login');
+      expect(message + options.log.mock.calls).not.toContain('hunter2');
+    },
+  );
+
+  test.runIf(process.platform === 'linux')(
+    'Go gets Node’s certificates if it has no others',
+    async () => {
+      const { options } = await openLaptop();
+      const company = join(options.cacheDirectory, '../company.pem');
+      await writeFile(company, 'our company');
+      vi.stubEnv('NODE_EXTRA_CA_CERTS', company);
+      vi.stubEnv('SSL_CERT_DIR', '');
+      vi.stubEnv('SSL_CERT_FILE', '');
+      const fileWith = async (systemCertificates: string[]) =>
+        (await ensureGo({ ...options, systemCertificates })).env.SSL_CERT_FILE ?? '';
+
+      expect(await readFile(await fileWith([]), 'utf8')).toContain(
+        `${rootCertificates.at(-1)}\nour company`,
+      );
+      expect(await fileWith([company])).toBe('');
+      vi.stubEnv('SSL_CERT_FILE', 'own.pem');
+      expect(await fileWith([])).toBe('own.pem');
+    },
+  );
+
   test('a Go that cannot start is not kept', async () => {
     const { options, cached } = await openLaptop('\u007fELF');
     await expect(ensureGo(options)).rejects.toThrow('does not start');
@@ -98,9 +109,9 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
   test('after Ctrl+C, the next run starts afresh and cleans up', async () => {
     const { options, answer, cached } = await openLaptop();
     answer.mockImplementationOnce(stall);
-    const script = `import { ensureGo } from './scripts/programs/go.mjs';
+    const code = `import { ensureGo } from './scripts/programs/go.mjs';
       await ensureGo({ ...${JSON.stringify(options)}, log() {}, showProgress: console.log });`;
-    const child = spawn(process.execPath, ['--input-type=module', '-e', script]);
+    const child = spawn(process.execPath, ['--input-type=module', '-e', code]);
     await once(child.stdout, 'data');
     child.kill('SIGINT');
     await once(child, 'close');
@@ -109,3 +120,44 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
     expect(await cached()).toHaveLength(1);
   });
 });
+
+describe.skipIf(onWindows || spawnSync('curl', ['--version']).status !== 0)(
+  'behind a proxy',
+  () => {
+    async function openOffice(login = 'http://me:hunter2@', programs = {}) {
+      const laptop = await openLaptop(undefined, programs);
+      const proxy = await serveArchive('GO', { 'go/bin/go': script('echo proxied') });
+      vi.stubEnv('XERV_DEPLOY_GO_URL', `http://${laptop.host}/archive`);
+      vi.stubEnv('http_proxy', login + proxy.host);
+      laptop.answer.mockImplementation((response) => response.writeHead(403).end());
+      return { ...laptop, proxy };
+    }
+
+    test('the download takes the proxy, and follows a redirect', async () => {
+      const { options, proxy } = await openOffice();
+      proxy.answer.mockImplementationOnce((response) =>
+        response.writeHead(302, { location: '/moved' }).end(),
+      );
+      expect(await runOrThrow((await ensureGo(options)).path, [])).toBe('proxied\n');
+    });
+
+    test('a silent proxy is given up', async () => {
+      const { options, proxy } = await openOffice();
+      proxy.answer.mockImplementation(() => {});
+      await expect(ensureGo({ ...options, answerSeconds: 0.3 })).rejects.toThrow('no data came');
+    });
+
+    test.each([
+      { says: '407' },
+      { says: 'cannot read the address', login: 'htp://me:hunter2@' },
+      { says: 'install curl', programs: { curl: script('exit 127') } },
+    ])('"$says" comes with the variables, but no password', async ({ says, login, programs }) => {
+      const { options, proxy } = await openOffice(login, programs);
+      proxy.answer.mockImplementation((response) => response.writeHead(407).end());
+      const { message } = await ensureGo(options).catch((error) => error);
+      for (const part of [says, 'http_proxy', 'XERV_DEPLOY_GO_URL'])
+        expect(message).toContain(part);
+      expect(message).not.toContain('hunter2');
+    });
+  },
+);

@@ -28,11 +28,11 @@ import {
 } from './support/team.ts';
 
 let server: GitServer;
-let chart: ChartSource;
+let chartSource: ChartSource;
 const cluster = useAddOnCluster(
   async (started) => {
     server = await startGitServer(join(started.directory, 'git'));
-    chart = await publishChart(started, server);
+    chartSource = await publishChart(started, server);
     await startFlux(started);
     await startArgoCd(started);
   },
@@ -47,7 +47,7 @@ const handOver = '3. Hand over';
 const variable = '--set extraEnv[0].name=OLD_VARIABLE,extraEnv[0].value=on';
 
 const open = (way: Way, options: { helm?: HelmName; spec?: object } = {}) =>
-  openTeam({ cluster, server, chart, way, ...options });
+  openTeam({ cluster, server, chart: chartSource, way, ...options });
 
 /** Installs XERV with the program, and saves its values as the page says. @returns those values */
 async function install(team: Team, flags: string): Promise<object> {
@@ -221,7 +221,7 @@ test('in Flux’s default layout, the record in its namespace is no copy', async
       apiVersion: 'source.toolkit.fluxcd.io/v1',
       kind: 'GitRepository',
       metadata,
-      spec: { interval: '1h', url: chart.url, ref: { branch: 'main' } },
+      spec: { interval: '1h', url: chartSource.url, ref: { branch: 'main' } },
     },
     {
       apiVersion: 'helm.toolkit.fluxcd.io/v2',

@@ -14,7 +14,7 @@ test.each([['explain'], ['explain', 'XV-210'], ['presets']])(
     const plain = await runProgram(args, ascii);
     expect(plain.stdout).toMatch(/^[\n -~]+$/);
     const json = await runProgram(['explain', 'XV-210', '-o', 'json'], ascii);
-    expect(json.stdout).toContain('January 2026');
+    expect(json.stdout).toContain('shares no work between replicas');
   },
 );
 

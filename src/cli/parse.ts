@@ -69,14 +69,15 @@ export function parseInvocation(
 ): Invocation {
   const parse = (args: readonly string[]) =>
     parseArguments(args, environment, program, hasChart, isPreset);
-  const { invocation: typed, isCutByNpm } = parse(given);
+  const { invocation: typed, isCutByNpm, guesses: typedGuesses } = parse(given);
   if (isCutByNpm || (typed.chart && typed.problems.length === 0)) return typed;
   const joined = joinSplitSets(given);
   const args = joined.filter((argument) => argument !== '--json');
+  const hasJson = args.length < joined.length;
+  if (joined === given && !hasJson && typedGuesses.length === 0) return typed;
   const { guesses } = parse(args);
   const meant = guesses.reduce((line, guess) => line.with(guess.index, guess.meant), args);
   const { invocation } = parse(meant);
-  const hasJson = args.length < joined.length;
   const { groups } = commandTable[invocation.command];
   if (hasJson && !flagsOf(groups).some(({ name }) => name === 'output')) return typed;
   const messages = [
@@ -84,7 +85,6 @@ export function parseInvocation(
     ...guesses.map(({ message }) => message),
     ...(hasJson ? ['There is no flag --json. Use -o json.'] : []),
   ];
-  if (messages.length === 0) return typed;
   const command = typedCommand(commandTarget(invocation), hasJson ? { output: ['json'] } : {});
   const mistake = {
     message: messages.join(' '),

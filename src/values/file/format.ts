@@ -48,7 +48,8 @@ export function formatYaml(
       if (typeof node.value !== 'string') return;
       const hasLines = node.value.includes('\n');
       // Only double quotes let a line break inside a word.
-      const isLong = position !== 'key' && lastColumn(node.value, parents, style) > width;
+      const isLong =
+        width < Infinity && position !== 'key' && lastColumn(node.value, parents, style) > width;
       if (isLong || mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
       else if (quotes && position !== 'key' && !hasLines) node.type = quotes;
     },

@@ -11,7 +11,6 @@ export interface Repository {
   readonly url: string;
   /** Commits the whole directory to `main`. @returns the commit's id */
   readonly commit: () => Promise<string>;
-  readonly git: (...args: string[]) => Promise<string>;
 }
 
 export interface GitServer {
@@ -39,7 +38,6 @@ export async function startGitServer(root: string): Promise<GitServer> {
       await git('init', '--initial-branch=main', `--separate-git-dir=${join(root, name)}.git`);
       return {
         url: `http://127.0.0.1:${port}/${name}.git`,
-        git,
         async commit() {
           await git('add', '--all');
           await git('commit', '--allow-empty', '--message=Change XERV');

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -21,22 +22,29 @@ afterEach(() => {
 
 describe.skipIf(process.platform === 'win32')('a recorded process id', () => {
   /** A process that waits, and shows this command line. */
-  function start(argv0: string): number {
+  async function start(argv0: string): Promise<number> {
     const child = spawn('cat', [], { argv0 });
     onTestFinished(() => void child.kill());
+    // spawn can return before Linux shows the command line. Once cat answers, it is there.
+    child.stdin.write('\n');
+    await once(child.stdout, 'data');
     return child.pid ?? Number.NaN;
   }
 
   test('is ended only if it is a role of this control plane', async () => {
-    const strangers = [
-      '/bin/kubectl --kubeconfig=/my cache/play/kubeconfigs/admin.yaml',
-      'tail -f /my cache/play/logs/etcd.log',
-      '/bin/etcd --data-dir=/my cache/play-2/etcd',
-    ].map(start);
-    const own = [
-      '/my cache/etcd --data-dir=/my cache/play/etcd',
-      'node /clone/simulation/main.mjs /my cache/play 1234',
-    ].map(start);
+    const strangers = await Promise.all(
+      [
+        '/bin/kubectl --kubeconfig=/my cache/play/kubeconfigs/admin.yaml',
+        'tail -f /my cache/play/logs/etcd.log',
+        '/bin/etcd --data-dir=/my cache/play-2/etcd',
+      ].map(start),
+    );
+    const own = await Promise.all(
+      [
+        '/my cache/etcd --data-dir=/my cache/play/etcd',
+        'node /clone/simulation/main.mjs /my cache/play 1234',
+      ].map(start),
+    );
     await endProcesses([...strangers, ...own], '/my cache/play');
     await expect
       .poll(() => [...strangers, ...own].filter(isAlive), { timeout: 15_000 })
@@ -44,15 +52,15 @@ describe.skipIf(process.platform === 'win32')('a recorded process id', () => {
   });
 
   test.runIf(process.platform === 'linux')('is checked on a Linux without ps', async () => {
-    const own = start('/cache/etcd --data-dir=/cache/play/etcd');
+    const own = await start('/cache/etcd --data-dir=/cache/play/etcd');
     vi.stubEnv('PATH', await makeTestDirectory());
     expect(await findOwnProcesses([own], '/cache/play')).toEqual([own]);
   });
 
   test('is checked on Windows, too', async () => {
-    const own = start('cat');
-    const stranger = start('cat');
-    const hidden = start('cat');
+    const own = await start('cat');
+    const stranger = await start('cat');
+    const hidden = await start('cat');
     const listing = [
       String.raw`${own} "C:\my cache\etcd.exe" "--data-dir=C:\my cache\play\etcd"`,
       String.raw`${stranger} notepad.exe "C:\my cache\play\logs\etcd.log"`,

@@ -1,6 +1,7 @@
-import { Document, isCollection, isPair, Scalar, visit } from 'yaml';
+import { Document, isCollection, Scalar, visit } from 'yaml';
 import type { TreeNode } from '../tree.ts';
 import { escapeUnreadable, helmYaml, unreadableCharacter } from '../yaml.ts';
+import { fold, lastColumn } from './fold.ts';
 
 /** The author's YAML formatting, so that new lines look like the others. */
 export interface Style {
@@ -49,7 +50,9 @@ export function formatYaml(
       const hasLines = node.value.includes('\n');
       // Only double quotes let a line break inside a word.
       const isLong =
-        width < Infinity && position !== 'key' && lastColumn(node.value, parents, style) > width;
+        width < Infinity &&
+        position !== 'key' &&
+        lastColumn(node.value, parents, style.indent) > width;
       if (isLong || mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
       else if (quotes && position !== 'key' && !hasLines) node.type = quotes;
     },
@@ -62,33 +65,6 @@ export function formatYaml(
     }),
   );
   return text.replace(/.+/g, (line) => (line.length > width ? fold(line, width) : line));
-}
-
-/** Moves a quoted value below its key. The yaml package's own folding overruns the width in nested maps. */
-function fold(line: string, width: number): string {
-  const [, lead = '', key = '', value] =
-    /^( *(?:- )*)(.*?: )??("(?:\\.|[^"\\])*")$/.exec(line) ?? [];
-  if (value === undefined) return line;
-  const indent = ' '.repeat(lead.length + 2);
-  const rows = [(lead + key).trimEnd()];
-  let row = indent;
-  for (const [character] of value.matchAll(/\\(?:x..|u.{4}|.)|./gu)) {
-    if (row.length + character.length >= width) {
-      rows.push(`${row}\\`);
-      // YAML drops a space at the start of a row, unless it is escaped.
-      row = character === ' ' ? `${indent}\\` : indent;
-    }
-    row += character;
-  }
-  return [...rows, row].join('\n');
-}
-
-/** Estimates where a string's longest line ends, after its indent and its key. */
-function lastColumn(text: string, parents: readonly unknown[], { indent }: Style): number {
-  const parent = parents.at(-1);
-  const key = isPair(parent) ? String(parent.key) : '';
-  const longest = Math.max(...text.split('\n').map(({ length }) => length));
-  return parents.filter(isCollection).length * indent + key.length + longest;
 }
 
 /** Whether helm would misread the text, or refuse it, without double quotes. */

@@ -1,3 +1,4 @@
+import type { ServerName } from './backends.ts';
 import { bundledServerVersion } from './bundled-chart.ts';
 import { isInRange } from './versions.ts';
 
@@ -103,6 +104,12 @@ export function describeMissing(name: keyof typeof xervFeatures, image: Image): 
   const { missing, ability }: Feature = xervFeatures[name];
   const version = unknownVersion(image);
   return version && ability ? `XERV ${version} is not known to ${ability}.` : missing;
+}
+
+/** A sentence to append wherever we offer a bundled server; empty if XERV can log in to it. */
+export function bundledLoginNote(server: ServerName): string {
+  const canLogIn = server !== 'nats' || hasFeature('natsLogin');
+  return canLogIn ? '' : ` XERV ${bundledServerVersion} cannot log in to it.`;
 }
 
 /** The limits that everybody should know before an install, the largest first. */

@@ -1,6 +1,6 @@
 import { defaultPort, type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
-import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
+import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { secret } from '../../cluster/objects/objects.ts';
@@ -185,7 +185,7 @@ function adviseAddress(server: ServerName, hosts: readonly string[]): Remedy[] {
       flags: `--${server}-url URL, or --${server}-secret NAME`,
     },
     {
-      text: `Or let the release run a ${product}, for evaluation.${server === 'nats' ? ' XERV 0.1.0 cannot log in to it.' : ''}`,
+      text: `Or let the release run a ${product}, for evaluation.${bundledLoginNote(server)}`,
       flags: `--${server}-bundled`,
     },
   ];

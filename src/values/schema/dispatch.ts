@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { type ServerName, serverNames, servers, urlKey } from '../../base/backends.ts';
-import { xervFeatures } from '../../base/xerv-features.ts';
+import { bundledLoginNote, xervFeatures } from '../../base/xerv-features.ts';
 import { section, value } from './documented.ts';
 import { object, optionalImage, optionalName, secretKey, whole } from './formats.ts';
 
@@ -28,7 +28,7 @@ const addressOf = (name: ServerName) => ({
     enabled: value(
       z.boolean(),
       false,
-      `Run ${servers[name].product} in the release; replaces url and existingSecret.${name === 'nats' ? ' XERV 0.1.0 cannot log in to it.' : ''}`,
+      `Run ${servers[name].product} in the release; replaces url and existingSecret.${bundledLoginNote(name)}`,
     ),
     existingSecret: value(
       optionalName,

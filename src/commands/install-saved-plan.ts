@@ -2,6 +2,8 @@ import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { collect, refuseProblems } from '../base/refuse.ts';
+import { manualChangesCheck } from '../checks/release/manual-changes.ts';
+import type { Finding } from '../checks/types.ts';
 import { flagsOf } from '../cli/flag-table.ts';
 import type { FlagValues } from '../cli/flag-values.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -89,10 +91,25 @@ async function applySaved(
       ...findPlanDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),
     ]);
+    warnOfIgnoredKeep(context, findings);
     return await confirmAndApply(planned, plan);
   } finally {
     await session.close();
   }
+}
+
+/** Keeping a manual change would add values, but those of a saved plan are fixed. */
+function warnOfIgnoredKeep(
+  { flags, showOnStderr }: CommandContext,
+  findings: readonly Finding[],
+): void {
+  const overwrites = findings.some(
+    ({ check, status }) => check === manualChangesCheck.id && status === 'warn',
+  );
+  if (overwrites && flags.text('manual-changes') === 'keep')
+    showOnStderr(
+      'Warning: --manual-changes keep has no effect: the saved plan overwrites the manual changes. To keep them, plan again with that flag.\n',
+    );
 }
 
 const valueFlag = (name: string) =>

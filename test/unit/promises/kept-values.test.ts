@@ -7,6 +7,14 @@ import { type Lab, openLab } from '../../support/memory/lab.ts';
 const containerOf = ({ api }: Lab) =>
   api.find('Deployment', 'xerv')?.spec.template.spec.containers[0];
 
+/** Records that kubectl has set a field of XERV's container. */
+function changeByHand({ api }: Lab, ...field: string[]): void {
+  const container = ['f:spec', 'f:template', 'f:spec', 'f:containers', 'k:{"name":"xerv"}'];
+  const fieldsV1 = setNode({}, [...container, ...field], {});
+  const managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+  api.patch('Deployment', 'xerv', { metadata: { managedFields } });
+}
+
 describe('a call without values', () => {
   async function installed() {
     const lab = await openLab();
@@ -90,20 +98,7 @@ describe('--set of one field in a list', () => {
   test('does not revert a manual change of another item', async () => {
     const lab = await openLab(install);
     containerOf(lab).env.at(-2).value = 'by-hand';
-    const path = [
-      'f:spec',
-      'f:template',
-      'f:spec',
-      'f:containers',
-      'k:{"name":"xerv"}',
-      'f:env',
-      'k:{"name":"A"}',
-      'f:value',
-    ];
-    const managedFields = [
-      { manager: 'kubectl-set', operation: 'Update', fieldsV1: setNode({}, path, {}) },
-    ];
-    lab.api.patch('Deployment', 'xerv', { metadata: { managedFields } });
+    changeByHand(lab, 'f:env', 'k:{"name":"A"}', 'f:value');
     const upgrade = 'upgrade --set extraEnv[1].value=b --yes';
     expect(await lab.run(upgrade)).toMatchObject({
       code: 3,
@@ -113,6 +108,20 @@ describe('--set of one field in a list', () => {
     expect(await lab.run(`${upgrade} --manual-changes keep`)).toMatchObject({ code: 0 });
     expect(containerOf(lab).env.slice(-2)).toEqual([{ name: 'A', value: 'by-hand' }, changed[1]]);
   });
+});
+
+test.for([
+  { planned: 'overwrite', flags: ' --manual-changes keep', warns: true },
+  { planned: 'overwrite', flags: '', warns: false },
+  { planned: 'keep', flags: ' --manual-changes keep', warns: false },
+])('a saved plan to $planned a manual change, with $flags, warns: $warns', async (row) => {
+  const lab = await openLab('install');
+  containerOf(lab).image = 'x.test/xerv:0.1.0';
+  changeByHand(lab, 'f:image');
+  await lab.run(`plan --reuse-values --manual-changes ${row.planned} --out plan.json`);
+  const { code, text } = await lab.run(`install --plan plan.json --dry-run${row.flags}`);
+  expect(code, text).toBe(0);
+  expect(text.includes('--manual-changes keep has no effect')).toBe(row.warns);
 });
 
 test('a new tag on the old digest is no upgrade, and its fix works', async () => {

@@ -59,7 +59,7 @@ const SETS = {
   playground: {
     title: `Kubernetes ${KUBERNETES} and helm ${HELM_4}`,
     megabytes: 127,
-    compiling: { minutes: 9, moduleMegabytes: 250, diskGigabytes: 4.5 },
+    compiling: { minutes: 13, moduleMegabytes: 250, diskGigabytes: 6.5 },
     packages: [
       {
         spec: `kubernetes-server=${KUBERNETES}`,

@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.10.0 restarts no pod."
+      description: "Chart 0.10.0 restarts no pod when you upgrade from chart 0.9.0."

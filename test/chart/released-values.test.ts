@@ -76,7 +76,7 @@ test('a value that the chart does not know would be refused', async () => {
   expect(await renderError(`${cases[0]?.values}\nnoSuchValue: 1\n`)).toContain('noSuchValue');
 });
 
-test.each(['0.6.0', '0.7.0'] as const)(
+test.each(releases.slice(releases.indexOf('0.6.0')))(
   'an upgrade from %s with the same values changes no pod and no PVC template',
   async (version) => {
     const record = parse(await readFile(`${releasedFiles(version)}/release.yaml`, 'utf8'));

@@ -127,5 +127,6 @@ async function leave(wizard: WizardRun): Promise<object> {
   await wizard.exit;
   const saved = JSON.parse(await readFile(join(wizard.sessions, name), 'utf8'));
   await rm(wizard.sessions, { recursive: true });
+  if (saved.session.folder) saved.session.folder = '/srv/deploy';
   return 'pid' in saved ? { ...saved, pid: 4711, host: 'laptop' } : saved;
 }

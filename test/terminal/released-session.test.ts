@@ -23,8 +23,10 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     const state = join(folder, 'state', 'create-xerv-deploy');
     await mkdir(state, { recursive: true });
     const session = await readReleased<object>(version, name);
-    // After a month a session is dropped.
-    const text = JSON.stringify({ ...session, savedAt: Date.now() });
+    // After a month a session is dropped. Since 0.9.0, it names the folder that holds its files.
+    const text = JSON.stringify({ ...session, savedAt: Date.now() }, (key, value) =>
+      key === 'folder' ? folder : value,
+    );
     // Up to 0.2.0, each process had a file of its own.
     const file = 'pid' in session ? 'session-4711-mxskjr0k.json' : 'session.json';
     await writeFile(join(state, file), text);

@@ -1,8 +1,8 @@
-import { chartDefaults } from './chart-values.ts';
 import { maskExpression } from './mask.ts';
 import { parsePath, printPath } from './path.ts';
+import { schemaAt } from './schema/look-up.ts';
 import { applySets, type SetExpression, type SetKind } from './set.ts';
-import { getNode, type Tree } from './tree.ts';
+import type { Tree } from './tree.ts';
 import { suggestPath, validateValues } from './validate.ts';
 
 /** Every attempt validates all values, so longer input gets no correction. */
@@ -117,9 +117,7 @@ function variantsOf({ kind, expression }: SetExpression): SetExpression[] {
 /** Replaces the first unknown key of a path with the one that the user probably meant. */
 function withKnownName(key: string): string {
   const path = parsePath(key) ?? [];
-  const index = path.findIndex(
-    (_, end) => getNode(chartDefaults, path.slice(0, end + 1)) === undefined,
-  );
+  const index = path.findIndex((_, end) => !schemaAt(path.slice(0, end + 1)));
   const unknown = path[index];
   const meant = typeof unknown === 'string' && suggestPath(path.slice(0, index), unknown);
   return meant ? printPath([...meant, ...path.slice(index + 1)]) : key;

@@ -81,7 +81,7 @@ export function ourNameFor(path: Path): Path | undefined {
 
 const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 
-/** What to do about values of other charts and tools that have no counterpart here. */
+/** What to do about values of other charts and tools that have no single counterpart here. */
 const advice: readonly (readonly [names: readonly string[], next: string])[] = [
   [
     ['namespace', 'namespaceOverride', 'createNamespace'],
@@ -111,6 +111,10 @@ const advice: readonly (readonly [names: readonly string[], next: string])[] = [
   [
     ['rbac'],
     'Remove it: XERV does not call the Kubernetes API. A Role of your own goes into extraObjects.',
+  ],
+  [
+    ['containerSecurityContext'],
+    "Move its keys to securityContext, and the pod's keys, such as fsGroup, to podSecurityContext.",
   ],
   [['crds', 'installCRDs'], 'Remove it: XERV has no CRDs.'],
   [

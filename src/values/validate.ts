@@ -1,21 +1,23 @@
-import type * as z from 'zod/mini';
+import * as z from 'zod/mini';
 import { serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { repositoryUrl } from '../base/repository.ts';
 import { suggest } from '../base/suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
-import { chartDefaults } from './chart-values.ts';
 import { adviceFor, ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';
 import { valuesSchema } from './schema/index.ts';
+import { allPaths, keysAt, schemaAt } from './schema/look-up.ts';
 import { otherKey } from './schema/other-keys.ts';
 import {
   areEqual,
   deleteNode,
   getNode,
+  hasNode,
   isTree,
   type Path,
+  setNode,
   type Tree,
   type TreeNode,
   withoutNulls,
@@ -133,7 +135,7 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
   ];
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((key) => describeUnknownKey(path, key));
+      return issue.keys.map((key) => describeUnknownKey(path, key, values));
     case 'invalid_value':
       return [describeWrongChoice(where, issue.values.map(String), node)];
     case 'invalid_type': {
@@ -180,9 +182,8 @@ function expectedType([issue]: readonly z.core.$ZodIssue[]): string | undefined 
 
 /** The value that the user probably meant with an unknown key. */
 export function suggestPath(path: Path, key: string): Path | undefined {
-  const ourPath = ourNameFor([...path, key]);
-  if (ourPath || adviceFor([...path, key])) return ourPath;
-  const siblings = Object.keys((getNode(chartDefaults, path) as Tree | undefined) ?? {});
+  if (adviceFor([...path, key])) return undefined;
+  const siblings = keysAt(path);
   // For example, `storageClass` in the section storage means `class`.
   const ending = siblings.find((name) => key.toLowerCase().endsWith(name.toLowerCase()));
   // `replicas` means `replicaCount`.
@@ -190,38 +191,53 @@ export function suggestPath(path: Path, key: string): Path | undefined {
     (name) => key.length > 4 && name.startsWith(key.replace(/s$/, '')),
   );
   const near = suggest(key, siblings) ?? ending ?? beginning;
-  return near === undefined ? findElsewhere(key, chartDefaults) : [...path, near];
+  return ourNameFor([...path, key]) ?? (near ? [...path, near] : findElsewhere(path, key));
 }
 
-const removeUnknown =
-  'Remove it: the chart does not read it. Values for your own templates belong under global.';
+const isInList = (path: Path): boolean => path.some((step) => typeof step === 'number');
 
-function describeUnknownKey(path: Path, key: string): Problem {
+function describeUnknownKey(path: Path, key: string, values: Tree): Problem {
   const full = printPath([...path, key]);
-  const meant = suggestPath(path, key);
-  const next = adviceFor([...path, key]) ?? (meant ? undefined : removeUnknown);
+  const near = suggestPath(path, key);
+  // Outside a list, the suggested value may come from another layer, which the user can override.
+  const meant = near && isInList(near) && hasNode(values, near) ? undefined : near;
+  const next = meant
+    ? adviseForm(meant, getNode(values, [...path, key]) ?? null)
+    : `${adviceFor([...path, key]) ?? adviseRemoval(path)}\n${listOfValues}`;
   return {
     message: `Unknown value ${full}.${meant ? ` Did you mean ${printPath(meant)}?` : ''}`,
-    next: next ? `${next}\n${listOfValues}` : listOfValues,
+    next,
     where: full,
   };
 }
 
-/**
- * Finds the path that the user probably meant, if a key is in the wrong map or is a dotted path.
- */
-function findElsewhere(key: string, known: Tree): Path | undefined {
-  const dotted = key.split('.');
-  if (dotted.length > 1 && getNode(known, dotted) !== undefined) return dotted;
-  const found = pathsTo(key, known, []);
-  return found.length === 1 ? found[0] : undefined;
+/** Says what else must change with the key, so that a suggestion leads into no further refusal. */
+function adviseForm(meant: Path, node: TreeNode): string {
+  const schema = schemaAt(meant);
+  const problems = ((schema && z.safeParse(schema, node).error?.issues) ?? []).flatMap((issue) =>
+    describeIssue({ ...issue, path: [...meant, ...issue.path] }, setNode({}, meant, node)),
+  );
+  const next = problems.at(-1)?.next ?? listOfValues;
+  return [...problems.map(({ message }) => message), next].join('\n');
 }
 
-function pathsTo(key: string, tree: Tree, prefix: Path): Path[] {
-  return Object.entries(tree).flatMap(([name, node]) => {
-    const path = [...prefix, name];
-    return [...(name === key ? [path] : []), ...(isTree(node) ? pathsTo(key, node, path) : [])];
-  });
+function adviseRemoval(path: Path): string {
+  const keys = keysAt(path);
+  return keys.length <= 8
+    ? `Remove it, or use one of these keys: ${keys.join(', ')}.`
+    : 'Remove it: the chart does not read it. Values for your own templates belong under global.';
+}
+
+/**
+ * Finds the path that the user probably meant, if a key is in the wrong map or is a dotted path.
+ * A key of a list item describes that item, so it belongs nowhere else.
+ */
+function findElsewhere(path: Path, key: string): Path | undefined {
+  if (isInList(path)) return undefined;
+  const dotted = key.split('.');
+  if (dotted.length > 1 && schemaAt(dotted)) return dotted;
+  const found = allPaths().filter((known) => known.at(-1) === key);
+  return found.length === 1 ? found[0] : undefined;
 }
 
 function describeWrongChoice(

@@ -1,10 +1,12 @@
 import { describe, expect, it, test } from 'vitest';
 import * as z from 'zod/mini';
+import { correctSets } from '../../../src/values/correct-sets.ts';
 import { type Layers, userValues } from '../../../src/values/layers.ts';
 import { valuesSchema } from '../../../src/values/schema/index.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import {
   findMissingServer,
+  listOfValues,
   removeUnknownNulls,
   validateLayers,
   validateValues,
@@ -145,6 +147,78 @@ describe('validateValues', () => {
     expect(
       messages({ tolerations: [{ key: 'a', operator: 'Exists' }], affinity: { nodeAffinity: {} } }),
     ).toEqual([]);
+  });
+});
+
+describe('an unknown key', () => {
+  const inHost = (host: Tree): Tree => ({ ingress: { hosts: ['a.example.com', host] } });
+  const advise = (values: Tree) =>
+    validateValues(values).map(({ message, next = '' }) =>
+      `${message.replace(/^Unknown value \S+/, '')}\n${next.replace(listOfValues, '')}`.trim(),
+    );
+
+  it.each<[Tree, string]>([
+    [inHost({ hots: 'b' }), 'ingress.hosts[1].host'],
+    [inHost({ paths: [{ pathtype: 'Exact' }] }), 'ingress.hosts[1].paths[0].pathType'],
+    [{ extraEnv: [{ name: 'A', valuefrom: {} }] }, 'extraEnv[0].valueFrom'],
+    [{ extraPorts: [{ name: 'a', containerPort: 81 }] }, 'extraPorts[0].port'],
+    [{ imagePullSecrets: [{ secretName: 'a' }] }, 'imagePullSecrets[0].name'],
+    [
+      {
+        serviceMesh: {
+          istio: { peerAuthentication: { portLevelMtls: { 80: { mod: 'STRICT' } } } },
+        },
+      },
+      'serviceMesh.istio.peerAuthentication.portLevelMtls.80.mode',
+    ],
+    [
+      {
+        keda: {
+          prometheus: { authentication: { authenticationRef: { knd: 'TriggerAuthentication' } } },
+        },
+      },
+      'keda.prometheus.authentication.authenticationRef.kind',
+    ],
+  ])('in %j leads to a key without a default', (values, meant) => {
+    expect(advise(values)).toContain(`Did you mean ${meant}?`);
+  });
+
+  it.each<[Tree, string]>([
+    [inHost({ name: 'b' }), 'host, paths'],
+    // Elsewhere in the chart, exactly one value has this name.
+    [inHost({ className: 'b' }), 'host, paths'],
+    [inHost({ paths: [{ path: '/', backend: {} }] }), 'path, pathType, port'],
+    // The item already has the key that is nearest.
+    [{ extraEnv: [{ name: 'A', secretName: 'b' }] }, 'name, value, valueFrom'],
+    [{ serviceAccount: { zzzzzz: 1 } }, 'create, automount, annotations, name'],
+  ])('in %j gets the few keys that its map takes', (values, keys) => {
+    expect(advise(values)).toEqual([`Remove it, or use one of these keys: ${keys}.`]);
+  });
+
+  it.each<[Tree, string, string]>([
+    [inHost({ path: '/' }), 'ingress.hosts[1].paths', 'must be a list, not text.'],
+    [{ ingress: { paths: ['/'] } }, 'ingress.path', 'must be text, not a list.'],
+    [
+      { env: { A: 'b' } },
+      'extraEnv',
+      'must be a list, not a map.\nWrite it as [{name: NAME, value: VALUE}].',
+    ],
+  ])('in %j gets the form that the suggested value needs', (values, meant, form) => {
+    expect(advise(values)).toEqual([`Did you mean ${meant}?\n${meant} ${form}`]);
+  });
+
+  it('gets both security contexts if it may hold the keys of either', () => {
+    expect(advise({ containerSecurityContext: { runAsUser: 1001, fsGroup: 1001 } })).toEqual([
+      expect.stringMatching(/^Move .* securityContext.* fsGroup.* podSecurityContext\.$/),
+    ]);
+  });
+
+  it.each([
+    ['ingress.hosts[0].hots=a', 'ingress.hosts[0].host=a'],
+    ['ingress.hosts[0].path=/', 'ingress.hosts[0].paths={/}'],
+    ['containerSecurityContext.fsGroup=1', undefined],
+  ])('in --set %s is corrected to %s', (expression, corrected) => {
+    expect(correctSets({}, [{ kind: 'set', expression }])?.[0]?.expression).toBe(corrected);
   });
 });
 

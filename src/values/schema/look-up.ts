@@ -1,0 +1,37 @@
+import type * as z from 'zod/mini';
+import type { Path } from '../tree.ts';
+import { valuesSchema } from './index.ts';
+
+type Schema = z.core.$ZodType;
+
+/** The schema of a value, also inside a list or a union; undefined if the chart does not name it. */
+export const schemaAt = (path: Path): Schema | undefined => path.reduce(childOf, valuesSchema);
+
+/** The keys that the chart names for the map at a path. */
+export const keysAt = (path: Path): string[] => Object.keys(shapeOf(schemaAt(path)));
+
+let cachedPaths: readonly Path[] | undefined;
+
+/** The path of every value and section outside of lists. */
+export const allPaths = (): readonly Path[] => (cachedPaths ??= pathsBelow([]));
+
+const pathsBelow = (path: Path): Path[] =>
+  keysAt(path).flatMap((key) => [[...path, key], ...pathsBelow([...path, key])]);
+
+const shapeOf = (schema: Schema | undefined): Readonly<Record<string, Schema>> =>
+  formsOf(schema).find((form) => form.type === 'object')?.shape ?? {};
+
+function childOf(schema: Schema | undefined, step: Path[number]): Schema | undefined {
+  const forms = formsOf(schema);
+  if (typeof step === 'number') return forms.find((form) => form.type === 'array')?.element;
+  const shape = shapeOf(schema);
+  if (Object.hasOwn(shape, step)) return shape[step];
+  return forms.find((form) => form.type === 'record')?.valueType;
+}
+
+function formsOf(schema: Schema | undefined): z.core.$ZodTypes['_zod']['def'][] {
+  const def = (schema as z.core.$ZodTypes | undefined)?._zod.def;
+  if (!def) return [];
+  if ('innerType' in def) return formsOf(def.innerType);
+  return def.type === 'union' ? def.options.flatMap(formsOf) : [def];
+}

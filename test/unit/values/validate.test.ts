@@ -118,7 +118,7 @@ describe('validateValues', () => {
   });
 
   it.each<[Tree, RegExp]>([
-    [{ zzzzzz: 1 }, /^Remove it/],
+    [{ zzzzzz: 1 }, /^Remove it: the chart does not read it/],
     [{ enabled: false }, /--set enabled=true/],
     [{ namespaceOverride: 'shop' }, /with -n/],
     [{ redis: { enabled: true } }, /--redis-bundled/],

@@ -16,6 +16,8 @@ export interface RenderOptions {
   readonly namespace?: string;
   /** More of helm's arguments, such as `--set`. */
   readonly args?: readonly string[];
+  /** The folder of a changed copy of the chart. */
+  readonly chart?: string;
 }
 
 export interface EnvironmentVariable {
@@ -152,7 +154,7 @@ export async function renderError(
 
 /** What helm 4 prints after an install with these values. (Helm 3 does so with a cluster only.) */
 export async function renderNotes(values: object | string, release = 'xerv'): Promise<string> {
-  const args = ['install', release, '--dry-run=client', '--output', 'json'];
+  const args = ['install', release, chart, '--dry-run=client', '--output', 'json'];
   const { code, stdout, stderr } = await runHelm('helm4', args, values, 'team');
   if (code !== 0) throw new Error(`helm install failed:\n${stderr}`);
   return (JSON.parse(stdout) as { info: { notes: string } }).info.notes;
@@ -160,9 +162,15 @@ export async function renderNotes(values: object | string, release = 'xerv'): Pr
 
 function runTemplate(
   values: object | string,
-  { helm = 'helm4', release = 'xerv', namespace = 'team', args = [] }: RenderOptions,
+  {
+    helm = 'helm4',
+    release = 'xerv',
+    namespace = 'team',
+    args = [],
+    chart: folder = chart,
+  }: RenderOptions,
 ): Promise<HelmResult> {
-  return runHelm(helm, ['template', release, ...args], values, namespace);
+  return runHelm(helm, ['template', release, folder, ...args], values, namespace);
 }
 
 interface HelmResult {
@@ -192,7 +200,7 @@ async function startHelm(helm: Helm, args: readonly string[], input: string): Pr
   return new Promise((resolve) => {
     const child = execFile(
       tools[helm],
-      [...args, chart, '--values', '-'],
+      [...args, '--values', '-'],
       { maxBuffer: 16 * 1024 * 1024 },
       (error, stdout, stderr) => resolve({ code: error ? 1 : 0, stdout, stderr }),
     );

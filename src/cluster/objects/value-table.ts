@@ -27,6 +27,7 @@ const name = 'fullnameOverride|nameOverride|';
 const nameLabel = { 'metadata.labels.app\\.kubernetes\\.io/name': 'nameOverride|' };
 const url = `${bundled}.enabled|dispatch.$backend.existingSecret|dispatch.$backend.url`;
 const password = { 'env.BUNDLED_PASSWORD': `${bundled}.existingSecret|${bundled}` };
+const hook = 'lifecycle.postStart.exec.command';
 const xervImage = { image: 'image', imagePullPolicy: 'image.pullPolicy' };
 const ports = {
   'ports.http': 'server.apiPort',
@@ -89,6 +90,8 @@ export const containerRows = {
     ...sameName('', '', 'command args resources securityContext lifecycle'),
     ...sameName('', '', 'startupProbe livenessProbe readinessProbe'),
     'lifecycle.postStart': 'lifecycle.postStart+|pipeline.existingSecret|lifecycle.postStart+',
+    // The hook that loads a pipeline puts its own arguments first, so the indexes differ.
+    [hook]: `${hook}|pipeline.existingSecret|${hook}`,
     'lifecycle.preStop': 'lifecycle.preStop+|shutdownDelaySeconds',
     'ports.#.containerPort': 'extraPorts.#.targetPort|extraPorts.#.port',
     envFrom: 'extraEnvFrom+',

@@ -1,0 +1,70 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parseValuesFile } from '../../../src/values/file/values-file.ts';
+import type { Layer, Origin } from '../../../src/values/layers.ts';
+import { nameValue, sourceOf } from '../../../src/values/name-value.ts';
+import { parsePath } from '../../../src/values/path.ts';
+import { makeTestDirectory } from '../../support/raw-chart.ts';
+
+async function layerOf(text: string) {
+  const path = join(await makeTestDirectory(), 'values.yaml');
+  await writeFile(path, text);
+  const parsed = parseValuesFile(text, path, true);
+  if (!parsed.ok) throw new Error('the file is invalid');
+  const layer: Layer = { origin: { kind: 'file', path }, values: parsed.document.toTree() };
+  const source = (name: string) => sourceOf([layer], parsePath(name) ?? [])?.replace(path, 'FILE');
+  return { path, source };
+}
+
+const text = `# Ours.
+extraVolumes:
+  - name: a
+  - name: b
+    emptyDir: &empty { medium: Memory }
+  - name: c
+    emptyDir: *empty
+lifecycle:
+  postStart: { sleep: { seconds: 1 } }
+resources: { limits: { cpu: 2 } }
+`;
+
+test.each([
+  ['extraVolumes[1]', 'FILE, line 4'],
+  ['extraVolumes[1].emptyDir.medium', 'FILE, line 5'],
+  ['extraVolumes[2].emptyDir.medium', 'FILE, line 7'],
+  ['extraVolumes[0].secret.secretName', 'FILE, line 3'],
+  ['lifecycle.postStart.exec.command', 'FILE, line 9'],
+  ['lifecycle.preStop', undefined],
+  ['resources.limits.memory', undefined],
+])('the source of %s is %s', async (name, expected) => {
+  expect((await layerOf(text)).source(name)).toBe(expected);
+});
+
+test.each([
+  ['args: [a]\n---\nargs: [b]\n', 3],
+  ['other: 1\nxerv:\n  args: [a]\n', 3],
+  ['\ufeff# Ours.\r\nargs: [a]\r\n', 2],
+])('%j has args in line %i', async (content, line) => {
+  expect((await layerOf(content)).source('args')).toBe(`FILE, line ${line}`);
+});
+
+test('the line follows a rewritten file, and is left out once the value is gone', async () => {
+  const { path, source } = await layerOf('args: [a]\n');
+  await writeFile(path, '# A header.\nargs: [a]\n');
+  expect(source('args')).toBe('FILE, line 2');
+  await writeFile(path, 'args: [b]\n');
+  expect(source('args')).toBe('FILE');
+  await rm(path);
+  expect(source('args')).toBe('FILE');
+});
+
+test.each<[Origin, string]>([
+  [{ kind: 'set', flag: '--set', expression: 'args={hunter22}' }, 'args (--set)'],
+  [{ kind: 'flag', flag: '--memory' }, 'args (--memory)'],
+  [{ kind: 'preset', name: 'redis' }, 'args (preset redis)'],
+  [{ kind: 'file', path: '-' }, 'args (standard input)'],
+  [{ kind: 'live', revision: 1 }, 'args'],
+])('a value from %j is named %s', (origin, name) => {
+  expect(nameValue(['args'], [{ origin, values: { args: ['hunter22'] } }])).toBe(name);
+});

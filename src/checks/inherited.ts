@@ -34,7 +34,7 @@ const changesValue = ({ changes = [] }: Remedy, path: Path): boolean =>
 
 /** Whether the finding names the path, or its message has the value, such as the name of a Secret. */
 function mentions({ message, evidence = [] }: Finding, path: Path, values: Tree): boolean {
-  const wordsOf = (text: string) => text.split(/[.:]?(?:[\s,;"()]+|$)/);
+  const wordsOf = (text: string) => text.split(/[.:]?(?:[\s,;"()[]+|$)/);
   const value = getNode(values, path);
   return (
     [message, ...evidence].flatMap(wordsOf).includes(printPath(path)) ||

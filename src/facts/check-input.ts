@@ -2,6 +2,7 @@ import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
+import type { Layers } from '../values/layers.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Path, Tree } from '../values/tree.ts';
@@ -33,6 +34,8 @@ export interface CheckInput {
   readonly effective: Tree;
   /** Only what the user set, without the chart's defaults. */
   readonly given: Tree;
+  /** Where the given values come from. Undefined for another chart, whose values make other fields. */
+  readonly layers?: Layers | undefined;
   /** The live release's own values; undefined for an install. */
   readonly live: Tree | undefined;
   /** The paths of the values that only the live release holds, if files are merged into it. */

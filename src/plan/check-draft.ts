@@ -264,6 +264,7 @@ function toCheckInput(
     values: typedValuesFor(chart, effective),
     effective,
     given: values,
+    layers: chart.bundled ? draft.layers : undefined,
     live: live?.values as Tree | undefined,
     helm: session.helmVersion.version,
     manualChanges,

@@ -134,7 +134,7 @@ export async function makeDraft(
   );
   const chartDefaults = described.defaults;
   const known = chart.bundled ? removeUnknownNulls(stacked).layers : stacked;
-  const wanted = startsFromLive ? withDroppingNulls(known, chartDefaults) : known;
+  const wanted = withDroppingNulls(known, chartDefaults, startsFromLive);
   problems.push(...findMaskedValues(wanted));
   problems.push(...findUnusedPipeline(wanted, chartDefaults));
   const request = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };

@@ -7,16 +7,26 @@ export function hasDefault(chartDefaults: Tree, path: Path): boolean {
   return byDefault !== undefined && !['', [], {}].some((empty) => areEqual(empty, byDefault));
 }
 
+/** Kubernetes refuses a wrong key of a security context even if it is null. */
+export const isInSecurityContext = ([key]: Path): boolean =>
+  key === 'securityContext' || key === 'podSecurityContext';
+
 /**
  * Lets `--set PATH=null` delete a value of the layers below that has no default, such as one label.
  * helm would pass that null on, and the chart's schema refuses it.
+ * @param startsFromLive otherwise a null stays as in helm, except in a security context
  */
-export function withDroppingNulls(layers: Layers, chartDefaults: Tree): Layers {
+export function withDroppingNulls(
+  layers: Layers,
+  chartDefaults: Tree,
+  startsFromLive = true,
+): Layers {
   return layers.map((layer) => {
     if (layer.origin.kind !== 'set') return layer;
     const paths = [...leaves(layer.values)]
       .filter(({ path, node }) => node === null && !hasDefault(chartDefaults, path))
       .map(({ path }) => path)
+      .filter((path) => startsFromLive || isInSecurityContext(path))
       .filter((path) => path.every((step) => typeof step === 'string'));
     if (paths.length === 0) return layer;
     const values = paths.reduce(deleteNode, layer.values);

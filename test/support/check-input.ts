@@ -53,6 +53,7 @@ export function checkInput({
     values: typedValues(effective),
     effective,
     given: values,
+    layers: [{ origin: { kind: 'set', flag: '--set', expression: '' }, values }],
     live,
     helm,
     objects,

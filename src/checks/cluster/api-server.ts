@@ -26,6 +26,7 @@ import {
   isPodResult,
   podSecurity,
 } from './refusals.ts';
+import { describeRefusedValues } from './refused-values.ts';
 
 /** XV-103 and XV-104 report these refusals. */
 const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
@@ -51,7 +52,7 @@ export const apiServerChecks: readonly Check[] = [
     category: 'cluster',
     title: 'The API server accepts every object',
     why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm would hit them one object at a time, with half of the release already created.',
-    fix: 'Correct the value behind the field that the API server names. If a policy or webhook refuses it, ask its owner.',
+    fix: 'Correct the value that the result names. If a policy or webhook refuses it, ask its owner.',
     reads: 'the API server’s answer to each rendered object, sent as a dry run',
     anyChart: true,
     stopsHelm: true,
@@ -116,11 +117,14 @@ async function checkDryRun(
   );
   const live = input.live && (await cluster.hint(currentWorkload));
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
+  const byValue = describeRefusedValues(
+    refused.filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one)),
+    input,
+  );
   const checkResults = [
     ...describeReleaseName(misnamed, input),
-    ...refused
-      .filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one))
-      .map((one) => describeRefusal(one, input, live)),
+    ...byValue.results,
+    ...byValue.others.map((one) => describeRefusal(one, input, live)),
     ...describeNamespaceRefusals(refused, target.namespace),
     ...unclear.map(({ object, reason, message }) =>
       unknown(`${object}: ${unknownReasons[reason] ?? 'the API server gave no clear answer'}.`, {

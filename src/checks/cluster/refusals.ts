@@ -60,13 +60,7 @@ export function describeNamespaceRefusals(
   });
 }
 
-/** The value that names a class which a pod refers to. */
-const classPaths: Readonly<Record<string, string>> = {
-  PriorityClass: 'priorityClassName',
-  RuntimeClass: 'runtimeClassName',
-};
-
-/** Explains why the API server refuses one object. */
+/** Explains why the API server refuses one object, if no value is known to cause it. */
 export function describeRefusal(
   result: DryRunResult,
   input: CheckInput,
@@ -75,7 +69,6 @@ export function describeRefusal(
   const { object, reason, message } = result;
   const refusal = readRefusal(message) ?? { reason: reason as RefusalReason, names: [] };
   const { message: why, next: text, ...more } = explainRefusal(refusal, input.target);
-  const path = refusal.reason === 'class-missing' && classPaths[refusal.names[0] ?? ''];
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));
@@ -102,9 +95,6 @@ export function describeRefusal(
         : []),
       ...probeRemedies(message, input),
       { text, ...more },
-      ...(path
-        ? [{ ...orElse('leave it out.'), changes: [{ path: [path], value: undefined }] }]
-        : []),
     ],
   });
 }

@@ -21,6 +21,8 @@ export const dryRun = defineRead({
       /** admission, invalid, forbidden, not-served, quota, conflict …; empty if accepted. */
       reason: z.string(),
       message: z.string(),
+      /** The invalid fields, if the API server lists them. */
+      causes: z.optional(z.array(z.strictObject({ field: z.string(), message: z.string() }))),
       warnings: names,
       /** True if the dry run used another namespace, because the right one does not exist yet. */
       elsewhere: z.boolean(),

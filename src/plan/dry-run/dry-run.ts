@@ -185,7 +185,9 @@ async function dryRunObject(
   const before = withHelmMetadata(former, input, resource.namespaced);
   const patch = mergePatchOf(before as unknown as Tree, body as unknown as Tree);
   const patched = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
-  return toDryRun(patched);
+  // For a wrong type, only the apply's answer names the field.
+  const isUndecoded = !patched.result.ok && /cannot unmarshal/.test(patched.result.failure.message);
+  return toDryRun(isUndecoded ? answer : patched);
 }
 
 /** Ignores the errors that the steps before helm will fix when another autoscaler takes over. */
@@ -333,7 +335,11 @@ function toResult(
   const message = redact(result.failure.message, []);
   // The other namespace has its own rules, so most of its refusals say nothing about the release.
   const skipped = moved && !namespaceIndependent.has(reason);
-  return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, reason, message } };
+  const causes = result.failure.causes?.flatMap(({ field, message }) =>
+    field && result.failure.kind === 'invalid' ? { field, message: redact(message, []) } : [],
+  );
+  const answer = { reason, message, ...(causes?.length ? { causes } : {}) };
+  return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, ...answer } };
 }
 
 /** Whether the object is new: only stored objects have a resourceVersion. */

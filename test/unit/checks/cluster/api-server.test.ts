@@ -231,7 +231,7 @@ test.each([
     {
       status: 'fail',
       message: `Pod/xerv-*: there is no ${what}.`,
-      remedies: [{ command: expect.stringMatching(/^kubectl get \w+class$/) }, { changes: [{}] }],
+      remedies: [{ command: expect.stringMatching(/^kubectl get \w+class$/) }],
     },
   ]);
 });

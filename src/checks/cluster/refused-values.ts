@@ -1,0 +1,160 @@
+import { isIPv4 } from 'node:net';
+import { asClause, explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
+import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { valueBehind } from '../../cluster/objects/value-behind.ts';
+import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import { isInSecurityContext } from '../../values/dropping-nulls.ts';
+import { nameValue } from '../../values/name-value.ts';
+import { printPath, upToList } from '../../values/path.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { fail, orElse } from '../results.ts';
+import type { CheckResult, Remedy, ValueChange } from '../types.ts';
+import { type DryRunResult, isPodResult } from './refusals.ts';
+
+interface RefusedValue extends RefusedField {
+  readonly result: DryRunResult;
+  readonly path: Path;
+}
+
+/**
+ * Reports each refused value once, although a workload, its pod and its containers may all have it.
+ * @returns the results, and the refusals that no value explains in full
+ */
+export function describeRefusedValues(refused: readonly DryRunResult[], input: CheckInput) {
+  const traced = refused.map((result) => ({ result, ...trace(result, input) }));
+  const values = new Map<string, RefusedValue>();
+  const others: DryRunResult[] = [];
+  for (const { result, object, found, isComplete } of traced) {
+    const repeatsWorkload =
+      isPodResult(result) &&
+      isAboutFields(result) &&
+      traced.some((one) => one.object === object && !isPodResult(one.result) && one.isComplete);
+    if (!isComplete && !repeatsWorkload) others.push(result);
+    // Only the pod's answer lists every unknown field.
+    for (const one of found.filter(({ isUnknown }) => isUnknown || !repeatsWorkload))
+      if (!values.has(printPath(one.path))) values.set(printPath(one.path), one);
+  }
+  return { results: [...values.values()].map((one) => describeValue(one, input)), others };
+}
+
+const isAboutFields = ({ reason }: DryRunResult) =>
+  reason === 'invalid' || reason === 'unknown-field';
+
+function trace(result: DryRunResult, input: CheckInput) {
+  const object = input.objects.find(
+    ({ kind, metadata: { name }, ...rest }) =>
+      result.object === `${kind}/${name}` ||
+      (result.object === `Pod/${name}-*` && getNode(rest, ['spec', 'template', 'spec'])),
+  );
+  if (!object || !input.layers) return { object, found: [], isComplete: false };
+  const above = result.object === `${object.kind}/${object.metadata.name}` ? [] : template;
+  const sent = getNode(object, above) as Tree;
+  const fields = refusedFields(result, sent);
+  const found = fields.flatMap((one): RefusedValue[] => {
+    const path = findValue(object, [...above, ...one.field], input);
+    const isDoubtful = above === template && result.causes && isOfOtherContainer(sent, one);
+    return path && !isDoubtful ? [{ ...one, result, path }] : [];
+  });
+  return { object, found, isComplete: found.length > 0 && found.length === fields.length };
+}
+
+const template = ['spec', 'template'];
+
+/** A webhook may put its container before ours, so an index of the pod proves nothing alone. */
+function isOfOtherContainer(pod: Tree, { field, said }: RefusedField): boolean {
+  const [quoted = '"'] = /"[^"]*"/.exec(said) ?? [];
+  const container = JSON.stringify(getNode(pod, field.slice(0, 3)) ?? '');
+  return /containers$/i.test(String(field[1])) && !container.includes(quoted);
+}
+
+function findValue(object: ManifestObject, field: Path, { given, values }: CheckInput) {
+  const extra = values.extraObjects.findIndex(
+    (one) =>
+      getNode(one, ['kind']) === object.kind &&
+      getNode(one, ['metadata', 'name']) === object.metadata.name,
+  );
+  if (extra !== -1) return ['extraObjects', extra, ...field];
+  return isOfXervChart(object.metadata) ? valueBehind(object, field, given) : undefined;
+}
+
+function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
+  const { result, path, said } = refused;
+  const { why, remedies } = explainValue(refused, input);
+  const name = nameValue(path, input.layers ?? []);
+  return fail(`The API server refuses ${name}${why ? `: ${why}` : ''}.`, {
+    evidence: [`${result.object}: ${said}`],
+    remedies,
+  });
+}
+
+/** The keys that only one of the two security contexts has. */
+const securityKeys = {
+  podSecurityContext:
+    /^(?:fsGroup(?:ChangePolicy)?|supplementalGroups(?:Policy)?|sysctls|seLinuxChangePolicy)$/,
+  securityContext:
+    /^(?:allowPrivilegeEscalation|capabilities|privileged|procMount|readOnlyRootFilesystem)$/,
+};
+
+function explainValue(
+  { result, path, field, said, isUnknown }: RefusedValue,
+  { given, target, values }: CheckInput,
+): { readonly why?: string; readonly remedies: readonly Remedy[] } {
+  const value = getNode(given, path);
+  // The wizard removes a value with null, which stays in a list item or in a map of the user's.
+  const isDropped = isInSecurityContext(path) || hasNode(chartDefaults, path);
+  const canRemove = value !== undefined && isDropped && upToList(path).length === path.length;
+  const removal = (...before: ValueChange[]) =>
+    canRemove && { changes: [...before, { path, value: undefined }] };
+  const key = String(path.at(-1));
+  if (isUnknown) {
+    const [home] = Object.entries(securityKeys).find(([, keys]) => keys.test(key)) ?? [];
+    const isInOther = home && field.at(-2) === 'securityContext' && path.at(-2) !== home;
+    if (!isInOther || path[0] === 'extraObjects')
+      return {
+        why: 'the cluster knows no such field',
+        remedies: [{ text: 'Remove the key, unless it is only misspelt.', ...removal() }],
+      };
+    return {
+      why: `${key} is a setting of ${home === 'securityContext' ? 'a container, not of the pod' : 'the pod, not of a container'}`,
+      remedies: [{ text: `Move it to ${home}.${key}.`, ...removal({ path: [home, key], value }) }],
+    };
+  }
+  if (path[1] === 'hosts' && typeof value === 'string' && isIPv4(value)) {
+    const isOnly = key !== 'host' && values.ingress.hosts.length === 1;
+    const anyHost = isOnly
+      ? { path: upToList(path), value: [] }
+      : { path, value: key === 'host' ? '' : {} };
+    return {
+      why: 'an IP address cannot be the host of an Ingress',
+      remedies: [
+        {
+          text: 'Use a name that nip.io resolves to that address.',
+          changes: [{ path, value: `${value}.nip.io` }],
+        },
+        {
+          ...orElse('set no host, so that the Ingress answers at any address.'),
+          changes: [anyHost],
+        },
+      ],
+    };
+  }
+  if (/volumeMounts\[\d+\]\.name: Not found/.test(said) && path[0] !== 'extraObjects')
+    return {
+      why: 'the pod has no valid volume of that name',
+      remedies: [{ text: 'Add the volume to extraVolumes, or correct the name.' }],
+    };
+  const refusal = isAboutFields(result) ? undefined : readRefusal(result.message);
+  if (!refusal) return { remedies: [{ text: 'Correct that value.' }] };
+  const { message, next: text, ...more } = explainRefusal(refusal, target);
+  const leaveOut = refusal.reason === 'class-missing' && removal();
+  return {
+    why: asClause(message),
+    remedies: [
+      { text, ...more },
+      ...(leaveOut ? [{ ...orElse('leave it out.'), ...leaveOut }] : []),
+    ],
+  };
+}

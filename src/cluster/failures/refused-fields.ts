@@ -1,0 +1,87 @@
+import { printPath } from '../../values/path.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import { getNode, isList, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
+import type { ApiFailure } from '../api/api-result.ts';
+import { readRefusal } from './refusal.ts';
+
+/** A field that the API server refuses, and its words about it. */
+export interface RefusedField {
+  readonly field: Path;
+  readonly said: string;
+  readonly isUnknown?: boolean;
+}
+
+/** Finds the fields that a refusal is about, in the object that was sent. */
+export function refusedFields(
+  { message, causes }: Pick<ApiFailure, 'message'> & { readonly causes?: ApiFailure['causes'] },
+  object: Tree,
+): RefusedField[] {
+  if (causes)
+    return causes.map(({ field = '', message }) => ({
+      field: withKey(object, locate(object, field), message),
+      said: `${field}: ${message}`,
+    }));
+  // An object that cannot be decoded gets no causes. Apply and create word this differently.
+  const undecoded = [
+    ...message.matchAll(/(?<=^ +|\): )(\.(?:[^\s[]|\[.*?\])+): (.*)/gm),
+    ...message.matchAll(/unknown field "([^"]+)"/g),
+  ].map(([said, field = '', why]) => ({
+    field: locate(object, field),
+    said,
+    isUnknown: why === undefined || why === 'field not declared in schema',
+  }));
+  if (undecoded.length > 0) return undecoded;
+  return unnamedFields(message, object).map((field) => ({ field, said: message }));
+}
+
+/** Finds the fields for the messages that name none. */
+function unnamedFields(message: string, object: Tree): Path[] {
+  const { reason, names: [kind = ''] = [] } = readRefusal(message) ?? {};
+  if (reason === 'account-missing') return [['spec', 'serviceAccountName']];
+  if (reason === 'class-missing')
+    return [['spec', `${kind.charAt(0).toLowerCase()}${kind.slice(1)}Name`]];
+  if (!/quantities must match|unable to parse quantity/.test(message)) return [];
+  return [...leaves(object)]
+    .filter(({ path }) => /\.(?:resources\.(?:limits|requests)\.|sizeLimit$)/.test(printPath(path)))
+    .filter(({ node }) => typeof node === 'string' && Number.isNaN(parseQuantity(node)))
+    .map(({ path }) => path);
+}
+
+/**
+ * Turns a field into a path. Kubernetes writes `ports[0]`, `limits[nvidia.com/gpu]`, and
+ * `ports[containerPort=80,protocol="TCP"]`.
+ */
+function locate(object: Tree, field: string): Path {
+  const path: (string | number)[] = [];
+  // Kubernetes leaves out `metadata` for a pod template.
+  const whole = field.replace(/^spec\.template\.(?=labels|annotations)/, '$&metadata.');
+  for (const [, inBrackets, key = ''] of whole.matchAll(/\[((?:"[^"]*"|[^\]])*)\]|([^.[]+)/g)) {
+    const node = getNode(object, path);
+    if (inBrackets === undefined || !isList(node)) path.push(inBrackets ?? key);
+    else path.push(/^\d+$/.test(inBrackets) ? Number(inBrackets) : indexIn(node, inBrackets));
+  }
+  // It validates a StatefulSet's volumes after those of its claim templates.
+  const claims = getNode(object, ['spec', 'volumeClaimTemplates']);
+  const isShifted = isList(claims) && field.startsWith('spec.template.spec.volumes[');
+  return isShifted ? path.with(4, Number(path[4]) - claims.length) : path;
+}
+
+/** A key that the item lacks has its default in the message, as `protocol` does. */
+function indexIn(items: readonly unknown[], keys: string): number {
+  const wanted = [...keys.matchAll(/(\w+)=(?:"([^"]*)"|([^,]*))/g)];
+  return items.findIndex((item) =>
+    wanted.every(([, key = '', text, other]) => {
+      const given = getNode(item, [key]);
+      return given === undefined ? key === 'protocol' : String(given) === (text ?? other);
+    }),
+  );
+}
+
+/** For a map such as the labels, Kubernetes quotes the wrong key or its value instead of naming it. */
+function withKey(object: Tree, field: Path, message: string): Path {
+  const [, quoted] = /^Invalid value: "([^"]*)"/.exec(message) ?? [];
+  const map = getNode(object, field);
+  const entries = Object.entries(isTree(map) ? map : {});
+  const [entry, other] = entries.filter((one) => quoted !== undefined && one.includes(quoted));
+  return entry && !other ? [...field, entry[0]] : field;
+}

@@ -1,0 +1,95 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { findingsOf, type HelmName, openWorkplace } from '../support/on-cluster.ts';
+
+const slips = [
+  {
+    what: 'invalid fields',
+    lines: [
+      'extraVolumeMounts: [{name: mine, mountPath: /mine}]',
+      'podLabels: {team: not valid}',
+      'service: {externalIPs: [nowhere]}',
+    ],
+    named: ['extraVolumeMounts[0].name', 'podLabels.team', 'service.externalIPs[0]'],
+  },
+  {
+    what: 'unknown fields',
+    lines: [
+      'securityContext: {fsGroup: 2000}',
+      'podSecurityContext: {privileged: false}',
+      'initContainers: [{name: a, image: a, ports: [{containerPort: 99, hostport: 99}]}]',
+    ],
+    named: [
+      'securityContext.fsGroup',
+      'podSecurityContext.privileged',
+      'initContainers[0].ports[0].hostport',
+    ],
+  },
+  {
+    what: 'a wrong type',
+    lines: ['extraContainers: [{name: a, image: a, env: [{name: A, value: 1}]}]'],
+    named: ['extraContainers[0].env[0].value'],
+  },
+  {
+    what: 'a wrong amount',
+    lines: ['extraContainers: [{name: a, image: a, resources: {limits: {memory: 1GB}}}]'],
+    named: ['extraContainers[0].resources.limits.memory'],
+  },
+];
+
+describeCluster('a refusal of the API server', (cluster) => {
+  async function open(helm: HelmName) {
+    const { run, directory } = await openWorkplace(cluster, await makeNamespace(cluster), { helm });
+    const write = (...lines: string[]) => writeFile(join(directory, 'my.yaml'), lines.join('\n'));
+    const refusedIn = async (...flags: string[]) =>
+      findingsOf(await run(['check', '-f', 'my.yaml', ...flags, '-o', 'json']))
+        .filter(({ check, status }) => check === 'XV-102' && status === 'fail')
+        .map(({ message }) => /refuses (.*?\))/.exec(message)?.[1] ?? message)
+        .sort();
+    return { run, write, refusedIn };
+  }
+
+  async function trySlips(helm: HelmName, action: 'install' | 'upgrade') {
+    const { run, write, refusedIn } = await open(helm);
+    if (action === 'upgrade') expect(await run(['install', '--yes'])).toMatchObject({ code: 0 });
+    for (const { what, lines, named } of slips) {
+      await write(...lines);
+      const expected = named.map((name, index) => `${name} (my.yaml, line ${index + 1})`);
+      expect.soft(await refusedIn(), what).toEqual(expected.sort());
+    }
+  }
+
+  const timeout = 240_000;
+  test('names each value once in an install with helm 4', { timeout }, () =>
+    trySlips('helm4', 'install'),
+  );
+  test('names each value once in an upgrade with helm 3', { timeout }, () =>
+    trySlips('helm3', 'upgrade'),
+  );
+  test('names each value once with the other helm', { timeout, tags: 'extended' }, async () => {
+    await trySlips('helm3', 'install');
+    await trySlips('helm4', 'upgrade');
+  });
+
+  test('names the right volume of a StatefulSet', async () => {
+    const { write, refusedIn } = await open('helm4');
+    await write('extraVolumes:', '- name: a', '- name: B', '- name: c');
+    expect(await refusedIn('--backend=raft', '--replicas=3')).toEqual([
+      'extraVolumes[1].name (my.yaml, line 3)',
+    ]);
+  });
+
+  test('has ways on for an IP address as the host', { timeout: 120_000 }, async () => {
+    const { run } = await open('helm4');
+    const install = ['install', '--ingress-host=192.0.2.10', '--require-api-key', '--dry-run'];
+    const { code, stderr } = await run([...install, '--yes']);
+    expect(code).toBe(3);
+    expect(stderr).toContain('ingress.hosts[0] (--ingress-host): an IP address cannot be the host');
+    const fixes = [...stderr.matchAll(/(--set\S*) '(.*)'/g)].map(([, ...flags]) => flags);
+    expect(fixes).toHaveLength(2);
+    for (const flags of fixes)
+      expect(await run([...install, '--yes', ...flags])).toMatchObject({ code: 0 });
+  });
+});

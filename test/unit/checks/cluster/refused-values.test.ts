@@ -1,0 +1,175 @@
+import { expect, test } from 'vitest';
+import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import { printPath } from '../../../../src/values/path.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { runCheck } from '../../../support/check-input.ts';
+
+const mount = { name: 'mine', mountPath: '/mi.ne' };
+const helper = { name: 'helper', image: 'helper', resources: { limits: { memory: '1GB' } } };
+const extraObject = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' } };
+const values: Tree = {
+  extraVolumeMounts: [mount],
+  extraVolumes: [{ name: 'a' }, { name: 'B' }],
+  extraContainers: [helper],
+  extraObjects: [extraObject],
+  podLabels: { team: 'a b' },
+  securityContext: { fsGroup: 2000, colour: 'red' },
+  podSecurityContext: { privileged: false },
+  runtimeClassName: 'nope',
+  ingress: { hosts: ['192.0.2.10'] },
+};
+
+const template = {
+  metadata: { labels: { team: 'a b' } },
+  spec: {
+    containers: [{ name: 'xerv', volumeMounts: [{ mountPath: '/tmp' }, mount] }, helper],
+    volumes: [{ name: 'tmp' }, { name: 'a' }, { name: 'B' }],
+  },
+};
+const object = (kind: string, name: string, spec: Tree, chart = 'xerv-0.9.0'): ManifestObject => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name, labels: { 'helm.sh/chart': chart }, annotations: {} },
+  spec,
+});
+const objects = [
+  object('Deployment', 'xerv', { template }),
+  object('Deployment', 'other', { template }, 'other-1.0.0'),
+  object('StatefulSet', 'raft', { template, volumeClaimTemplates: [{}] }),
+  object('Ingress', 'xerv', { rules: [{ host: '192.0.2.10' }] }),
+  object('ConfigMap', 'mine', {}),
+];
+
+const answer = (name: string, reason: string, message: string) => ({
+  object: name,
+  outcome: 'refused' as const,
+  reason,
+  message,
+  warnings: [],
+  elsewhere: false,
+});
+const invalid = (name: string, ...causes: [field: string, message: string][]) => ({
+  ...answer(name, 'invalid', `${name.replace('/', ' "')}" is invalid: …`),
+  causes: causes.map(([field, message]) => ({ field, message })),
+});
+const undeclared = (field: string) =>
+  answer(
+    'Deployment/xerv',
+    'unknown-field',
+    `failed to create typed patch object (xerv/xerv; apps/v1, Kind=Deployment): .spec.template.spec.${field}: field not declared in schema`,
+  );
+const undecoded = (reason: string, why: string) =>
+  answer('Pod/xerv-*', reason, `Pod in version "v1" cannot be handled as a Pod: ${why}`);
+
+const noVolume = ['containers[0].volumeMounts[1].name', 'Not found: "mine"'] as const;
+
+test.each([
+  {
+    what: 'a workload and its pod',
+    dryRun: [
+      invalid('Deployment/xerv', [`spec.template.spec.${noVolume[0]}`, noVolume[1]]),
+      invalid('Pod/xerv-*', [`spec.${noVolume[0]}`, noVolume[1]]),
+    ],
+    says: [/refuses extraVolumeMounts\[0\]\.name \(--set\): the pod has no valid volume/],
+  },
+  {
+    what: 'a label',
+    dryRun: [invalid('Deployment/xerv', ['spec.template.labels', 'Invalid value: "a b": …'])],
+    says: [/refuses podLabels\.team /],
+  },
+  {
+    what: 'a volume after the claim templates',
+    dryRun: [invalid('StatefulSet/raft', ['spec.template.spec.volumes[3].name', 'Invalid value'])],
+    says: [/refuses extraVolumes\[1\]\.name /],
+  },
+  {
+    what: 'a key of the pod in the container, and a key of neither',
+    dryRun: [
+      undeclared('containers[name="xerv"].securityContext.colour'),
+      undecoded(
+        'unknown-field',
+        'strict decoding error: unknown field "spec.containers[0].securityContext.colour", unknown field "spec.containers[0].securityContext.fsGroup"',
+      ),
+    ],
+    says: [/securityContext\.colour .* no such field/, /fsGroup is a setting of the pod/],
+    changes: [
+      'securityContext.colour',
+      'podSecurityContext.fsGroup=2000',
+      'securityContext.fsGroup',
+    ],
+  },
+  {
+    what: 'a key of the container in the pod',
+    dryRun: [undeclared('securityContext.privileged')],
+    says: [/privileged is a setting of a container/],
+    changes: ['securityContext.privileged=false', 'podSecurityContext.privileged'],
+  },
+  {
+    what: 'a key in a list item',
+    dryRun: [undeclared('containers[name="xerv"].volumeMounts[mountPath="/mi.ne"].mountPath')],
+    says: [/refuses extraVolumeMounts\[0\]\.mountPath /],
+  },
+  {
+    what: 'a wrong type',
+    dryRun: [
+      answer(
+        'Deployment/xerv',
+        'invalid',
+        'failed to create typed patch object (xerv/xerv; apps/v1, Kind=Deployment): errors:\n  .spec.template.spec.containers[name="helper"].command: expected list, got &{sh}',
+      ),
+      undecoded('invalid', 'json: cannot unmarshal string into Go struct field'),
+    ],
+    says: [/refuses extraContainers\[0\]\.command /],
+  },
+  {
+    what: 'a wrong amount',
+    dryRun: [undecoded('invalid', 'quantities must match the regular expression')],
+    says: [/refuses extraContainers\[0\]\.resources\.limits\.memory /],
+  },
+  {
+    what: 'a missing class',
+    dryRun: [answer('Pod/xerv-*', 'admission', 'pod rejected: RuntimeClass "nope" not found')],
+    says: [/refuses runtimeClassName \(--set\): there is no RuntimeClass nope/],
+    changes: ['runtimeClassName'],
+  },
+  {
+    what: 'an IP address as the host',
+    dryRun: [invalid('Ingress/xerv', ['spec.rules[0].host', 'Invalid value: "192.0.2.10": …'])],
+    says: [/refuses ingress\.hosts\[0\] \(--set\): an IP address/],
+    changes: ['ingress.hosts[0]="192.0.2.10.nip.io"', 'ingress.hosts=[]'],
+  },
+  {
+    what: 'an extra object',
+    dryRun: [invalid('ConfigMap/mine', ['data[a b]', 'Invalid value'])],
+    says: [/refuses extraObjects\[0\]\.data\.a b /],
+  },
+  {
+    what: 'a field without a value, beside one with a value',
+    dryRun: [
+      invalid('Deployment/xerv', ['spec.selector', 'Required'], ['spec.replicas', 'Invalid value']),
+    ],
+    says: [/refuses replicaCount\.$/, /^Deployment\/xerv: a field/],
+  },
+  {
+    what: 'an object that the chart does not make',
+    dryRun: [invalid('Deployment/other', ['spec.replicas', 'Invalid value'])],
+    says: [/^Deployment\/other: a field/],
+  },
+  {
+    what: 'a container that a webhook has put first',
+    dryRun: [invalid('Pod/xerv-*', ['spec.containers[1].name', 'Invalid value: "Proxy": …'])],
+    says: [/^Pod\/xerv-\*: a field/],
+  },
+])('XV-102 explains the refusal of $what', async ({ dryRun, says, changes = [] }) => {
+  const results = await runCheck('XV-102', { values, objects, facts: { dryRun } });
+  expect(results.map(({ message }) => message)).toEqual(
+    says.map((pattern) => expect.stringMatching(pattern)),
+  );
+  const offered = results
+    .flatMap(({ remedies = [] }) => remedies.flatMap((remedy) => remedy.changes ?? []))
+    .map(
+      ({ path, value }) =>
+        printPath(path) + (value === undefined ? '' : `=${JSON.stringify(value)}`),
+    );
+  expect(offered).toEqual(changes);
+});

@@ -15,6 +15,7 @@ import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
 import { newProgress, type Step, type StepContext, type SteppedPlan } from './steps/step.ts';
 import { isHelm, reachesPods } from './steps/step-kind.ts';
+import { readEarlierPods } from './watched-pods.ts';
 
 /** Runs after the steps and before the outcome is reported. Returns that outcome, or a new one. */
 export type AfterSteps = (
@@ -33,9 +34,10 @@ export async function* applyRelease(
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const [conflict, clearing] = await Promise.all([
+  const [conflict, clearing, earlierPods] = await Promise.all([
     findConflictWithSteps(deps, plan, plan.steps),
     clearingMark(deps, plan),
+    readEarlierPods(deps, plan),
   ]);
   if (conflict)
     return yield* concludeConflict(
@@ -49,7 +51,7 @@ export async function* applyRelease(
     plan,
     signal,
     reservation: newReservation(),
-    progress: newProgress(),
+    progress: { ...newProgress(), earlierPods },
   };
   const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps, clearing));
   const ended = await markUntouched(change, outcomeOfSteps);

@@ -23,6 +23,7 @@ import { describeResult } from './describe-result.ts';
 import { writableRecord } from './follow-rollout.ts';
 import { concludeReplaced, findReplacement } from './own-revision.ts';
 import type { StepContext } from './steps/step.ts';
+import { describeRestarts } from './watched-pods.ts';
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
 export async function* concludeRollout(change: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
@@ -68,7 +69,7 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   return yield* concludeDone({
     message: [
       ...(deps.writes.any() ? describeResult(plan) : upToDate),
-      doneMessage(progress.rollout, shortfall),
+      doneMessage(progress.rollout, shortfall) + describeRestarts(change),
     ].join(' '),
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(change, addresses)],

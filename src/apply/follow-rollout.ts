@@ -22,10 +22,12 @@ import {
   type StepContext,
   type StepEnd,
 } from './steps/step.ts';
+import { mustStayUp, readAdviceContext } from './watched-pods.ts';
 
 /**
  * Watches the rollout until all pods are ready. It never rolls back.
- * @param isLast false if another watch follows. Only the last watch marks the revision as one that ran.
+ * @param isLast false if another watch follows. Only the last watch waits for containers to stay up,
+ *   and marks the revision as one that ran.
  */
 export async function* watchPods(
   change: StepContext,
@@ -33,7 +35,7 @@ export async function* watchPods(
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, plan, signal, progress } = change;
   const { target } = plan;
-  const adviceContext = { target, isFirstInstall: !plan.live };
+  const adviceContext = await readAdviceContext(change);
   const guard = guardRevision(change);
   let replacement: string | undefined;
   const watched = yield* watchRollout(
@@ -44,6 +46,7 @@ export async function* watchPods(
       timeoutSeconds: plan.timeoutSeconds,
       secrets: plan.secrets.map(({ pending }) => pending.material.reveal()),
       act,
+      mustStayUp: (pod, status) => isLast && mustStayUp(change, pod, status),
       isReplaced: async (snapshot) => {
         replacement = await guard(snapshot);
         return replacement !== undefined;

@@ -24,7 +24,7 @@ import { areEqual, type Tree } from '../values/tree.ts';
 import { readYaml } from '../values/yaml.ts';
 
 /** A session on the release's namespace, which may be that of the context. */
-type Reader = Pick<Session, 'api' | 'releases' | 'access'> & {
+type Reader = Pick<Session, 'api' | 'releases' | 'access' | 'now'> & {
   readonly target: Target;
   readonly fitAdvice: (text: string) => string;
 };

@@ -20,7 +20,7 @@ import {
   statusOf,
   streamLogs,
 } from '../release/pods/logs.ts';
-import { failureOf } from '../release/rollout/pod-state.ts';
+import { awaitedInitContainer, failureOf } from '../release/rollout/pod-state.ts';
 
 /** `logs`: the logs of all pods, each line with its pod. */
 export async function logs(context: CommandContext): Promise<ExitCode> {
@@ -109,6 +109,7 @@ function noLog({ target, pods }: ReleasePods, request: LogRequest): Problem {
       message: `There is no ${previous ? 'previous ' : ''}log: container ${container} ran only in pods that have ended or lost their log.`,
       next: `See why: ${ownCommand(target, 'status')}`,
     };
+  const awaited = pods.map(awaitedInitContainer).find(Boolean);
   return previous
     ? {
         message: `There is no previous log: container ${container} has not restarted in any pod.`,
@@ -116,6 +117,8 @@ function noLog({ target, pods }: ReleasePods, request: LogRequest): Problem {
       }
     : {
         message: `There is no log: container ${container} has not started in any pod.`,
-        next: `See why: ${ownCommand(target, 'status')}`,
+        next: awaited
+          ? `It waits for init container ${awaited.name}. See that log: ${typedCommand(target, { container: [awaited.name] })}`
+          : `See why: ${ownCommand(target, 'status')}`,
       };
 }

@@ -254,6 +254,7 @@ function toInstallPlan(
   {
     session,
     chart,
+    layers,
     values,
     secrets,
     live,
@@ -273,6 +274,7 @@ function toInstallPlan(
     action: live ? 'upgrade' : 'install',
     target: session.target,
     chart,
+    layers,
     values,
     createNamespace: state.namespace === 'absent',
     secrets,

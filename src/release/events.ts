@@ -1,5 +1,5 @@
 import type { Problem } from '../base/errors.ts';
-import type { Path } from '../values/tree.ts';
+import type { Path, Scalar } from '../values/tree.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { AtRiskPipelines, Preview } from './preview.ts';
 import type { Target } from './target.ts';
@@ -30,6 +30,17 @@ export interface ClaimState {
 export const nodeArchitecture = Symbol('nodeArchitecture');
 export const containerValues = Symbol('containerValues');
 export const rejectedPipeline = Symbol('rejectedPipeline');
+export const readyFix = Symbol('readyFix');
+
+export type Assignment = readonly [path: Path, value: Scalar];
+
+/** A value of the chart, without its content. */
+export interface NamedValue {
+  /** As `--set` takes it: `extraContainers[0].command`. */
+  readonly path: string;
+  /** Its file and line, preset or flag, if this command has read it from there. */
+  readonly source?: string;
+}
 
 /** Where the values set a container's image and resources. */
 export interface ContainerValues {
@@ -65,6 +76,14 @@ export interface Diagnosis {
   readonly [containerValues]?: ContainerValues | undefined;
   /** If XERV has rejected the pipeline: its file, or words for it. */
   readonly [rejectedPipeline]?: string | undefined;
+  /** A change of the values that removes the cause. `next` has the command for it. */
+  readonly [readyFix]?: { readonly step: string; readonly assignments: readonly Assignment[] };
+  /** The values behind the part of the pod that has failed. */
+  readonly values?: readonly NamedValue[];
+  /** Other values by which the pod differs from one that ran. They need not be the cause. */
+  readonly changes?: readonly NamedValue[];
+  /** The revision that `changes` compares with. Without it, they are changes from the defaults. */
+  readonly changedSince?: number;
   /** One sentence. */
   readonly message: string;
   /** Events, statuses and log lines of the cluster, with secrets masked. */

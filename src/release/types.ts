@@ -17,6 +17,7 @@ import type { ContextNamespace } from '../facts/check-input.ts';
 import type { Cleanup } from '../files/cleanup.ts';
 import type { ChangedRow } from '../questions/describe.ts';
 import type { Command } from '../shell/command.ts';
+import type { Layers } from '../values/layers.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
 import type { Action } from './events.ts';
@@ -78,6 +79,8 @@ export interface ChangePlan extends CurrentObjects {
   readonly unrecorded?: Unrecorded | undefined;
   /** The newest revision whose pods were ready: the target of a rollback if this change fails. */
   readonly ranBefore?: number | undefined;
+  /** Where the values come from, so that a failure can name their file or flag. */
+  readonly layers?: Layers;
   /** What to deploy again when the pods have restarted. */
   readonly atRisk?: AtRiskPipelines | undefined;
   /** Says that the pipeline's file has an edit that this change does not deploy. */

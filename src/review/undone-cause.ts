@@ -2,6 +2,7 @@
 import type { Diagnosis } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { logMark } from '../release/rollout/causes/possible-cause.ts';
+import { describeValues } from '../release/rollout/name-values.ts';
 import { unpack } from '../shell/command.ts';
 
 /** Drops the advice to inspect or delete a failed pod, or to read its log. The evidence stays. */
@@ -25,8 +26,9 @@ export function causeLines({ message, diagnoses, problems }: OutcomeEvent): stri
   const details = cause && !message.includes(cause.message) ? [cause.message] : [];
   // The last line of a crashed container's log usually names the error.
   const logged = diagnoses[0]?.evidence.findLast((line) => line.startsWith(logMark));
+  const values = diagnoses.slice(0, 1).flatMap(describeValues);
   return [
     `Cause: ${message}`,
-    ...[...details, ...(logged ? [logged] : [])].map((line) => `  ${line}`),
+    ...[...details, ...(logged ? [logged] : []), ...values].map((line) => `  ${line}`),
   ];
 }

@@ -22,7 +22,9 @@ interface Terminal {
 }
 
 /** Prints a list of options, and asks until the user gives a valid answer. */
-export function choose(terminal: Terminal, screen: ChoiceScreen): Promise<Reply> {
+export function choose(terminal: Terminal, given: ChoiceScreen): Promise<Reply> {
+  const options = given.options.toSorted((a, b) => Number(a.isNewer ?? 0) - Number(b.isNewer ?? 0));
+  const screen = { ...given, options };
   return screen.ticked ? tickOptions(terminal, screen) : selectOption(terminal, screen);
 }
 

@@ -5,6 +5,7 @@ import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
+import { describeValues } from '../release/rollout/name-values.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
@@ -115,7 +116,7 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
   if (definition) return [`Correct ${definition}, then try again.`];
   const isInjected =
     (isAboutImage(diagnosis) || isOutOfMemory(diagnosis)) && !isChangeable(diagnosis);
-  return isInjected ? [adviceForKeys(diagnosis.next)] : [];
+  return isInjected ? [adviceForKeys(diagnosis.next)] : describeValues(diagnosis);
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */
@@ -132,7 +133,7 @@ function recoveryOptions(failure: Failure): readonly Option[] {
       : [{ value: 'rollback', label: `Roll back to revision ${ranBefore}` }]),
     ...repairs
       .filter(({ isFor }) => event.diagnoses.some(isFor))
-      .map(({ value, label, hint }) => ({ value, label, hint })),
+      .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),
     ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),
     ...(hasTouched
       ? [

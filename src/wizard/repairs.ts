@@ -2,6 +2,7 @@ import { containerValues, type Diagnosis, nodeArchitecture } from '../release/ev
 import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
 import { buildImage } from './build-image.ts';
 import { changeImage, changeMemory } from './change-container.ts';
+import { changeValue, namedPaths } from './change-value.ts';
 import { type WizardState, withChoices } from './state.ts';
 
 /** A change of the values that removes the cause of a failed rollout. */
@@ -9,6 +10,7 @@ export interface Repair {
   readonly value: string;
   readonly label: string;
   readonly hint?: string;
+  readonly isNewer?: true;
   readonly isFor: (diagnosis: Diagnosis) => boolean;
   /** @returns undefined if the user goes back */
   readonly ask: (
@@ -52,5 +54,13 @@ export const repairs: readonly Repair[] = [
       withChoices(state, {
         edits: { ...state.choices.edits, 'volumePermissions.enabled': 'true' },
       }),
+  },
+  {
+    value: 'value',
+    label: 'Correct the values',
+    isNewer: true,
+    isFor: (diagnosis) =>
+      namedPaths(diagnosis).length > 0 && !isAboutImage(diagnosis) && !isOutOfMemory(diagnosis),
+    ask: changeValue,
   },
 ];

@@ -125,7 +125,7 @@ describeCluster('leftovers', (cluster) => {
     await kubectl('patch', 'statefulset/xerv', '-p', JSON.stringify(onDelete));
     await setImage(`${image}-crash-loop`);
     expect(await say(4, 'restart', '--yes')).toContain(
-      'Pod xerv-2 did not come back: xerv-2 keeps restarting',
+      'Pod xerv-2 did not come back: Container xerv of xerv-2 keeps restarting',
     );
     await setImage(image);
     expect(await say(0, 'restart', '--yes')).toContain('3 of 3 ready');

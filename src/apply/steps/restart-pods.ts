@@ -7,6 +7,7 @@ import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import {
+  type AdviceContext,
   defaultGracePeriods,
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
@@ -17,6 +18,7 @@ import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/re
 import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import { ownFields } from '../field-manager.ts';
+import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
 import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
@@ -84,6 +86,7 @@ export async function* restartPod(
   let causes: readonly PossibleCause[] = [];
   const sightings = new Map<string, Sighting>();
   const waitForNodes = createNodeWait(deps.api, plan.timeoutSeconds);
+  const advice = await readAdviceContext(change);
   while (deps.now() < deadline && !signal.aborted) {
     if (!isEvicted) {
       const evicted = await evict(change, metadata);
@@ -106,7 +109,7 @@ export async function* restartPod(
       );
       return undefined;
     }
-    if (isEvicted) causes = yield* findCauses(change, name, waitForNodes);
+    if (isEvicted) causes = yield* findCauses(change, advice, name, waitForNodes);
     const confirmed = confirmedCauses(
       causes,
       sightings,
@@ -135,6 +138,7 @@ const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosi
 /** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
 async function* findCauses(
   { deps, plan, signal }: StepContext,
+  advice: AdviceContext,
   name: string,
   waitForNodes: NodeWait,
 ) {
@@ -148,7 +152,7 @@ async function* findCauses(
   if (!read.ok) return [];
   const details = await addDetails(deps.api, target.namespace, read.value, signal);
   const secrets = plan.secrets.map(({ pending }) => pending.material.reveal());
-  const causes = findPossibleCauses(details, { target, now: deps.now(), secrets }).filter(
+  const causes = findPossibleCauses(details, { ...advice, now: deps.now(), secrets }).filter(
     ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
   );
   return yield* waitForNodes(causes, details.events);

@@ -14,11 +14,13 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { redactLine, toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { nameValues } from '../../release/rollout/name-values.ts';
 import { allContainersOf, containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import type { StepContext } from '../steps/step.ts';
+import { readAdviceContext } from '../watched-pods.ts';
 import { harmlessStartOf, type Trial, trialSeconds, validatorOf } from './trial-pod.ts';
 
 export type TrialResult =
@@ -45,6 +47,7 @@ export async function watchTrial(
   const { api, now, sleep, gracePeriods = defaultGracePeriods } = deps;
   const path = `${paths.pods(plan.target.namespace)}/${name}`;
   const sightings = new Map<string, Sighting>();
+  const { failing } = await readAdviceContext(change);
   let lastSeen = 'the cluster did not answer';
   while (now() < deadline) {
     await sleep(pauseMilliseconds, signal).catch(() => {});
@@ -53,7 +56,7 @@ export async function watchTrial(
     if (!read.ok && isTransient(read.failure)) continue;
     if (!read.ok) return { kind: 'unknown', why: read.failure.message };
     const pod = read.value;
-    const context = await readContext(change, pod);
+    const context = { ...(await readContext(change, pod)), failing };
     const causes = confirmedCauses(findCauses(pod, trial, context), sightings, now(), gracePeriods);
     const result = judgeTrial(pod, trial, toDiagnoses(causes), context);
     if (result) return result;
@@ -94,7 +97,7 @@ function findCauses(pod: Pod, trial: Trial, context: CauseContext): PossibleCaus
   return [
     ...findImageCauses(upgradedWith(pulled), context),
     ...findContainerCauses(upgradedWith(started), context),
-  ];
+  ].map((found) => nameValues(found, context));
 }
 
 /** @returns undefined while the pod may still answer */

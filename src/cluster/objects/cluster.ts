@@ -101,6 +101,7 @@ export const event = z.looseObject({
     namespace: optionalText,
     name: optionalText,
     uid: optionalText,
+    fieldPath: optionalText,
   }),
   source: z.optional(z.looseObject({ component: optionalText })),
 });

@@ -54,6 +54,7 @@ const container = z.looseObject({
   name: z.string(),
   image: text,
   imagePullPolicy: optionalText,
+  restartPolicy: optionalText,
   args: z.optional(z.nullable(z.array(z.coerce.string()))),
   env: listOf(
     z.looseObject({
@@ -109,6 +110,7 @@ export const podSpec = z.looseObject({
   nodeName: optionalText,
   serviceAccountName: optionalText,
   hostNetwork: optionalFlag,
+  restartPolicy: optionalText,
   containers: listOf(container),
   initContainers: listOf(container),
   volumes: listOf(volume),

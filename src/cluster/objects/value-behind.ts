@@ -2,7 +2,14 @@ import { serverNames } from '../../base/backends.ts';
 import { ownLabels } from '../../base/labels.ts';
 import { overlap, parsePath } from '../../values/path.ts';
 import { getNode, isList, leaves, type Path, type Tree, type TreeNode } from '../../values/tree.ts';
-import { containerRows, objectRows, partialValues, podRows, type Rows } from './value-table.ts';
+import {
+  canaryImage,
+  containerRows,
+  objectRows,
+  partialValues,
+  podRows,
+  type Rows,
+} from './value-table.ts';
 import { apiKeyVariable, authContainer, xervContainer } from './xerv-workloads.ts';
 
 /** A Pod, Deployment, StatefulSet, Service or Ingress of the chart, rendered or live. */
@@ -101,7 +108,8 @@ function valueInPod(pod: ChartObject, field: Path, values: Tree | undefined): Pa
   const ownRows = (one: TreeNode): Rows | undefined => {
     const name = getNode(one, ['name']);
     if (role !== 'xerv') return name === (server ?? 'test') ? containerRows[role] : undefined;
-    const image = isCanary(pod) && containerRows.canary;
+    // Without the values, only the canary's own image is sure to change a canary.
+    const image = isCanary(pod) && (values ? containerRows.canary : { image: canaryImage });
     if (one === xerv) return { ...containerRows.xerv, ...image };
     // A container of the user's may have one of these names while the chart's own is turned off.
     if (name === authContainer && named(itemsOf(one, 'env'), apiKeyVariable))

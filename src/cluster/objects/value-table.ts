@@ -23,6 +23,7 @@ const metadata = (labels: string, annotations: string): Rows => ({
 
 const bundled = 'dispatch.$backend.bundled';
 const canary = 'serviceMesh.linkerd.trafficSplit.canary';
+export const canaryImage = `${canary}.image`;
 const name = 'fullnameOverride|nameOverride|';
 const nameLabel = { 'metadata.labels.app\\.kubernetes\\.io/name': 'nameOverride|' };
 const url = `${bundled}.enabled|dispatch.$backend.existingSecret|dispatch.$backend.url`;
@@ -144,7 +145,7 @@ export const containerRows = {
       OTEL_RESOURCE_ATTRIBUTES: 'resourceAttributes',
     }),
   },
-  canary: { image: `${canary}.image|image` },
+  canary: { image: `${canaryImage}|image` },
   auth: {
     '': 'auth',
     ...sameName('', 'auth.', 'image resources'),

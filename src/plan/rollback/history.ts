@@ -19,7 +19,7 @@ import { describeRevisions } from './describe-revisions.ts';
 /** How many of helm's records to read at a time. */
 const parallelReads = 5;
 
-type Reader = Pick<ReleaseReader, 'api' | 'releases'>;
+type Reader = Pick<ReleaseReader, 'api' | 'releases' | 'now'>;
 
 /** Returns every revision that helm keeps, oldest first, with its record if that can be read. */
 export async function readRecords(deps: Reader, history: ReleaseHistory, signal: AbortSignal) {

@@ -12,6 +12,7 @@ import {
   type WorkloadSnapshot,
   xervWorkloads,
 } from '../rollout/snapshot.ts';
+import { findUnproven } from '../rollout/staying-up.ts';
 import type { ReleaseReader } from '../types.ts';
 
 /** helm's history, completed by what the pods show now. */
@@ -24,7 +25,7 @@ export interface Revisions extends ReleaseHistory {
   readonly isServing?: boolean;
 }
 
-type Reader = Pick<ReleaseReader, 'api' | 'releases'>;
+type Reader = Pick<ReleaseReader, 'api' | 'releases' | 'now'>;
 
 /** helm keeps ten revisions by default. */
 const maxCandidates = 10;
@@ -49,7 +50,8 @@ export async function readRevisions(
   // Without pods, nobody knows whether a revision works.
   if (!read.ok || xervWorkloads(read.value).every(({ replicas }) => replicas === 0)) return history;
   const { workloads } = read.value;
-  const isUnfinished = !workloads.every(isRolledOut);
+  const isUnfinished =
+    !workloads.every(isRolledOut) || findUnproven(read.value, deps.now()).length > 0;
   // After a failure, any change with kubectl may be the fix. Otherwise only another image counts.
   const follows = stateOf(history, newest.revision) === 'failed' ? followsTemplate : hasImagesOf;
   const isAsStored = workloads.every((one) =>
@@ -147,6 +149,20 @@ function originOf(pod: Pod, { replicaSets }: WorkloadSnapshot): unknown {
   return (
     replicaSets.find(({ metadata }) => owners.includes(metadata.uid ?? ''))?.spec.template ?? pod
   );
+}
+
+/** Reads a revision of the release to which `known` belongs. Undefined if helm has pruned it. */
+export async function readRevision(
+  { releases }: Pick<ReleaseReader, 'releases'>,
+  known: Release | undefined,
+  revision: number | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Release | undefined> {
+  if (!known || revision === undefined) return undefined;
+  if (revision === known.revision) return known;
+  const { namespace, name } = known;
+  const read = await releases.revision({ namespace, name, revision }, signal);
+  return read.ok ? read.value : undefined;
 }
 
 export type RevisionState = 'ran' | 'failed' | 'unknown';

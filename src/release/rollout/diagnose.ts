@@ -5,12 +5,13 @@ import { waitingForController } from './causes/awaited.ts';
 import { findClaimCauses } from './causes/claim.ts';
 import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
-import { endedCause, findRepeatedEnds } from './causes/ended.ts';
+import { endedCause, findForbiddenSysctl, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
 import type { AdviceContext, CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
-import { findBlockedUpdates, findStuckPods, findUnreadyCauses } from './causes/unready.ts';
+import { findBlockedUpdates, findStuckPods, unreadyCause } from './causes/unready.ts';
+import { nameValues } from './name-values.ts';
 import {
   isBelowPartition,
   isCurrentPod,
@@ -18,12 +19,15 @@ import {
   type Snapshot,
   type WorkloadSnapshot,
 } from './snapshot.ts';
+import { findUnproven, type Unproven } from './staying-up.ts';
 
 export interface DiagnoseOptions extends AdviceContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Secret texts to mask in quotes. */
   readonly secrets?: readonly string[];
+  /** A watch knows these better than one snapshot shows them. */
+  readonly unproven?: readonly Unproven[] | undefined;
 }
 
 /**
@@ -37,24 +41,31 @@ export function findPossibleCauses(
   const context: CauseContext = {
     ...options,
     snapshot,
+    unproven: options.unproven ?? findUnproven(snapshot, options.now),
     redact: (line) => redactLine(line, secrets),
   };
   const found = [
     ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),
     ...snapshot.claims.flatMap((claim) => findClaimCauses(claim, context)),
-    ...snapshot.workloads.flatMap((workload) => podCauses(workload, context)),
-    ...snapshot.workloads.flatMap((workload) => findRepeatedEnds(workload, context)),
+    ...snapshot.workloads.flatMap(
+      (workload) =>
+        findForbiddenSysctl(workload, context) ?? [
+          ...podCauses(workload, context),
+          ...findRepeatedEnds(workload, context),
+        ],
+    ),
     ...snapshot.workloads.flatMap((workload) => findBlockedUpdates(workload, context)),
     ...snapshot.workloads.flatMap(({ pods }) => findStuckPods(pods, context)),
   ];
-  return found.sort((one, other) => rank(one) - rank(other));
+  return found.map((one) => nameValues(one, context)).sort((one, other) => rank(one) - rank(other));
 }
 
 function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   return workload.pods
     .filter((pod) => isCurrentPod(workload, pod) || isBelowPartition(workload, pod))
-    .filter((pod) => !isPodReady(pod) && !pod.metadata.deletionTimestamp)
+    .filter((pod) => !pod.metadata.deletionTimestamp)
     .flatMap((pod) => {
+      if (isPodReady(pod)) return findContainerCauses(pod, context);
       if (hasEnded(pod)) return [endedCause(pod, context)];
       const clear = [
         ...findImageCauses(pod, context),
@@ -64,7 +75,7 @@ function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleC
       ];
       return clear.length > 0
         ? clear.map((one) => waitingForController(one, pod, context))
-        : findUnreadyCauses(pod, context);
+        : [unreadyCause(pod, context)];
     });
 }
 

@@ -26,7 +26,7 @@ import { isLeftover } from '../pods/leftovers.ts';
 import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
 import { readWaitingClaims } from '../volumes/read-waiting-claims.ts';
 import { oneLine } from './causes/possible-cause.ts';
-import { containersOf, describePod } from './pod-state.ts';
+import { awaitedInitContainer, containersOf, describePod } from './pod-state.ts';
 import { readArchitectures, readNodesForTaints } from './read-nodes.ts';
 import {
   isCurrentPod,
@@ -38,6 +38,7 @@ import {
   type WorkloadSnapshot,
   wantedReplicas,
 } from './snapshot.ts';
+import { isBetweenCrashes } from './staying-up.ts';
 
 /** Limits how many objects' events and how many containers' logs we read at a time. */
 const detailLimit = 12;
@@ -171,7 +172,7 @@ function uniqueClaims(claims: readonly PersistentVolumeClaim[]): PersistentVolum
 }
 
 /**
- * Adds the events of objects that look wrong, the last log lines of failed containers, and the
+ * Adds the events of objects that look wrong, the last log lines of failed or awaited containers, and the
  * nodes and storage that may explain them. These are only evidence, so it skips what it cannot read.
  */
 export async function addDetails(
@@ -213,6 +214,7 @@ export function looksWrong(snapshot: Snapshot, now: number): boolean {
         (Boolean(one.leftovers?.length) && !one.pods.every(isPodReady)) ||
         one.pods.some((item) => {
           const { state, ageSeconds } = describePod(item, true, now);
+          if (containersOf(item).some((status) => isBetweenCrashes(status, now))) return true;
           return (
             state === 'failing' || state === 'pending' || (state !== 'ready' && ageSeconds > 5)
           );
@@ -221,14 +223,22 @@ export function looksWrong(snapshot: Snapshot, now: number): boolean {
   );
 }
 
+/** The unready pods, and then those that may only be ready between two crashes. */
+const suspectPods = (pods: readonly Pod[]): Pod[] => [
+  ...pods.filter((one) => !isPodReady(one)),
+  ...pods.filter(
+    (one) => isPodReady(one) && containersOf(one).some(({ restartCount }) => restartCount > 0),
+  ),
+];
+
 /** Uids of the objects whose events may explain a problem. */
 function suspectUids(snapshot: Snapshot): string[] {
   const pods = snapshot.workloads.flatMap((item) =>
-    item.pods.filter((one) => !isPodReady(one) && isCurrentPod(item, one)),
+    item.pods.filter((one) => isCurrentPod(item, one)),
   );
   const controllers = snapshot.workloads.filter(lacksPods).map(podControllerOf);
   const claims = snapshot.claims.filter(({ status }) => status.phase !== 'Bound');
-  return [...controllers, ...claims, ...pods]
+  return [...controllers, ...claims, ...suspectPods(pods)]
     .flatMap((object) => object?.metadata.uid ?? [])
     .slice(0, detailLimit);
 }
@@ -253,11 +263,12 @@ async function readLogs(
   snapshot: Snapshot,
   signal: AbortSignal | undefined,
 ): Promise<Map<string, string[]>> {
-  const ended = snapshot.workloads
-    .flatMap(({ pods }) => pods)
-    .filter((one) => !isPodReady(one))
+  const ended = suspectPods(snapshot.workloads.flatMap(({ pods }) => pods))
     .flatMap((one) => containersOf(one).map((status) => ({ one, status })))
-    .filter(({ status }) => status.restartCount > 0 || status.state.terminated)
+    .filter(
+      ({ one, status }) =>
+        status.restartCount > 0 || status.state.terminated || status === awaitedInitContainer(one),
+    )
     .slice(0, detailLimit);
   const read = await Promise.all(
     ended.map(async ({ one, status }) => {
@@ -268,7 +279,7 @@ async function readLogs(
         return text.ok && !text.value.startsWith(removedContainer) ? text.value : undefined;
       };
       // After the next crash, the kubelet removes the container that this status names.
-      const isPrevious = !status.state.terminated;
+      const isPrevious = !status.state.terminated && status.restartCount > 0;
       const text = (await readLog(isPrevious)) ?? (await readLog(!isPrevious)) ?? '';
       const lines = withoutColours(text).split('\n').map(oneLine).filter(Boolean);
       return [logKey(one.metadata.name, status.name), lines] as const;

@@ -1,4 +1,5 @@
-import type { Pod } from '../../cluster/objects/objects.ts';
+import { joinWithAnd } from '../../base/text.ts';
+import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
@@ -6,11 +7,12 @@ import type { ReleaseWriter } from '../types.ts';
 import {
   type AdviceContext,
   defaultGracePeriods,
+  finalRestarts,
   type GracePeriods,
   type PossibleCause,
 } from './causes/possible-cause.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
-import { findPossibleCauses, toDiagnoses } from './diagnose.ts';
+import { type DiagnoseOptions, findPossibleCauses, toDiagnoses } from './diagnose.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
 import {
   addDetails,
@@ -20,7 +22,8 @@ import {
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';
-import type { Snapshot } from './snapshot.ts';
+import { isPodReady, type Snapshot } from './snapshot.ts';
+import { stayUpSeconds, timeContainers, type Unproven } from './staying-up.ts';
 
 /** Polling intervals in milliseconds: short at first, then longer to spare the server. */
 const firstPause = 150;
@@ -36,6 +39,8 @@ export interface WatchOptions extends AdviceContext {
   readonly timeoutSeconds: number;
   /** Secret texts to mask in quotes. */
   readonly secrets?: readonly string[];
+  /** Whether a container must show that it stays up before the rollout counts as complete. */
+  readonly mustStayUp?: ((pod: Pod, status: ContainerStatus) => boolean) | undefined;
   /** Whether there is nothing left to wait for, though the rollout is not complete. */
   readonly isEnough?: (state: RolloutState) => boolean;
   /** Acts on each snapshot. @returns whether that is enough, as with `isEnough` */
@@ -76,6 +81,7 @@ interface Watch {
   /** `confirmedCauses` keeps this map up to date. */
   readonly sightings: Map<string, Sighting>;
   readonly waitForNodes: NodeWait;
+  readonly findUnproven: ReturnType<typeof timeContainers>;
 }
 
 /** What one round of a watch hands to the next. */
@@ -86,6 +92,7 @@ interface Watching {
   /** When the API server last answered. */
   readonly answeredAt: number;
   readonly hasReportedOutage: boolean;
+  readonly hasReportedWait: boolean;
   /** When the events and logs were last read. */
   readonly detailsReadAt: number;
   readonly events: Snapshot['events'];
@@ -112,12 +119,14 @@ export async function* watchRollout(
     startedAt: now(),
     sightings: new Map(),
     waitForNodes: createNodeWait(api, options.timeoutSeconds),
+    findUnproven: timeContainers(options.mustStayUp ?? (() => false)),
   };
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
     answeredAt: watch.startedAt,
     hasReportedOutage: false,
+    hasReportedWait: false,
     detailsReadAt: Number.NEGATIVE_INFINITY,
     events: [],
     hasAwaitedFirstNode: false,
@@ -163,32 +172,56 @@ async function* handleSnapshot(
   const state = rolloutState({ ...snapshot, events: before.events }, time);
   if (!before.state || visibleKey(state) !== visibleKey(before.state))
     yield toEvent(state, (time - watch.startedAt) / 1000);
-  if (state.done || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot))))
+  const unproven = watch.findUnproven(snapshot, time);
+  // The time limit may cut the wait short, but it gives no pass to a container that has failed twice.
+  const isExcused = ({ pod, status }: Unproven) =>
+    hasTimedOut(watch, time) && isPodReady(pod) && status.restartCount < finalRestarts;
+  const isComplete = state.done && unproven.every(isExcused);
+  if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot))))
     return { kind: 'ready', state, pods: snapshot.workloads.flatMap(({ pods }) => pods) };
 
-  const answered = { ...before, state, answeredAt: time, hasReportedOutage: false };
-  const { watching, causes } = yield* findConfirmedCauses(watch, answered, snapshot, time);
+  const stayUp = `${nameContainers(unproven)} to stay up for ${stayUpSeconds} s`;
+  if (state.done && !before.hasReportedWait) yield notice(`Waiting for ${stayUp}.`);
+  const answered = {
+    ...before,
+    state,
+    answeredAt: time,
+    hasReportedOutage: false,
+    hasReportedWait: before.hasReportedWait || state.done,
+  };
+  const { watching, causes } = yield* findConfirmedCauses(
+    watch,
+    answered,
+    snapshot,
+    unproven,
+    time,
+  );
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
   if (!hasTimedOut(watch, time)) return watching;
   return {
     kind: 'timeout',
-    state: rolloutState(snapshot, time),
-    diagnoses: await explain(watch.deps.api, snapshot, { ...options, now: time }),
+    state: { ...rolloutState(snapshot, time), ...(state.done && { waitingFor: [stayUp] }) },
+    diagnoses: await explain(watch.deps.api, snapshot, { ...options, unproven, now: time }),
   };
 }
+
+const nameContainers = (unproven: readonly Unproven[]): string =>
+  joinWithAnd(new Set(unproven.map(({ status }) => `container ${status.name}`)));
 
 /** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
 async function* findConfirmedCauses(
   { deps, options, signal, sightings, waitForNodes }: Watch,
   watching: Watching,
   snapshot: Snapshot,
+  unproven: readonly Unproven[],
   time: number,
 ): AsyncGenerator<ReleaseEvent, { watching: Watching; causes: readonly PossibleCause[] }> {
   const { api, gracePeriods = defaultGracePeriods } = deps;
-  if (!looksWrong(snapshot, time) || time - watching.detailsReadAt < detailPause)
+  const hasEnded = unproven.some(({ hasEndedEarly }) => hasEndedEarly);
+  if (!(hasEnded || looksWrong(snapshot, time)) || time - watching.detailsReadAt < detailPause)
     return { watching, causes: [] };
   const details = await addDetails(api, options.target.namespace, snapshot, signal);
-  const possibleCauses = findPossibleCauses(details, { ...options, now: time });
+  const possibleCauses = findPossibleCauses(details, { ...options, unproven, now: time });
   // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
   // has no autoscaler.
   const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
@@ -209,7 +242,7 @@ function hasTimedOut({ startedAt, options }: Watch, time: number): boolean {
 async function explain(
   api: ReadApi,
   snapshot: Snapshot,
-  options: WatchOptions & { readonly now: number },
+  options: DiagnoseOptions,
 ): Promise<Diagnosis[]> {
   const details = await addDetails(api, options.target.namespace, snapshot);
   return toDiagnoses(findPossibleCauses(details, options));

@@ -6,15 +6,14 @@ import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { forgetsPipelines } from '../pipelines/forgotten.ts';
 import {
-  adviseMoreMemory,
   advisePreviousLog,
-  describeContainer,
   explainExit,
   findContainerCauses,
   memoryLimitOf,
 } from '../rollout/causes/container.ts';
+import { adviseMoreMemory } from '../rollout/causes/container-values.ts';
 import type { CauseContext } from '../rollout/causes/possible-cause.ts';
-import { containersOf } from '../rollout/pod-state.ts';
+import { containersOf, nameBriefly } from '../rollout/pod-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
 
 const dayMilliseconds = 24 * 3600 * 1000;
@@ -94,7 +93,7 @@ function describeEnd(end: End, earlier: readonly End[], context: CauseContext): 
 }
 
 function describeCause({ pod, container, cause, exitCode, time }: End, now: number): string {
-  const name = describeContainer(pod, container);
+  const name = nameBriefly(pod, container);
   const when = `${describeDuration(now - Date.parse(time))} ago (${time})`;
   if (cause === 'unknown') return `${name} restarted ${when}.`;
   if (cause === 'exit') return `${name} ended ${when} with exit code ${explainExit(exitCode)}.`;

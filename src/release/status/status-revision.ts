@@ -1,5 +1,3 @@
-import { advise, ownCommand } from '../../cli/own-command.ts';
-import type { Diagnosis } from '../events.ts';
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
 import {
   type RevisionState,
@@ -58,20 +56,4 @@ export function judgeRevision(
     '\n',
   );
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };
-}
-
-/** The advice for these causes only shows more, and names no change. */
-const unexplainedCauses: readonly Diagnosis['cause'][] = ['not-ready', 'crash-loop'];
-
-/** Gives a failing release a way forward if neither a rollback nor a diagnosis does. */
-export function adviseUpgrade(
-  { state, ranBefore: back }: RevisionStatus,
-  diagnoses: readonly Diagnosis[],
-  target: Target,
-): string[] {
-  if (state === 'ran' || back !== undefined || diagnoses.length === 0) return [];
-  if (!diagnoses.every(({ cause }) => unexplainedCauses.includes(cause))) return [];
-  const upgrade = ownCommand(target, 'upgrade', '--image', 'REPOSITORY:TAG');
-  const next = advise('Correct the values, or try another image', upgrade);
-  return [`No revision is known to have run, so there is none to roll back to.\n${next}`];
 }

@@ -6,6 +6,7 @@ import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts'
 import { backendOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
+import type { Tree } from '../../values/tree.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';
 import { askXerv, hasPipelines } from '../pods/ask-xerv.ts';
@@ -18,7 +19,7 @@ import { isInstalled, nothingInstalled, releaseStateProblems } from '../record/r
 import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
-import { readRevisions } from '../record/working-revisions.ts';
+import { lastWorkingRevision, readRevision, readRevisions } from '../record/working-revisions.ts';
 import { findRetagging } from '../retagged-image.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
@@ -44,7 +45,7 @@ import {
   runningSpecs,
   stoppedServerProblems,
 } from './status-pods.ts';
-import { adviseUpgrade, judgeRevision } from './status-revision.ts';
+import { judgeRevision } from './status-revision.ts';
 import { describeRunning } from './status-running.ts';
 import { autoscalerOf, meshOf } from './status-setup.ts';
 import { readUnreadableRelease, readUnrecordedRelease } from './status-without-record.ts';
@@ -180,7 +181,12 @@ async function readRecordedRelease(
   const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
   const rollout = rolloutState(snapshot, now);
   const short = await findShortfall(deps.api, target, objects, { ...rollout, now }, signal);
-  const possibleCauses = findPossibleCauses(snapshot, { target, now });
+  const hasFault = looksWrong(snapshot, now);
+  const ran = hasFault
+    ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
+    : newest;
+  const failing = { values: newest.values as Tree, ran };
+  const possibleCauses = findPossibleCauses(snapshot, { target, now, failing });
   const ends = state.namespace === 'terminating';
   const wrong = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
   const unfinished = unfinishedProblems(
@@ -222,7 +228,6 @@ async function readRecordedRelease(
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
       ...latest.notices,
-      ...(health === 'failing' ? adviseUpgrade(latest.rollout, running.diagnoses, target) : []),
       ...describeRecentEnds(snapshot, target, now),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),

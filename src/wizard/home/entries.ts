@@ -39,6 +39,7 @@ export type EntryResult = ReviewResult | Failure | Switched | undefined;
 export interface Entry {
   readonly label: string;
   readonly hint: string | ((situation: Situation) => string);
+  readonly isNewer?: Option['isNewer'];
   /** Whether the menu lists the entry. By default it always does. */
   readonly isOffered?: (situation: Situation) => boolean;
   /** Whether the entry is also listed for a release without a helm record. */
@@ -83,9 +84,10 @@ const needsRepair = ({ status }: Situation): boolean =>
 
 const repairEntries: readonly Entry[] = [
   ...repairs.map(
-    ({ label, hint = '', isFor, ask }): Entry => ({
+    ({ label, hint = '', isNewer, isFor, ask }): Entry => ({
       label,
       hint,
+      isNewer,
       isOffered: (situation) => needsRepair(situation) && situation.status.diagnoses.some(isFor),
       blocked: whyNoChange,
       keepsDraft: true,
@@ -268,9 +270,10 @@ export function menuOptions(situation: Situation): readonly Option[] {
     .filter(({ needsNoRelease }) => needsNoRelease || situation.status.health !== 'absent')
     .filter(({ needsNoRecord }) => needsNoRecord || !situation.unrecorded)
     .filter(({ isOffered }) => isOffered?.(situation) ?? true)
-    .map(({ label, hint, blocked }) => ({
+    .map(({ label, hint, isNewer, blocked }) => ({
       value: label,
       label,
+      isNewer,
       hint: typeof hint === 'string' ? hint : hint(situation),
       blocked: blocked?.(situation),
       onOneLine: true,

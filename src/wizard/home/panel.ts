@@ -6,6 +6,7 @@ import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
 import type { PodState } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
+import { describeValues } from '../../release/rollout/name-values.ts';
 import { countRestarts, describeReason } from '../../release/rollout/pod-state.ts';
 import type { Health } from '../../release/status/health.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
@@ -98,12 +99,13 @@ function faultsOf(status: ReleaseStatus): readonly Line[] {
   // Without a release, the summary repeats the title or the first problem.
   const isAlreadyShown = health === 'healthy' || !release;
   return [
-    ...diagnoses.flatMap(({ message, evidence }): Line[] => {
-      const error = errorLineOf(evidence);
+    ...diagnoses.flatMap((diagnosis): Line[] => {
+      const error = errorLineOf(diagnosis.evidence);
       return [
         // A pod that is still starting is no fault.
-        { text: message, sign: health === 'failing' ? 'failed' : 'running' },
+        { text: diagnosis.message, sign: health === 'failing' ? 'failed' : 'running' },
         ...(error ? [{ text: `│ ${error}` }] : []),
+        ...describeValues(diagnosis).map((text) => ({ text })),
       ];
     }),
     ...problems.map(({ message }): Line => ({ text: message, sign: 'failed' })),

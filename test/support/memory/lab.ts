@@ -60,9 +60,11 @@ export async function openLab(...history: readonly string[]) {
   };
   const streams = { sharesStderr: false };
   let cancel = new AbortController();
+  const time = { waited: 0 };
 
   async function start(line: string, answers?: readonly string[], user?: ReturnType<typeof actAs>) {
-    connectTo(api);
+    time.waited = 0;
+    connectTo(api, time);
     const { args, variables } = splitLine(line, folders.workingDirectory);
     api.writes.length = 0;
     cancel = new AbortController();
@@ -140,6 +142,8 @@ export async function openLab(...history: readonly string[]) {
     api,
     env,
     streams,
+    /** The seconds for which the current or last command has waited. */
+    waited: () => time.waited / 1000,
     directory: folders.workingDirectory,
     /** Starts the later commands in another folder. */
     moveTo: (workingDirectory: string) => void Object.assign(folders, { workingDirectory }),
@@ -223,7 +227,7 @@ function openCluster(): MemoryApi {
 }
 
 /** Puts the store in the place of kubectl and of helm's writes, and lets no wait take time. */
-function connectTo(api: MemoryApi): void {
+function connectTo(api: MemoryApi, time: { waited: number }): void {
   onTestFinished(() => void vi.restoreAllMocks());
   vi.spyOn(connection, 'openApi').mockReturnValue(createApi(api, 1_000));
   vi.spyOn(helm, 'createHelm').mockImplementation((deps) =>
@@ -236,11 +240,10 @@ function connectTo(api: MemoryApi): void {
     const stdout = `${typeof body === 'string' ? body : JSON.stringify(body)}${status}`;
     return { ran: true, exitCode: 0, stdout };
   });
-  let waited = 0;
   const clock = {
-    now: () => Date.now() + waited,
+    now: () => Date.now() + time.waited,
     sleep: (milliseconds: number) => {
-      waited += milliseconds;
+      time.waited += milliseconds;
       return setImmediate();
     },
   };

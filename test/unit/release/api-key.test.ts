@@ -166,7 +166,7 @@ describe('a failure of the API key container', () => {
       /serves no requests.*The API key is empty .*Secret xerv-api-key.*logs --previous -c auth/,
     ],
     ['its memory', ended({ exitCode: 137, reason: 'OOMKilled' }), /auth\.resources\.limits/],
-    ['its image', waiting('ErrImagePull', 'not found'), /haproxy:3\.2.*--set auth\.image=/],
+    ['its image', waiting('ErrImagePull', 'not found'), /haproxy:3\.2.*--set auth\.image=/s],
     ['a lost Secret', missing('xerv-api-key'), /held the API key.*create-xerv-deploy upgrade/],
   ])('is explained: %s', (_, container, expected) => {
     expect(explain(container)).toMatch(expected);

@@ -136,3 +136,16 @@ test.each([
   );
   expect(reply).toEqual({ kind: 'chosen', value: 'my secret' });
 });
+
+test.each(['\n', '1\n'])(
+  'a newer option takes neither the default nor a number: %j',
+  async (keys) => {
+    const options = [
+      { value: 'new', label: 'New', isNewer: true } as const,
+      { value: 'a', label: 'A' },
+    ];
+    const { reply, said } = await chooseWith(keys, { options });
+    expect(reply).toEqual({ kind: 'chosen', value: 'a' });
+    expect(said).toContain('2. New');
+  },
+);

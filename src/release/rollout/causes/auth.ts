@@ -16,7 +16,9 @@ export function explainAuthFailure(
   const source = apiKeySourceOf(pod.spec);
   const { diagnosis } = found;
   const change = (changes: Partial<PossibleCause['diagnosis']>): PossibleCause => ({
+    // The key is in a Secret, so no value is at fault.
     ...found,
+    suspect: undefined,
     diagnosis: { ...diagnosis, ...changes },
   });
   const isGenerated = source?.name === apiKeySecretName(target.release);

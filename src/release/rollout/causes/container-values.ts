@@ -2,36 +2,21 @@
 
 import { advise, commandForValues, ownCommand, typedCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
-import {
-  isAuthContainer,
-  isCanary,
-  xervContainerOf,
-} from '../../../cluster/objects/xerv-workloads.ts';
 import { flag, type RepeatedFlags } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
-import { bundledPath, bundledServerOf } from '../../../values/bundled-server.ts';
+import { chartDefaults } from '../../../values/chart-values.ts';
 import { splitImage } from '../../../values/image-name.ts';
 import { printPath } from '../../../values/path.ts';
 import { type SetKind, setKinds } from '../../../values/set.ts';
-import type { Path } from '../../../values/tree.ts';
-import type { ContainerValues } from '../../events.ts';
-import { xervWorkloads } from '../snapshot.ts';
+import { getNode, isTree, type Path } from '../../../values/tree.ts';
+import { type Assignment, type ContainerValues, type Diagnosis, readyFix } from '../../events.ts';
+import { containerField, valueOfField } from '../pod-fields.ts';
 import type { AdviceContext, CauseContext } from './possible-cause.ts';
 
 export const xervValues: ContainerValues = {
   image: { path: ['image'], hasParts: true },
   resources: ['resources'],
 };
-
-const canaryValues: ContainerValues = {
-  image: { path: ['serviceMesh', 'linkerd', 'trafficSplit', 'canary', 'image'], hasParts: true },
-  resources: ['resources'],
-};
-
-const valuesBelow = (...path: Path): ContainerValues => ({
-  image: { path: [...path, 'image'], hasParts: false },
-  resources: [...path, 'resources'],
-});
 
 export const hasXervImage = (values: ContainerValues | undefined): boolean =>
   values?.image.path[0] === 'image';
@@ -43,39 +28,17 @@ export const hasXervResources = (values: ContainerValues | undefined): boolean =
 export function valuesOfContainer(
   pod: Pod,
   name: string,
-  { snapshot }: CauseContext,
+  { snapshot, failing }: CauseContext,
 ): ContainerValues | undefined {
-  const workload = snapshot.workloads.find(({ pods }) => pods.includes(pod));
-  const spec = workload?.live?.spec.template?.spec ?? pod.spec;
-  const server = bundledServerOf(pod);
-  if (server) return name === server ? valuesBelow(...bundledPath(server)) : undefined;
-  if (isAuthContainer(pod.spec, name)) return valuesBelow('auth');
-  const xerv = xervContainerOf(spec) ?? spec.containers[0];
-  const lists = {
-    extraContainers: spec.containers.filter(
-      (one) => one !== xerv && !isAuthContainer(spec, one.name),
-    ),
-    initContainers: spec.initContainers.filter(
-      (one) => one.name !== 'volume-permissions' || one.image !== xerv?.image,
-    ),
-  };
-  for (const [key, containers] of Object.entries(lists)) {
-    const index = containers.findIndex((one) => one.name === name);
-    if (index !== -1) return valuesBelow(key, index);
-  }
-  if (name !== xerv?.name && !spec.initContainers.some((one) => one.name === name))
-    return undefined;
-  const hasStableImage = xervWorkloads(snapshot).some(
-    (other) =>
-      other !== workload && xervContainerOf(other.live?.spec.template?.spec)?.image === xerv?.image,
+  const [image, resources] = ['image', 'resources'].map((key) =>
+    valueOfField(pod, containerField(pod, name, snapshot, key), snapshot, failing?.values),
   );
-  return isCanary(pod) && !hasStableImage ? canaryValues : xervValues;
+  if (!image || !resources) return undefined;
+  return { image: { path: image, hasParts: isTree(getNode(chartDefaults, image)) }, resources };
 }
 
 export const describeInjected = (container: string, what: 'image' | 'memory'): string =>
   `No value sets the ${what} of container ${container}, because a webhook has added it to the pod. Ask a cluster admin to change it there.`;
-
-export type Assignment = readonly [path: Path, value: string];
 
 /** An image that is given in parts also needs its digest cleared, because a digest overrides the tag. */
 export function imageAssignments({ image }: ContainerValues, name: string): Assignment[] {
@@ -123,7 +86,9 @@ export function upgradeWithValues(
   const isOfTypedList = typedKind !== undefined && typeof step === 'number';
   if (!losesValues(context) && !isOfTypedList)
     return ownCommand(context.target, 'upgrade', ...sets.flatMap((set) => ['--set', set]));
-  const kind = overridingKinds[typedKind ?? 'set'];
+  // The stronger kinds would turn `false` into a text.
+  const isText = assignments.every(([, value]) => typeof value === 'string');
+  const kind = isText ? overridingKinds[typedKind ?? 'set'] : 'set';
   return repeatWith(context, { [kind]: [...typedFlag(context, kind), ...sets] });
 }
 
@@ -157,9 +122,28 @@ export function upgradeWithFlag(context: AdviceContext, name: string, value: str
     : ownCommand(context.target, 'upgrade', `--${name}`, value);
 }
 
+/** The advice to change these values, as a command and as a fix that the wizard can apply. */
+export const withFix = (
+  context: AdviceContext,
+  step: string,
+  assignments: readonly Assignment[],
+): Pick<Diagnosis, 'next' | typeof readyFix> => ({
+  next: advise(step, upgradeWithValues(context, assignments)),
+  [readyFix]: { step, assignments },
+});
+
+export function adviseMoreMemory(pod: Pod, container: string, context: CauseContext): string {
+  const values = valuesOfContainer(pod, container, context);
+  if (!values) return describeInjected(container, 'memory');
+  return advise(
+    'Allow it more memory',
+    upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
+  );
+}
+
 /** The advice for a volume that XERV may not write to. */
 export const adviseOwningVolume = (context: AdviceContext): string =>
   advise(
     'Make XERV the owner of its volume',
-    upgradeWithValues(context, [[['volumePermissions', 'enabled'], 'true']]),
+    upgradeWithValues(context, [[['volumePermissions', 'enabled'], true]]),
   );

@@ -1,37 +1,38 @@
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
-import { isAuthContainer, xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
-import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { bundledServerOf } from '../../../values/bundled-server.ts';
+import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { containerValues } from '../../events.ts';
-import { allContainersOf, containersOf, countRestarts } from '../pod-state.ts';
-import { logKey } from '../snapshot.ts';
-import { explainAuthFailure } from './auth.ts';
+import { containerField, isUsersSidecar } from '../pod-fields.ts';
 import {
-  describeInjected,
-  memoryAssignment,
-  upgradeWithValues,
-  valuesOfContainer,
-} from './container-values.ts';
+  allContainersOf,
+  containersOf,
+  countRestarts,
+  isInitContainer,
+  nameContainer,
+} from '../pod-state.ts';
+import { explainAuthFailure } from './auth.ts';
+import { adviseMoreMemory, valuesOfContainer } from './container-values.ts';
 import { isWrongArchitecture, wrongArchitecture } from './image.ts';
+import { explainKill } from './killed.ts';
+import { neverStartedCause } from './never-started.ts';
 import { pipelineCause } from './pipeline.ts';
 import {
   type CauseContext,
-  eventsOf,
-  logMark,
+  containerFlag,
+  type Explanation,
+  eventsOfContainer,
+  finalRestarts,
+  logEvidence,
   oneLine,
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
 
-/** After this many restarts, another failure is final. */
-const finalRestarts = 2;
-
 /** Finds containers that crash, run out of memory, or cannot be created. */
 export function findContainerCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   return containersOf(pod).flatMap((status) => {
     const found =
-      configCause(pod, status, context) ??
+      neverStartedCause(pod, status, context) ??
       memoryCause(pod, status, context) ??
       pipelineCause(pod, status, context) ??
       crashCause(pod, status, context);
@@ -55,53 +56,14 @@ function withArchitecture(
   return {
     ...found,
     settles: 'now',
+    suspect: { pod, fields: [containerField(pod, status.name, context.snapshot, 'image')] },
     diagnosis: {
       ...diagnosis,
-      message: `${pod.metadata.name} cannot start: ${message(image ?? status.name)}`,
+      message: `${nameContainer(pod, status.name)} cannot start: ${message(image ?? status.name)}`,
       [containerValues]: valuesOfContainer(pod, status.name, context),
       next: next(context),
     },
   };
-}
-
-/** Waiting reasons of containers with an invalid configuration. */
-const configReasons = new Set([
-  'CreateContainerConfigError',
-  'CreateContainerError',
-  'RunContainerError',
-  'PreCreateHookError',
-]);
-
-function configCause(
-  pod: Pod,
-  status: ContainerStatus,
-  context: CauseContext,
-): PossibleCause | undefined {
-  const waiting = status.state.waiting;
-  if (!waiting?.reason || !configReasons.has(waiting.reason)) return undefined;
-  const said = oneLine(waiting.message);
-  return {
-    key: `${pod.metadata.uid}/config`,
-    group: `config ${said}`,
-    settles: 'config',
-    diagnosis: {
-      cause: 'config',
-      object: `Pod ${pod.metadata.name}`,
-      message: `${pod.metadata.name} cannot start: ${said || waiting.reason}`,
-      evidence: [`container ${status.name}, ${waiting.reason}: ${said}`].map(context.redact),
-      next: nextForConfig(said, pod.metadata.name, context),
-    },
-  };
-}
-
-function nextForConfig(said: string, pod: string, { target }: CauseContext): string {
-  const name = /(secret|configmap) "([^"]+)" not found/i.exec(said);
-  if (name?.[1] && name[2])
-    return `Create the ${name[1]} ${name[2]} in namespace ${target.namespace}, or name another one; the pod then starts on its own.`;
-  const key = /couldn't find key (\S+) in (Secret|ConfigMap) [^/\s]*\/?(\S+)/i.exec(said);
-  if (key)
-    return `Add the key ${key[1]} to the ${key[2]} ${key[3]}, or name another key in the values.`;
-  return `See what the node reports: ${kubectlCommand(target, 'describe', 'pod', pod)}`;
 }
 
 function memoryCause(
@@ -109,21 +71,23 @@ function memoryCause(
   status: ContainerStatus,
   context: CauseContext,
 ): PossibleCause | undefined {
-  const ended = lastEnd(status);
-  if (ended?.reason !== 'OOMKilled' || status.ready) return undefined;
-  const limit = memoryLimitOf(pod, status.name);
-  const killed = describeContainer(pod, status.name);
+  const { name, ready } = status;
+  if (lastEnd(status)?.reason !== 'OOMKilled') return undefined;
+  if (ready && !restartStage(pod, status, context)) return undefined;
+  const limit = memoryLimitOf(pod, name);
+  const field = containerField(pod, name, context.snapshot, 'resources', 'limits', 'memory');
   return {
     key: `${pod.metadata.uid}/memory`,
-    group: `out-of-memory ${status.name}`,
-    settles: 'now',
+    group: `out-of-memory ${name}`,
+    settles: (ready && restartStage(pod, status, context)) || 'now',
+    suspect: { pod, fields: [field] },
     diagnosis: {
       cause: 'out-of-memory',
       object: `Pod ${pod.metadata.name}`,
-      message: `${killed} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
+      message: `${nameContainer(pod, name)} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       evidence: endEvidence(pod, status, context),
-      [containerValues]: valuesOfContainer(pod, status.name, context),
-      next: adviseMoreMemory(pod, status.name, context),
+      [containerValues]: valuesOfContainer(pod, name, context),
+      next: adviseMoreMemory(pod, name, context),
     },
   };
 }
@@ -131,24 +95,26 @@ function memoryCause(
 export const memoryLimitOf = (pod: Pod, container: string) =>
   allContainersOf(pod.spec).find(({ name }) => name === container)?.resources.limits.memory;
 
-/** Names a container at the start of a sentence. The pod's name is enough for its main container. */
-export function describeContainer(pod: Pod, container: string): string {
-  const isMain = [xervContainer, bundledServerOf(pod)].includes(container);
-  return isMain ? pod.metadata.name : `Container ${container} of ${pod.metadata.name}`;
-}
-
-export function adviseMoreMemory(pod: Pod, container: string, context: CauseContext): string {
-  const values = valuesOfContainer(pod, container, context);
-  if (!values) return describeInjected(container, 'memory');
-  return advise(
-    'Allow it more memory',
-    upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
-  );
-}
-
 export function advisePreviousLog(container: string, { target }: CauseContext): string {
-  const flags = container === xervContainer ? [] : ['-c', container];
+  const flags = containerFlag(container);
   return advise('See why it exited', ownCommand(target, 'logs', '--previous', ...flags));
+}
+
+/** Says how final the restarts of a container are. Undefined if they are no reason for concern. */
+function restartStage(
+  pod: Pod,
+  status: ContainerStatus,
+  { unproven = [] }: CauseContext,
+): PossibleCause['settles'] | undefined {
+  const { name, state, ready, restartCount } = status;
+  const mayFinish = isInitContainer(pod, name) || pod.spec.restartPolicy === 'Never';
+  const hasFailed = state.terminated && (state.terminated.exitCode !== 0 || !mayFinish);
+  if (hasFailed || state.waiting?.reason === 'CrashLoopBackOff')
+    return restartCount >= finalRestarts ? 'now' : 'crash';
+  if (state.terminated) return undefined;
+  const running = unproven.find((one) => one.status === status);
+  if (restartCount > finalRestarts && (!ready || running?.hasEndedEarly)) return 'now';
+  return running && restartCount >= finalRestarts ? 'never' : undefined;
 }
 
 function crashCause(
@@ -156,26 +122,41 @@ function crashCause(
   status: ContainerStatus,
   context: CauseContext,
 ): PossibleCause | undefined {
-  const restarts = status.restartCount;
-  const waits = status.state.waiting?.reason === 'CrashLoopBackOff';
-  const endedNow = status.state.terminated;
-  const failsNow =
-    waits || (endedNow !== null && endedNow !== undefined && endedNow.exitCode !== 0);
-  const failsAgain = !status.ready && restarts > finalRestarts;
-  if (!failsNow && !failsAgain) return undefined;
-  const code = lastEnd(status)?.exitCode;
-  const name = pod.metadata.name;
+  const kill = explainKill(pod, status, context);
+  const settles = restartStage(pod, status, context) ?? (kill && !status.ready && 'never');
+  if (!settles) return undefined;
+  const { why, fields, isSymptom, ...advice } = kill ?? explainEnd(pod, status, context);
   return {
-    key: `${pod.metadata.uid}/crash`,
-    group: `crash ${status.name} ${code ?? ''}`,
-    settles: restarts >= finalRestarts ? 'now' : 'crash',
+    key: `${pod.metadata.uid}/${settles === 'never' ? 'restarted' : 'crash'}`,
+    group: `crash ${status.name} ${kill ? fields : lastEnd(status)?.exitCode}`,
+    settles,
+    suspect: { pod, fields, isSymptom },
     diagnosis: {
       cause: 'crash-loop',
-      object: `Pod ${name}`,
-      message: `${name} keeps restarting (${countRestarts(restarts)}${code === undefined || code === null ? '' : `, exit code ${explainExit(code)}`})`,
+      object: `Pod ${pod.metadata.name}`,
+      message: `${nameContainer(pod, status.name)} ${why}`,
       evidence: endEvidence(pod, status, context),
-      next: advisePreviousLog(status.name, context),
+      ...advice,
     },
+  };
+}
+
+/** Explains a container whose program has ended by itself. */
+function explainEnd(pod: Pod, status: ContainerStatus, context: CauseContext): Explanation {
+  const { name, restartCount } = status;
+  const code = lastEnd(status)?.exitCode;
+  const fields = [containerField(pod, name, context.snapshot)];
+  const restarts = countRestarts(restartCount);
+  if (code === 0 && isUsersSidecar(pod, name, context.snapshot))
+    return {
+      why: `has finished, but a sidecar must keep running (${restarts}, exit code 0)`,
+      fields,
+      next: 'Keep its program running. A task that runs once belongs in initContainers, without a restartPolicy.',
+    };
+  return {
+    why: `keeps restarting (${restarts}${code === undefined ? '' : `, exit code ${explainExit(code)}`})`,
+    fields,
+    next: advisePreviousLog(name, context),
   };
 }
 
@@ -187,27 +168,20 @@ function lastEnd(status: ContainerStatus) {
 export function explainExit(code: number): string {
   if (code === 126) return '126: the program is not executable';
   if (code === 127) return '127: the program was not found in the image';
-  if (code === 137) return '137: killed by a failed liveness probe, or out of memory';
+  if (code === 137) return '137: killed';
   if (code === 139) return '139: segmentation fault';
   return String(code);
 }
 
 function endEvidence(pod: Pod, status: ContainerStatus, context: CauseContext): string[] {
+  const { snapshot, redact } = context;
   const ended = lastEnd(status);
   const state = ended
     ? [
         `container ${status.name} ended: ${ended.reason ?? 'unknown reason'}, exit code ${ended.exitCode ?? 'unknown'}${ended.message ? `: ${oneLine(ended.message)}` : ''}`,
       ]
     : [];
-  const events = eventsOf(
-    context.snapshot,
-    pod.metadata,
-    /^(?:Unhealthy|Killing|FailedPostStartHook)$/,
-  )
-    .slice(-2)
-    .map(quoteEvent);
-  const log = (context.snapshot.logs.get(logKey(pod.metadata.name, status.name)) ?? []).map(
-    (line) => logMark + line,
-  );
-  return [...state, ...events, ...log].map(context.redact);
+  const reasons = /^(?:Unhealthy|Killing|FailedPostStartHook)$/;
+  const events = eventsOfContainer(snapshot, pod, status.name, reasons).slice(-2).map(quoteEvent);
+  return [...state, ...events, ...logEvidence(snapshot, pod, status.name)].map(redact);
 }

@@ -1,7 +1,7 @@
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { endReason } from '../../pods/leftovers.ts';
-import { secondsSince } from '../pod-state.ts';
+import { endReason, hasEnded } from '../../pods/leftovers.ts';
+import { containersOf, secondsSince } from '../pod-state.ts';
 import { isCurrentPod, isPodReady, type WorkloadSnapshot } from '../snapshot.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
@@ -25,6 +25,9 @@ export function endedCause(pod: Pod, context: CauseContext): PossibleCause {
 /** Older leftovers say nothing about the pods that are missing now. */
 const recentSeconds = 600;
 
+/** The kubelet's words for a pod that it evicts or refuses because a resource has run out. */
+const lacksResource = /^OutOf|low on resource|exceeds|Pressure/;
+
 /** Finds a Deployment that lacks ready pods because nodes stop the replacements, too. */
 export function findRepeatedEnds(
   workload: WorkloadSnapshot,
@@ -39,20 +42,51 @@ export function findRepeatedEnds(
   const [newest] = recent;
   // One shutdown of a node can end all pods once.
   if (!newest || ready.length >= replicas || recent.length <= replicas) return [];
+  const ranOut = lacksResource.test(`${endReason(newest)} ${newest.status.message}`);
   return [
     {
       key: `${name}/ended`,
       group: `ended ${name}`,
       settles: 'preparation',
+      suspect: { pod: newest, fields: [] },
       diagnosis: {
         cause: 'evicted',
         object: `Pod ${newest.metadata.name}`,
         message: `nodes keep stopping the pods of ${name}: ${recent.length} so far (${endReason(newest)})`,
         evidence: evidenceOf(newest, context),
-        next: `If a resource ran out, raise its request and limit under resources in the values, or make room on the node. See more: ${kubectlCommand(context.target, 'describe', 'pod', newest.metadata.name)}`,
+        next: ranOut
+          ? 'Raise the request and limit of that resource under resources in the values, or make room on the node.'
+          : '',
       },
     },
   ];
+}
+
+/** Finds a workload whose pods the nodes refuse for a sysctl, unless one node has admitted a pod. */
+export function findForbiddenSysctl(
+  workload: WorkloadSnapshot,
+  context: CauseContext,
+): PossibleCause | undefined {
+  const { name, pods, leftovers = [] } = workload;
+  const { isNewPod = () => true } = context;
+  const current = [...pods, ...leftovers].filter((pod) => isCurrentPod(workload, pod));
+  const refused = current.findLast((pod) => endReason(pod) === 'SysctlForbidden' && isNewPod(pod));
+  const isAdmitted = (pod: Pod) => !hasEnded(pod) && containersOf(pod).length > 0;
+  if (!refused || current.some(isAdmitted)) return undefined;
+  const [, sysctl = ''] = /sysctl: "([^"]+)"/.exec(refused.status.message ?? '') ?? [];
+  return {
+    key: `${name}/sysctl`,
+    group: `ended ${name}`,
+    settles: 'now',
+    suspect: { pod: refused, fields: [['spec', 'securityContext', 'sysctls']] },
+    diagnosis: {
+      cause: 'evicted',
+      object: `Pod ${refused.metadata.name}`,
+      message: `no node has admitted a new pod of ${name}: ${sysctl ? `the sysctl ${sysctl}` : 'a sysctl'} is forbidden`,
+      evidence: evidenceOf(refused, context),
+      next: 'Remove that sysctl, or ask a cluster admin to allow it on the nodes. Kubernetes keeps creating pods that fail until you correct this or roll back.',
+    },
+  };
 }
 
 function evidenceOf({ spec, status }: Pod, { redact }: CauseContext): string[] {

@@ -12,7 +12,8 @@ import {
   type Diagnosis,
   nodeArchitecture,
 } from '../../events.ts';
-import { allContainersOf, containersOf } from '../pod-state.ts';
+import { containerField } from '../pod-fields.ts';
+import { allContainersOf, containersOf, nameBriefly } from '../pod-state.ts';
 import {
   describeInjected,
   hasXervImage,
@@ -141,13 +142,17 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
         key: `${pod.metadata.uid}/image`,
         group: `image ${image} ${values?.image.path}`,
         settles: kind.final ? 'now' : 'image',
+        // The user has not chosen the default image, so no value of theirs is wrong.
+        ...(!(image === defaultImage && hasXervImage(values)) && {
+          suspect: { pod, fields: [containerField(pod, status.name, context.snapshot, 'image')] },
+        }),
         diagnosis: {
           cause: 'image-pull',
           object: `Pod ${pod.metadata.name}`,
           image,
           [containerValues]: values,
           [nodeArchitecture]: architectureOf(pod, context),
-          message: `${pod.metadata.name} cannot start: ${kind.message(image)}`,
+          message: `${nameBriefly(pod, status.name)} cannot start: ${kind.message(image)}`,
           evidence: [
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest ? [context.redact(longest)] : []),

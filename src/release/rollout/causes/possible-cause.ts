@@ -1,13 +1,18 @@
-import type { Event, Metadata } from '../../../cluster/objects/objects.ts';
+import type { Event, Metadata, Pod } from '../../../cluster/objects/objects.ts';
+import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
+import type { Release } from '../../../cluster/types.ts';
 import type { CommandTarget } from '../../../shell/cluster-commands.ts';
-import type { Diagnosis } from '../../events.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { Layers } from '../../../values/layers.ts';
+import type { Path, Tree } from '../../../values/tree.ts';
+import type { Diagnosis, readyFix } from '../../events.ts';
+import { logKey, type Snapshot } from '../snapshot.ts';
+import type { Unproven } from '../staying-up.ts';
 
 /** How long a cause must last before it counts as final, in seconds. */
 export interface GracePeriods {
   /** Temporary image problems, such as a rate limit. */
   readonly image: number;
-  /** One or two crashes: other members or the backend may still be starting. */
+  /** One or two crashes: others may still be starting. A kubelet takes up to 24 s for the second restart. */
   readonly crash: number;
   /** A missing Secret or ConfigMap that another controller may still create. */
   readonly config: number;
@@ -31,7 +36,7 @@ export interface GracePeriods {
 
 export const defaultGracePeriods: GracePeriods = {
   image: 15,
-  crash: 20,
+  crash: 30,
   config: 8,
   controller: 180,
   preparation: 30,
@@ -42,6 +47,9 @@ export const defaultGracePeriods: GracePeriods = {
   blocked: 30,
   gone: 8,
 };
+
+/** After this many restarts, another failure is final. */
+export const finalRestarts = 2;
 
 /** A suspected cause, found in one snapshot. */
 export interface PossibleCause {
@@ -56,7 +64,36 @@ export interface PossibleCause {
   readonly mayGetNode?: boolean;
   /** Those with the same group become one diagnosis. */
   readonly group: string;
+  /** Set if a pod's specification may be at fault. `nameValues` then names the values. */
+  readonly suspect?: Suspect | undefined;
   readonly diagnosis: Diagnosis;
+}
+
+interface Suspect {
+  readonly pod: Pod;
+  /** The fields that have failed: see `pod-fields.ts`. A container that a webhook has added has none. */
+  readonly fields: readonly (Path | undefined)[];
+  /** Set if the fields may be right, as a probe is that finds a broken server. */
+  readonly isSymptom?: boolean | undefined;
+}
+
+/** What a node's words mean. */
+export interface Explanation
+  extends Omit<Suspect, 'pod'>,
+    Pick<Diagnosis, 'next' | typeof readyFix> {
+  /** The end of the diagnosis' sentence. `next` is empty if there is no advice but the values. */
+  readonly why: string;
+  /** Set if no retry of the node can succeed. */
+  readonly isFinal?: boolean;
+}
+
+/** The values of the pods that fail, and those to compare them with. */
+export interface FailingValues {
+  readonly values: Tree;
+  /** Where the values come from, if this command has merged them. */
+  readonly layers?: Layers | undefined;
+  /** The last revision that ran. Without one, the chart's defaults count. */
+  readonly ran?: Pick<Release, 'revision' | 'values'> | undefined;
 }
 
 /** What decides which command repairs a failed change. */
@@ -66,6 +103,10 @@ export interface AdviceContext {
   readonly isTrial?: true;
   /** `--rollback-on-failure` removes a first install, and leaves nothing to upgrade. */
   readonly isFirstInstall?: boolean;
+  /** Undefined without helm's record. */
+  readonly failing?: FailingValues | undefined;
+  /** Whether a pod is newer than the command that watches it. By default, every pod counts. */
+  readonly isNewPod?: (pod: Pod) => boolean;
 }
 
 /** What all cause finders need besides the object. */
@@ -73,6 +114,7 @@ export interface CauseContext extends AdviceContext {
   readonly snapshot: Snapshot;
   /** Milliseconds since the epoch. */
   readonly now: number;
+  readonly unproven?: readonly Unproven[];
   /** Masks secrets in quoted text. */
   readonly redact: (line: string) => string;
 }
@@ -88,6 +130,23 @@ export function eventsOf(
     .filter(({ reason }) => !reasons || reasons.test(reason ?? ''))
     .sort((one, other) => eventTime(one) - eventTime(other));
 }
+
+/** Events of a container, and those of its pod that name no container, newest last. */
+export function eventsOfContainer(
+  snapshot: Pick<Snapshot, 'events'>,
+  pod: Pod,
+  name: string,
+  reasons: RegExp,
+): Event[] {
+  return eventsOf(snapshot, pod.metadata, reasons).filter(
+    (event) => (containerOfEvent(event) ?? name) === name,
+  );
+}
+
+/** The kubelet writes `spec.containers{NAME}`, and starts some messages with the name, too. */
+const containerOfEvent = ({ involvedObject, message }: Event): string | undefined =>
+  (/\{(.+)\}/.exec(involvedObject.fieldPath ?? '') ??
+    /ontainer (\S+) failed/.exec(message ?? ''))?.[1];
 
 /** Milliseconds since the epoch, by the server's clock; 0 if the event has no time. */
 export function eventTime(event: Event): number {
@@ -111,5 +170,12 @@ export function oneLine(text: string | null | undefined): string {
   return line.length > 600 ? `${line.slice(0, 599)}…` : line;
 }
 
+/** The flag with which `logs` reads a container. It reads XERV's by default. */
+export const containerFlag = (name: string): string[] =>
+  name === xervContainer ? [] : ['-c', name];
+
 /** Marks the evidence that a container has logged. */
 export const logMark = 'log: ';
+
+export const logEvidence = ({ logs }: Snapshot, pod: Pod, container: string): string[] =>
+  (logs.get(logKey(pod.metadata.name, container)) ?? []).map((line) => logMark + line);

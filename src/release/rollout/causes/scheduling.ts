@@ -5,7 +5,9 @@ import {
 } from '../../../checks/storage/lost-volumes.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
+import type { Path } from '../../../values/tree.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
+import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { hadTaints } from '../read-nodes.ts';
 import {
@@ -45,7 +47,11 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
   const declined = eventsOf(context.snapshot, pod.metadata, /^NotTriggerScaleUp$/);
   const { name } = pod.metadata;
   const lost = context.snapshot.lostVolumes?.find(({ claim }) => claimsOfPod(pod).includes(claim));
-  const { why, next } = lost
+  const {
+    why,
+    next,
+    fields = [],
+  }: Obstacle = lost
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, pod, context) }
     : findObstacle(said, pod, context);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
@@ -55,6 +61,9 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
       key: `${pod.metadata.uid}/unschedulable`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
       settles: scaling.length > 0 ? 'never' : 'unschedulable',
+      ...(fields.length > 0 && {
+        suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
+      }),
       mayGetNode: lacksRoom.test(said) && !lacksVolume && !hasAnswer,
       diagnosis: {
         cause: 'unschedulable',
@@ -88,6 +97,15 @@ function replaceVolume(
 interface Obstacle {
   readonly why?: string;
   readonly next: string;
+  /** The fields of the pod's specification that ask for what no node has. */
+  readonly fields?: readonly string[];
+}
+
+/** Requests are a field of each container. */
+function expand(field: string, pod: Pod, { snapshot }: CauseContext): Path[] {
+  if (field !== 'requests') return [['spec', ...field.split('.')]];
+  const { containers } = templateOf(pod, snapshot).spec;
+  return containers.map((_, index) => ['spec', 'containers', index, 'resources', 'requests']);
 }
 
 /**
@@ -99,16 +117,19 @@ const lateObstacles: readonly (Obstacle & { readonly words: RegExp })[] = [
     words: /didn't match pod anti-affinity/,
     why: 'there are fewer free nodes than replicas that must run apart',
     next: 'Add nodes, lower replicaCount, or make the anti-affinity preferred instead of required.',
+    fields: ['affinity.podAntiAffinity'],
   },
   {
     words: /Insufficient (?:cpu|memory)/,
     why: 'none has enough free CPU or memory',
     next: 'Add nodes or lower resources.requests.',
+    fields: ['requests'],
   },
   {
     words: /Insufficient /,
     why: 'none has enough of a resource that it requests',
     next: 'Add nodes or lower resources.requests.',
+    fields: ['requests'],
   },
   { words: /Too many pods/, why: 'the nodes run as many pods as they may', next: 'Add nodes.' },
   {
@@ -120,11 +141,13 @@ const lateObstacles: readonly (Obstacle & { readonly words: RegExp })[] = [
     words: /didn't match pod affinity/,
     why: 'no free node is near the pods that its affinity requires',
     next: 'Start those pods, or make the affinity preferred instead of required.',
+    fields: ['affinity.podAffinity'],
   },
   {
     words: /didn't match pod topology spread/,
     why: 'no free node meets its topologySpreadConstraints',
     next: 'Add nodes with the label that topologyKey names, or set whenUnsatisfiable to ScheduleAnyway.',
+    fields: ['topologySpreadConstraints'],
   },
 ];
 
@@ -134,6 +157,7 @@ const lacksLabels = /node affinity|node selector|didn't satisfy plugin\(s\) \[No
 const missingLabels: Obstacle = {
   why: 'none has the labels that it requires',
   next: 'Set nodeSelector and affinity to labels that nodes have.',
+  fields: ['nodeSelector', 'affinity.nodeAffinity'],
 };
 
 function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {

@@ -1,42 +1,82 @@
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { containersOf, describePod, secondsSince } from '../pod-state.ts';
-import { blockingPods, isPodReady, logKey, type WorkloadSnapshot } from '../snapshot.ts';
+import { containerField } from '../pod-fields.ts';
+import {
+  awaitedInitContainer,
+  containersOf,
+  describePod,
+  nameContainer,
+  secondsSince,
+} from '../pod-state.ts';
+import { blockingPods, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
-  eventsOf,
-  logMark,
+  containerFlag,
+  type Explanation,
+  eventsOfContainer,
+  logEvidence,
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
 
 /** Describes a pod that is not ready for no clear reason. Such a cause alone does not end a rollout. */
-export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCause[] {
-  if (isPodReady(pod) || pod.metadata.deletionTimestamp) return [];
+export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
+  const { snapshot, redact } = context;
   const { name, uid } = pod.metadata;
-  const probes = eventsOf(context.snapshot, pod.metadata, /^Unhealthy$/);
-  const logs = containersOf(pod).flatMap((status) =>
-    (context.snapshot.logs.get(logKey(name, status.name)) ?? []).map((line) => logMark + line),
-  );
-  // Such as "Readiness probe failed: …".
-  const [, probe] = /^(\w+) probe/.exec(probes.at(-1)?.message ?? '') ?? [];
-  const state = probe
-    ? `its ${probe.toLowerCase()} probe fails`
-    : describePod(pod, true, 0, context.snapshot.claims).reason;
-  return [
-    {
-      key: `${uid}/unready`,
-      group: `unready ${state}`,
-      settles: 'never',
-      diagnosis: {
-        cause: 'not-ready',
-        object: `Pod ${name}`,
-        message: `${name} is not ready: ${state}`,
-        evidence: [...probes.slice(-2).map(quoteEvent), ...logs].map(context.redact),
-        next: `See why: ${kubectlCommand(context.target, 'describe', 'pod', name)}`,
-      },
+  const unready = containersOf(pod).filter(({ ready, state }) => !ready && state.running);
+  const probed = unready.find((status) => probeEvents(pod, status.name, context).length > 0);
+  const container = (probed ?? awaitedInitContainer(pod))?.name;
+  const probes = container ? probeEvents(pod, container, context) : [];
+  const { why, next, ...suspect } = explainWait(pod, container, probes.at(-1)?.message, context);
+  const logs = containersOf(pod)
+    .filter((status) => (container ?? status.name) === status.name)
+    .flatMap((status) => logEvidence(snapshot, pod, status.name));
+  return {
+    key: `${uid}/unready`,
+    group: `unready ${container} ${why}`,
+    settles: 'never',
+    suspect: { pod, ...suspect },
+    diagnosis: {
+      cause: 'not-ready',
+      object: `Pod ${name}`,
+      message: `${container ? nameContainer(pod, container) : name} ${why}`,
+      evidence: [...probes.slice(-2).map(quoteEvent), ...logs].map(redact),
+      next,
     },
-  ];
+  };
+}
+
+const probeEvents = (pod: Pod, container: string, { snapshot }: CauseContext) =>
+  eventsOfContainer(snapshot, pod, container, /^Unhealthy$/);
+
+/** @param said the kubelet's newest message about a probe, such as "Readiness probe failed: …" */
+function explainWait(
+  pod: Pod,
+  container: string | undefined,
+  said: string | null | undefined,
+  { snapshot, target }: CauseContext,
+): Explanation {
+  if (!container)
+    return {
+      why: `is not ready: ${describePod(pod, true, 0, snapshot.claims).reason}`,
+      fields: [],
+      next: '',
+    };
+  const next = advise('See its log', ownCommand(target, 'logs', ...containerFlag(container)));
+  const probe = /^(\w+) probe/.exec(said ?? '')?.[1]?.toLowerCase();
+  if (!probe)
+    return {
+      why: 'is still running, and the pod waits for it',
+      fields: [containerField(pod, container, snapshot)],
+      next,
+    };
+  return {
+    why: `is not ready: its ${probe} probe fails`,
+    fields: [containerField(pod, container, snapshot, `${probe}Probe`)],
+    isSymptom: true,
+    next,
+  };
 }
 
 /**

@@ -92,6 +92,7 @@ async function upgrade(
     action: 'upgrade',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab' },
     live,
+    values: { extraContainers: [{ name: 'own', image: 'registry.example/own:4' }] },
     secrets: [{ pending: { material: new SecretMaterial('open-sesame') } }],
     manifest: new Manifest(''),
     steps: [trialStep(trial), { step: 'next', run: concludeUpgrade }],
@@ -167,7 +168,7 @@ test.each([
 ])('the trial fails if %s', async (_, status, cause) => {
   const { code, outcome, marks } = await upgrade(status);
   const [{ message = '', next = '' } = {}] = outcome.diagnoses;
-  expect(printed(`${message} ${next}`)).toMatch(cause);
+  expect(printed(`${message} ${next}`).replaceAll('\n', ' ')).toMatch(cause);
   expect([code, outcome.untouched, marks]).toEqual([4, true, ['1 untouched']]);
 });
 

@@ -4,10 +4,11 @@ import { pod as podSchema } from '../../../../src/cluster/objects/objects.ts';
 import { lacksDefaultImage } from '../../../../src/release/rollout/causes/image.ts';
 import { unpack } from '../../../../src/shell/command.ts';
 import { applySets, type SetExpression } from '../../../../src/values/set.ts';
+import { changeValue } from '../../../../src/wizard/change-value.ts';
 import { recover } from '../../../../src/wizard/recover.ts';
 import type { Failure } from '../../../../src/wizard/results.ts';
 import { currentValues, withChoices } from '../../../../src/wizard/state.ts';
-import type { ChoiceScreen, Ui } from '../../../../src/wizard/ui.ts';
+import type { ChoiceScreen, TextScreen, Ui } from '../../../../src/wizard/ui.ts';
 import { diagnose } from '../../../support/diagnose.ts';
 import { printed } from '../../../support/printed.ts';
 import { followScript } from '../../../support/scripted-ui.ts';
@@ -182,4 +183,33 @@ test('the menu offers only what fits the failure', async () => {
 
   const uninstall = await chooseFirst({}, '', { isUninstall: true });
   expect(uninstall.labels).toEqual(['Try again', 'Leave it as it is']);
+});
+
+test('the wizard does not show a value that holds a password', async () => {
+  const fields: TextScreen[] = [];
+  const ui = {
+    ...followScript([]).ui,
+    type: async (field: TextScreen) => {
+      fields.push(field);
+      return { kind: 'back' };
+    },
+  } as Ui;
+  const extraEnv = JSON.stringify([{ name: 'DB_PASSWORD', value: 'Hunter2Hunter2' }]);
+  const state = withChoices(await stateWith(ui), { edits: { extraEnv } });
+
+  await changeValue(state, { changes: [{ path: 'extraEnv' }] } as never);
+
+  expect(fields).toMatchObject([{ title: 'Edit extraEnv', value: '' }]);
+});
+
+test.each([
+  [{ image: { tag: '0.1.1' } }, true],
+  [{ args: ['serve'] }, false],
+])('another image is advised only if the image has changed: %j', (values, isAdvised) => {
+  const container = { restartCount: 2, state: { terminated: { exitCode: 1 } } };
+  const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+  const snapshot = makeSnapshot({ pods: [makePod('xerv-0', { container })] });
+  const [diagnosis] = diagnose(snapshot, { target, now: 0, failing: { values } });
+  expect(diagnosis?.next).toContain('Changes from the defaults: ');
+  expect(diagnosis?.next.includes('another image')).toBe(isAdvised);
 });

@@ -257,7 +257,7 @@ describe('containers', () => {
 
     expect(settles).toBe('config');
     expect(diagnosis.cause).toBe('config');
-    expect(diagnosis.message).toBe(`xerv-0 cannot start: ${message}`);
+    expect(diagnosis.message).toBe(`Container xerv of xerv-0 cannot start: ${message}`);
     expect(diagnosis.next).toContain(next);
   });
 
@@ -364,7 +364,12 @@ describe('before the containers', () => {
     makeSnapshot({ pods: [creating], events: [makeEvent('xerv-0', reason, message)] });
 
   test.each([
-    ['FailedMount', noPath, 'unmounted-volume', 'its volume cannot be mounted'],
+    [
+      'FailedMount',
+      noPath,
+      'unmounted-volume',
+      'its volume cannot be mounted (path "/data/1" does not exist)',
+    ],
     ['FailedCreatePodSandBox', noRuntime, 'no-sandbox', 'its sandbox cannot be created on node-1'],
   ])(
     '%s ends the rollout after a while, with the kubelet’s message',
@@ -474,7 +479,7 @@ describe('nodes', () => {
       const spec = { tolerations, nodeSelector: { number: '1' } };
 
       expect(adviceFor([[cilium], ['spot', 'batch']], spec)).toMatch(/^Set tolerations for batch,/);
-      expect(adviceFor([[controlPlane]], spec)).toMatch(/^Set nodeSelector/);
+      expect(adviceFor([[controlPlane]], spec)).toMatch(/\nSet nodeSelector/);
     });
 
     test('say nothing about nodes that were not read', () => {
@@ -724,7 +729,7 @@ test('names the probe that fails', () => {
   const events = [makeEvent('xerv-0', 'Unhealthy', said)];
 
   expect(only(makeSnapshot({ pods: [makePod('xerv-0')], events })).diagnosis).toMatchObject({
-    message: 'xerv-0 is not ready: its startup probe fails',
+    message: 'Container xerv of xerv-0 is not ready: its startup probe fails',
     evidence: [`Unhealthy: ${said}`],
   });
 });

@@ -1,0 +1,66 @@
+// What a watch must know about the change whose pods it judges.
+
+import { counted, joinWithAnd } from '../base/text.ts';
+import { labelQuery, paths } from '../cluster/api/paths.ts';
+import { anyObject, type ContainerStatus, type Pod } from '../cluster/objects/objects.ts';
+import { releaseLabel } from '../cluster/objects/xerv-workloads.ts';
+import { readRevision } from '../release/record/working-revisions.ts';
+import type { AdviceContext, FailingValues } from '../release/rollout/causes/possible-cause.ts';
+import { containersOf } from '../release/rollout/pod-state.ts';
+import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
+import type { ChangePlan, ReleaseReader } from '../release/types.ts';
+import type { Tree } from '../values/tree.ts';
+import type { StepContext } from './steps/step.ts';
+
+/** Reads the uids of the release's pods. A pod that cannot be read counts as new, and so gets watched. */
+export async function readEarlierPods(
+  { api }: ReleaseReader,
+  { target, live, unrecorded }: ChangePlan,
+): Promise<ReadonlySet<string | undefined>> {
+  if (!live && !unrecorded) return new Set();
+  const query = labelQuery({ [releaseLabel]: target.release });
+  const pods = await api.list(`${paths.pods(target.namespace)}${query}`, anyObject);
+  return new Set(pods.ok ? pods.value.map(({ metadata }) => metadata.uid) : []);
+}
+
+const isNewPod = ({ progress }: StepContext, { metadata }: Pod): boolean =>
+  !progress.earlierPods?.has(metadata.uid);
+
+/** Whether a container must stay up. A command that repeats a failed change also answers for that one's pods. */
+export function mustStayUp(change: StepContext, pod: Pod, status: ContainerStatus): boolean {
+  const { ranBefore, live } = change.plan;
+  const hasYetToRun = ranBefore !== live?.revision;
+  return isNewPod(change, pod) || (hasYetToRun && isBetweenCrashes(status, change.deps.now()));
+}
+
+/** Returns what the diagnoses of a change need to name its values, and the commands that correct them. */
+export async function readAdviceContext(change: StepContext): Promise<AdviceContext> {
+  const { target, live } = change.plan;
+  return {
+    target,
+    isFirstInstall: !live,
+    failing: await readValues(change),
+    isNewPod: (pod) => isNewPod(change, pod),
+  };
+}
+
+async function readValues({ deps, plan, signal }: StepContext): Promise<FailingValues | undefined> {
+  const { live, layers } = plan;
+  if (plan.action === 'restart') return live && { values: live.values as Tree, ran: live };
+  const ran = await readRevision(deps, live, plan.ranBefore, signal);
+  if (plan.action !== 'rollback') return { values: plan.values, layers, ran };
+  const restored = await readRevision(deps, live, plan.revision, signal);
+  return restored && { values: restored.values as Tree, ran };
+}
+
+/** Such as ", after 2 restarts of container helper". It is empty if no new pod has restarted. */
+export function describeRestarts(change: StepContext): string {
+  const restarts = new Map<string, number>();
+  const pods = (change.progress.pods ?? []).filter((pod) => isNewPod(change, pod));
+  for (const { name, restartCount } of pods.flatMap(containersOf))
+    if (restartCount > 0) restarts.set(name, (restarts.get(name) ?? 0) + restartCount);
+  const counts = [...restarts].map(
+    ([name, count]) => `${counted(count, 'restart')} of container ${name}`,
+  );
+  return counts.length > 0 ? `, after ${joinWithAnd(counts)}` : '';
+}

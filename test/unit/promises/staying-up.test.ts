@@ -1,0 +1,123 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { Stored } from '../../support/memory/api.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+
+const upgrade = 'upgrade -f mine.yaml --yes';
+const sidecar =
+  'podLabels: {team: flows}\nextraContainers:\n  - {name: shipper, image: own/shipper:1}\n';
+
+/** The sidecar's restarts after some seconds, and whether it is down then. */
+type Course = (seconds: number) => { readonly restarts: number; readonly isDown?: boolean };
+
+const steady: Course = () => ({ restarts: 0 });
+const recovers: Course = (seconds) => ({ restarts: Math.min(2, Math.floor(seconds / 4)) });
+const isNeverSeenDown: Course = (seconds) => ({ restarts: Math.floor(seconds / 6) });
+const keepsDying: Course = (seconds) => ({ restarts: 2, isDown: seconds > 3 });
+
+/** Lets each container named `shipper` take a course. The workload's status stays ready throughout. */
+async function openWith(course: Course): Promise<Lab> {
+  const lab = await openLab('install');
+  await writeFile(join(lab.directory, 'mine.yaml'), sidecar);
+  lab.api.onRequest = () => {
+    const { restarts, isDown } = course(lab.waited());
+    const at = new Date(Date.now() + lab.waited() * 1000).toISOString();
+    const terminated = { exitCode: 1, startedAt: at, finishedAt: at };
+    const statuses = lab.api.all('Pod').filter(({ spec }) => spec.restartPolicy !== 'Never');
+    for (const status of statuses.flatMap((pod): Stored[] => pod.status.containerStatuses))
+      if (status.name === 'shipper')
+        Object.assign(status, {
+          restartCount: restarts,
+          ready: !isDown,
+          state: isDown ? { terminated } : { running: { startedAt: at } },
+          lastState: restarts > 0 ? { terminated } : {},
+        });
+  };
+  return lab;
+}
+
+test('a new sidecar must run for 15 seconds, and a command that keeps its pod does not wait again', async () => {
+  const lab = await openWith(steady);
+
+  const { code, text } = await lab.run(upgrade);
+  expect(code).toBe(0);
+  expect(text).toContain('Waiting for container shipper to stay up for 15 s.');
+  expect(lab.waited()).toBeGreaterThanOrEqual(15);
+
+  expect(await lab.run(upgrade)).toMatchObject({ code: 0 });
+  expect(lab.waited()).toBeLessThan(1);
+});
+
+test('a sidecar that recovers is a success, and the outcome names its restarts', async () => {
+  const { code, text } = await (await openWith(recovers)).run(upgrade);
+  expect(code).toBe(0);
+  expect(text).toContain('1 of 1 ready, after 2 restarts of container shipper');
+});
+
+test.each([
+  { course: steady, code: 0 },
+  { course: recovers, code: 4 },
+])('the time limit ends the wait with $code', async ({ course, code }) => {
+  const lab = await openWith(course);
+  expect(await lab.run(`${upgrade} --timeout 11s`)).toMatchObject({ code });
+});
+
+test('a sidecar that keeps ending fails the change, and status and a second run agree', async () => {
+  const lab = await openWith(isNeverSeenDown);
+
+  const failed = await lab.run(`${upgrade} -o json`);
+  expect(failed.code).toBe(4);
+  expect(JSON.parse(failed.stdout.trim().split('\n').at(-1) ?? '').diagnoses).toMatchObject([
+    { cause: 'crash-loop', values: [{ path: 'extraContainers[0]', source: 'mine.yaml, line 3' }] },
+  ]);
+
+  const again = await openWith((seconds) => ({ restarts: 2 + Math.floor(seconds / 6) }));
+  again.api.objects = lab.api.objects;
+  const status = await again.run('status');
+  expect(status.code).toBe(1);
+  expect(status.text).toContain('Check the value extraContainers[0].');
+  expect(await again.run(upgrade)).toMatchObject({ code: 3, writes: [] });
+});
+
+test('--rollback-on-failure undoes a sidecar that keeps dying, and repeats the value at the end', async () => {
+  const { code, text } = await (await openWith(keepsDying)).run(`${upgrade} --rollback-on-failure`);
+  expect(code).toBe(4);
+  expect(text).toMatch(/olled back[\s\S]*Cause: .*\n.*extraContainers\[0\] \(mine\.yaml, line 3\)/);
+});
+
+test.each([
+  ['{name: shipper, image: own/shipper:2}', ['xerv', 'own/shipper:2']],
+  ['', ['xerv']],
+])('the wizard edits the value that has failed: "%s"', async (typed, expected) => {
+  const lab = await openWith(keepsDying);
+  await lab.run(upgrade);
+  const failure = await lab.wizard(['Correct the values', typed, 'y'], '--context lab');
+
+  const [home, field] = failure.screens;
+  expect(home?.panel?.notes.map(({ text }) => text)).toContain(
+    'Check the value extraContainers[0].',
+  );
+  expect(field).toMatchObject({
+    title: 'Edit extraContainers[0]',
+    value: expect.stringContaining('shipper:1'),
+  });
+  const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
+  expect(containers.map(({ name, image }: Stored) => (name === 'xerv' ? name : image))).toEqual(
+    expected,
+  );
+});
+
+test('logs names the init container at which a pod waits', async () => {
+  const { api, run } = await openLab('install');
+  const [pod = {}] = api.all('Pod');
+  pod.spec.initContainers = [{ name: 'seed' }];
+  pod.status = {
+    phase: 'Pending',
+    initContainerStatuses: [{ name: 'seed', state: { running: {} } }],
+  };
+
+  expect((await run('logs')).text).toMatch(
+    /waits for init container seed.* logs (-c|--container) seed/,
+  );
+});

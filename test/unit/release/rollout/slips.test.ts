@@ -1,0 +1,159 @@
+// Replays what a real kubelet wrote about each slip in the values.
+
+import { expect, test } from 'vitest';
+import * as z from 'zod/mini';
+import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
+import type { Api } from '../../../../src/cluster/types.ts';
+import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
+import { type WatchOptions, watchRollout } from '../../../../src/release/rollout/watch.ts';
+import { getNode, type Tree } from '../../../../src/values/tree.ts';
+import { printed } from '../../../support/printed.ts';
+import { readSlip, slips } from '../../../support/slips.ts';
+import { makeSet } from '../../../support/snapshots.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+const shape = releaseShape(
+  parseManifest('apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: xerv}\nspec: {}\n'),
+);
+
+/** Watches an upgrade from the defaults to a slip, whose pod goes through the recorded moments. */
+async function watchSlip(name: string, options: Partial<WatchOptions> = {}) {
+  const { values, metadata, spec, moments } = await readSlip(name);
+  const start = Date.parse(String(metadata.creationTimestamp));
+  let elapsed = 0;
+  const moment = () => moments.findLast(({ seconds }) => seconds * 1000 <= elapsed) ?? moments[0];
+  const pod = () => ({
+    metadata: {
+      ...metadata,
+      labels: { 'controller-revision-hash': 'new' },
+      ownerReferences: [{ kind: 'StatefulSet', name: 'xerv', uid: 'uid-set' }],
+    },
+    spec,
+    status: moment()?.status,
+  });
+  const isReady = () =>
+    (getNode(pod(), ['status', 'conditions']) as Tree[] | undefined)?.some(
+      ({ type, status }) => type === 'Ready' && status === 'True',
+    );
+  const answer = (value: unknown) => ({ ok: true, value });
+  const api = {
+    get: async (path: string) => {
+      const ready = Number(isReady() ?? 0);
+      const status = { readyReplicas: ready, availableReplicas: ready };
+      return path.includes('/statefulsets/')
+        ? answer(makeSet({ spec: { template: { spec } }, status }))
+        : { ok: false, failure: { kind: 'forbidden', message: '' } };
+    },
+    list: async (path: string, schema: z.ZodMiniType) => {
+      const events = moment()?.events.map((event) => ({ metadata: { name: 'event' }, ...event }));
+      const items = path.includes('/pods') ? [pod()] : (path.includes('/events') && events) || [];
+      return answer(items.map((item) => z.parse(schema, item)));
+    },
+    text: async (path: string) => {
+      const query = new URLSearchParams(path.split('?')[1]);
+      const logs = moment()?.logs[query.get('container') ?? ''];
+      const log = query.has('previous') ? logs?.previous : logs?.current;
+      return answer(log ?? 'unable to retrieve container logs');
+    },
+  } as unknown as Api;
+  const sleep = async (milliseconds: number) => {
+    elapsed += milliseconds;
+  };
+  const failing = {
+    values,
+    layers: [{ origin: { kind: 'preset', name: 'mine' }, values }] as const,
+    ran: { revision: 1, values: {} },
+  };
+  const watch = watchRollout(
+    { api, now: () => start + elapsed, sleep },
+    { target, shape, timeoutSeconds: 100, failing, mustStayUp: () => true, ...options },
+    new AbortController().signal,
+  );
+  for (;;) {
+    const { done, value } = await watch.next();
+    if (!done) continue;
+    const [diagnosis] = 'diagnoses' in value ? value.diagnoses : [];
+    const text = printed([diagnosis?.message, diagnosis?.next].join('\n'));
+    return { kind: value.kind, seconds: elapsed / 1000, diagnosis, text };
+  }
+}
+
+test.each(slips)('$name names $path', async ({ name, path, container, waits }) => {
+  const { kind, diagnosis, text } = await watchSlip(name);
+
+  expect(kind).toBe(waits ? 'timeout' : 'failing');
+  const named = [...(diagnosis?.values ?? []), ...(diagnosis?.changes ?? [])];
+  expect(named).toContainEqual({ path: expect.stringContaining(path), source: 'preset mine' });
+  expect(text).toContain(path);
+  if (container) expect(diagnosis?.message).toContain(`ontainer ${container} of `);
+  expect(diagnosis?.message).not.toMatch(/failed to create|OCI runtime/);
+  expect(text).not.toMatch(/another image|resource ran out/);
+});
+
+test.each([
+  ['sidecar-dies-soon', /keeps restarting \(2 restarts, exit code 1\)\nCheck the value extraC/],
+  ['sidecar-ends', /has finished, but a sidecar must keep running/],
+  ['sidecar-liveness', /its liveness probe fails.*\n.* extraContainers\[0\]\.livenessProbe /],
+  ['sidecar-without-program', /log-shipper was not found\n.* extraContainers\[0\]\.command /],
+  ['sidecar-not-executable', /its program cannot be run \(permission denied\)/],
+  ['sidecar-out-of-memory', /more memory than its limit \(24Mi\)/],
+  ['liveness-kills-start', /its liveness probe fails.*--set startupProbe\.enabled=true/s],
+  [
+    'other-port',
+    /its startup probe fails.*\n.* startupProbe .*\nOther changes since revision 1: args /,
+  ],
+  ['post-start-fails', /its postStart hook fails.*\n.* lifecycle\.postStart /],
+  ['mount-hides-program', /xerv was not found\nChanges since revision 1: extraVolumeMounts /],
+  ['init-as-root', /as root.*volumePermissions.*\[0\]\.securityContext\.runAsNonRoot=false/s],
+  ['init-waits', /^Init container seed .* still running.*logs -c seed/s],
+  ['tiny-memory', /its memory limit is too low/],
+  ['unsafe-sysctl', /kernel\.msgmax is forbidden.*until you correct this or roll back/s],
+])('%s is explained', async (name, explanation) => {
+  expect((await watchSlip(name)).text).toMatch(explanation);
+});
+
+test.each([
+  ['sidecar-without-program', true],
+  ['mount-hides-program', true],
+  ['init-as-root', true],
+  ['server-as-root', true],
+  ['unsafe-sysctl', true],
+  ['shell-without-program', false],
+  ['sidecar-not-executable', false],
+  ['host-path-missing', false],
+])('%s stops at once: %s', async (name, isFinal) => {
+  expect((await watchSlip(name)).seconds < 10).toBe(isFinal);
+});
+
+test.each(['mount-hides-program', 'tiny-memory', 'server-as-root', 'host-path-missing'])(
+  '%s gets no advice to read a log or to let XERV run as root',
+  async (name) => {
+    expect((await watchSlip(name)).text).not.toMatch(/ logs|describe pod|runAsNonRoot=false/);
+  },
+);
+
+test('the init container at which a pod waits shows its log', async () => {
+  const { diagnosis } = await watchSlip('init-waits');
+  expect(diagnosis?.evidence).toEqual(['log: waiting for the queue']);
+});
+
+test('a pod that an earlier command left does not make a sysctl final', async () => {
+  const { kind } = await watchSlip('unsafe-sysctl', { isNewPod: () => false });
+  expect(kind).toBe('timeout');
+});
+
+test('a sidecar that recovers after two restarts passes once it has run for 15 seconds', async () => {
+  const { moments } = await readSlip('sidecar-recovers');
+  const recovered = moments.find(({ status }) =>
+    JSON.stringify(status).includes('"restartCount":2'),
+  );
+  const since = recovered?.seconds ?? Number.NaN;
+
+  const { kind, seconds } = await watchSlip('sidecar-recovers');
+
+  expect(kind).toBe('ready');
+  expect(seconds - since).toBeGreaterThanOrEqual(15);
+  expect(seconds - since).toBeLessThan(18);
+  const cutShort = await watchSlip('sidecar-recovers', { timeoutSeconds: since + 5 });
+  expect(cutShort).toMatchObject({ kind: 'timeout', diagnosis: { cause: 'crash-loop' } });
+});

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -44,6 +44,15 @@ export async function readTextFile(path: string, options: ReadOptions): Promise<
     throw new DeployError(exitCodes.usage, describeFileProblem('read', path, error));
   }
   return decode(bytes, path);
+}
+
+/** Reads a file as it is now. Undefined if it is gone, or if it is a pipe, which can be read only once. */
+export function readAgain(path: string): string | undefined {
+  try {
+    return statSync(path).isFile() ? decodeText(readFileSync(path)) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 async function collect(

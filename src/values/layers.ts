@@ -22,6 +22,8 @@ export interface Layer {
   readonly replaces?: readonly Path[];
   /** The paths that a `--set` names. Its `values` also hold the other items of a list that it changes. */
   readonly typed?: readonly Path[];
+  /** Reads a file's current text, to find a value's line. The user or this program may have rewritten the file. */
+  readonly readAgain?: (path: string) => string | undefined;
   /** The pipeline stays out of the values: `extractSecrets` turns it into a Secret. */
   readonly pipeline?: Pipeline;
 }

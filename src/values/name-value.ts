@@ -16,8 +16,8 @@ export function sourceOf(layers: Layers, path: Path): string | undefined {
   switch (origin.kind) {
     case 'file': {
       if (origin.path === '-') return 'standard input';
-      const values = layers.findLast((layer) => layer.origin === origin)?.values;
-      const line = findLine(origin.path, values, path);
+      const layer = layers.findLast((one) => one.origin === origin);
+      const line = layer && findLine(layer.readAgain?.(origin.path) ?? '', layer.values, path);
       return line ? `${origin.path}, line ${line}` : origin.path;
     }
     case 'preset':

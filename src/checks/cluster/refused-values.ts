@@ -1,4 +1,3 @@
-import { isIPv4 } from 'node:net';
 import { asClause, explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
 import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -122,7 +121,7 @@ function explainValue(
       remedies: [{ text: `Move it to ${home}.${key}.`, ...removal({ path: [home, key], value }) }],
     };
   }
-  if (path[1] === 'hosts' && typeof value === 'string' && isIPv4(value)) {
+  if (path[1] === 'hosts' && typeof value === 'string' && /^\d+(?:\.\d+){3}$/.test(value)) {
     const isOnly = key !== 'host' && values.ingress.hosts.length === 1;
     const anyHost = isOnly
       ? { path: upToList(path), value: [] }

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { readAgain } from '../../files/read-text.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { flagOf } from '../../questions/question.ts';
 import { withStartingRange } from '../../questions/starting-range.ts';
@@ -32,7 +33,8 @@ export function stackLayers(
   const problems: Problem[] = [];
   if (live) layers.push({ origin: { kind: 'live', revision: live.revision }, values: live.values });
   for (const { name, values } of presets) layers.push({ origin: { kind: 'preset', name }, values });
-  for (const { path, values } of files) layers.push({ origin: { kind: 'file', path }, values });
+  for (const { path, values } of files)
+    layers.push({ origin: { kind: 'file', path }, values, readAgain });
   for (const question of questions) {
     const text = answers[question.id];
     if (text === undefined) continue;

@@ -1,22 +1,19 @@
-import { readFileSync, statSync } from 'node:fs';
 import { isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../tree.ts';
 import { helmYaml, maxAliasCount } from '../yaml.ts';
 import { startOf } from './source-text.ts';
 
 /**
- * Finds the line of a value in a values file, or of its nearest parent there. It reads the file again,
- * because the user or this program may have rewritten it. Undefined if the file no longer has that value.
- * @param values the values that were read from the file
+ * Finds the line of a value in a values file, or of its nearest parent there.
+ * @param values the values that were read from the file earlier
+ * @returns undefined if the text no longer has that value
  */
-export function findLine(file: string, values: Tree | undefined, path: Path): number | undefined {
+export function findLine(text: string, values: Tree, path: Path): number | undefined {
   const written = path.filter((_, index) => hasNode(values, path.slice(0, index + 1)));
   const lineCounter = new LineCounter();
   try {
-    // A pipe can be read only once.
-    if (written.length === 0 || !statSync(file).isFile()) return undefined;
     const options = { ...helmYaml, lineCounter, logLevel: 'silent' } as const;
-    for (const document of parseAllDocuments(readFileSync(file, 'utf8'), options).toReversed()) {
+    for (const document of parseAllDocuments(text, options).toReversed()) {
       const tree: unknown = document.toJS({ maxAliasCount });
       // The values of a parent chart hold this chart's under its name.
       const found = [written, ['xerv', ...written]].find((one) =>
@@ -26,7 +23,7 @@ export function findLine(file: string, values: Tree | undefined, path: Path): nu
       if (offset !== undefined) return lineCounter.linePos(offset).line;
     }
   } catch {
-    // The file is gone or broken by now, so the message names it without a line.
+    // The file is broken by now, so the message names it without a line.
   }
   return undefined;
 }

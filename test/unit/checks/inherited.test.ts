@@ -39,3 +39,8 @@ test('a fix removes a value of the release with null, and a value of a file by a
     'take tolerations out of the values',
   ]);
 });
+
+test('an item of a list comes from the release if the list does', () => {
+  const { message } = judge({ message: 'The API server refuses affinity.nodeAffinity.terms[0].' });
+  expect(message).toContain('The value affinity.nodeAffinity.terms comes from the release');
+});

@@ -15,3 +15,14 @@ test.each<[string, Tree, Tree]>([
   const { layers } = applySets(values, [{ kind: 'set', expression }], () => '');
   expect(userValues(withDroppingNulls([live, ...layers], chartDefaults))).toEqual(expected);
 });
+
+test('in an install, null deletes only the keys of a security context', () => {
+  const values = { securityContext: { fsGroup: 1 }, affinity: { podAntiAffinity: {} } };
+  const file: Layer = { origin: { kind: 'file', path: 'values.yaml' }, values };
+  const expression = 'securityContext.fsGroup=null,affinity.podAntiAffinity=null';
+  const { layers } = applySets(values, [{ kind: 'set', expression }], () => '');
+  expect(userValues(withDroppingNulls([file, ...layers], chartDefaults, false))).toEqual({
+    securityContext: {},
+    affinity: { podAntiAffinity: null },
+  });
+});

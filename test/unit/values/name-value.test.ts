@@ -1,8 +1,9 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { stackLayers } from '../../../src/plan/input/stack-layers.ts';
 import { parseValuesFile } from '../../../src/values/file/values-file.ts';
-import type { Layer, Origin } from '../../../src/values/layers.ts';
+import type { Origin } from '../../../src/values/layers.ts';
 import { nameValue, sourceOf } from '../../../src/values/name-value.ts';
 import { parsePath } from '../../../src/values/path.ts';
 import { makeTestDirectory } from '../../support/raw-chart.ts';
@@ -12,8 +13,8 @@ async function layerOf(text: string) {
   await writeFile(path, text);
   const parsed = parseValuesFile(text, path, true);
   if (!parsed.ok) throw new Error('the file is invalid');
-  const layer: Layer = { origin: { kind: 'file', path }, values: parsed.document.toTree() };
-  const source = (name: string) => sourceOf([layer], parsePath(name) ?? [])?.replace(path, 'FILE');
+  const { layers } = stackLayers({ files: [{ path, values: parsed.document.toTree() }] });
+  const source = (name: string) => sourceOf(layers, parsePath(name) ?? [])?.replace(path, 'FILE');
   return { path, source };
 }
 

@@ -23,3 +23,19 @@ export async function prepareSlip(
   await writeFile(file, stringify(values));
   return file;
 }
+
+/**
+ * Installs a release that works.
+ * @returns the program's arguments for the upgrade that brings in the slip
+ */
+export async function upgradeWith(
+  cluster: SharedCluster,
+  place: Workplace,
+  slip: Slip,
+): Promise<string[]> {
+  const { code, stdout, stderr } = await place.run(['install', '--yes']);
+  if (code !== 0) throw new Error(stdout + stderr);
+  const file = await prepareSlip(cluster, place, slip);
+  const skips = slip.check ? [`--skip-check=${slip.check}=the node shall find it`] : [];
+  return ['upgrade', '-f', file, ...skips, '--yes', '--output=json'];
+}

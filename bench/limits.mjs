@@ -1,5 +1,5 @@
 // Measures speed and size of the program, and prints the table of docs/performance.md:
-// node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 10 minutes on an otherwise idle machine.
+// node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 20 minutes on an otherwise idle machine.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import { compareFailures } from './failures.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
+import { compareSlips } from './slips.mjs';
 
 /** @typedef {import('./measure.mjs').Contender} Contender */
 
@@ -22,6 +23,7 @@ const parts = {
   check: () => onCluster('check', measureCheck),
   install: () => onCluster('install', measureInstall),
   upgrade: () => onCluster('upgrade', measureUpgrade),
+  slips: measureSlips,
   // helm needs five minutes to give up. The parts below run meanwhile, beside its idle control plane.
   failures: measureFailures,
   large: measureLarge,
@@ -181,6 +183,16 @@ async function measureInstall(kubeconfigs) {
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureUpgrade(kubeconfigs) {
   addRows(1.7, await compareUpgrades(changesOn(kubeconfigs), times(5)));
+}
+
+async function measureSlips() {
+  const result = await compareSlips(directory);
+  if (!result) return say('Skipped: this machine cannot have real nodes. See CONTRIBUTING.md.');
+  const { count, seconds, helmSeconds, helmSuccesses } = result;
+  const ratio = seconds / helmSeconds;
+  const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × \`helm upgrade --wait\`, which reports success for ${helmSuccesses} of them`;
+  const name = `\`upgrade\` names the wrong value, median of ${count} slips on real nodes`;
+  addRow(name, measured, ratio <= 0.17, '0.17');
 }
 
 /** Adds the rows of {@link measureFailures}, when helm has given up. */

@@ -114,7 +114,7 @@ export const slips: readonly Slip[] = [
     volume({ emptyDir: {} }, { mountPath: '/bin/tar', subPath: 'tar' }),
   ),
   server('little-memory', 'resources.limits.memory', memory('3Mi')),
-  server('tiny-memory', 'resources.limits.memory', memory('512Ki')),
+  { ...server('tiny-memory', 'resources.limits.memory', memory('512Ki')), check: 'XV-310' },
   init('init-as-root', 'echo seeded', { securityContext: { runAsUser: 0 } }),
   { ...init('init-waits', `echo waiting for the queue; ${stayUp}`), waits: true },
   server('server-as-root', 'securityContext.runAsUser', { securityContext: { runAsUser: 0 } }),

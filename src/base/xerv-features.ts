@@ -134,10 +134,8 @@ export function limitsNote(values?: {
   const [largest, ...others] = lacking.map(([, text]) => text);
   if (largest === undefined) return '';
   const version = unknownVersion(values?.image);
-  const abilities = lacking.flatMap(([name]) => (xervFeatures[name] as Feature).ability ?? []);
-  if (version)
-    return `XERV ${version} is not known to ${abilities.join(', ').replace(/, (?!.*,)/, ' or ')}.`;
+  const newer = version ? ` XERV ${version} may have the same limits.` : '';
   const rest =
     others.length > 0 ? ` It also ${others.join(', ').replace(/, (?!.*,)/, ' and ')}.` : '';
-  return `XERV ${bundledServerVersion} ${largest}.${rest}`;
+  return `XERV ${bundledServerVersion} ${largest}.${rest}${newer}`;
 }

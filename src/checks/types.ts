@@ -32,6 +32,7 @@ export const about = Symbol('about');
 export const withoutTypedName = Symbol('withoutTypedName');
 export const needsReuse = Symbol('needsReuse');
 export const dropsByNull = Symbol('dropsByNull');
+export const suggestsBackend = Symbol('suggestsBackend');
 
 /** A way to fix a finding: a command to run, values to change, or both. */
 export interface Remedy {
@@ -51,6 +52,8 @@ export interface Remedy {
   readonly [needsReuse]?: true;
   /** Set if the live release holds a value to remove, so that only null removes it. */
   readonly [dropsByNull]?: true;
+  /** The backend that the command chooses. The wizard asks for the backend instead. */
+  readonly [suggestsBackend]?: string;
 }
 
 export const statuses = ['fail', 'unknown', 'warn', 'skip', 'pass'] as const;

@@ -73,8 +73,8 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
     ...(taken.length > 0
       ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
       : []),
-    ...[...(plan.risks ?? []), ...(plan.outdated ?? []), ...(plan.editedPipeline ?? [])].flatMap(
-      (text) => ['', text],
+    ...[plan.risks, plan.undoNotes, plan.outdated, plan.editedPipeline].flatMap((texts = []) =>
+      texts.flatMap((text) => ['', text]),
     ),
     '',
     palette.strong('Checks:'),

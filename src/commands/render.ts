@@ -1,6 +1,9 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { refuseProblems } from '../base/refuse.ts';
+import type { BackendInput } from '../checks/backend/another-backend.ts';
+import { findSeveralOnMemory } from '../checks/backend/backend.ts';
+import { describeRemedy } from '../checks/describe-remedy.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import { parseManifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -20,10 +23,12 @@ import { describeSuspected } from '../plan/values-file/passwords.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeOtherOwner, namedPath } from '../plan/values-file/values-path.ts';
 import type { ReleaseName } from '../release/target.ts';
+import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/file/document.ts';
 import { findIgnoredValues } from '../values/foreign-values.ts';
 import { userValues } from '../values/layers.ts';
+import { coalesce } from '../values/merge.ts';
 import { printPath } from '../values/path.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { extractSecrets } from '../values/secrets.ts';
@@ -64,10 +69,12 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   warnOfIgnoredChoices(context, { chart, layers, values });
   for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
     context.showOnStderr(`Warning: ${message} ${next}\n`);
+  const target = commandTarget(context.invocation, { namespace, release });
+  if (chart.bundled) warnOfMemory(context, { target, layers, given: values });
   warnOfOtherRelease(context, files, { namespace, release });
   await writeNamedFile(context, { namespace, release }, values, input);
   await showMissing(context, {
-    target: commandTarget(context.invocation, { namespace, release }),
+    target,
     values,
     objects: parseManifest(manifest),
     pending: secrets.pending,
@@ -86,6 +93,13 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const text = ValuesDocument.of(values).toString();
   context.printYaml(`${asComments(text)}${manifest}`);
   return exitCodes.done;
+}
+
+function warnOfMemory(context: CommandContext, input: Omit<BackendInput, 'values' | 'live'>): void {
+  const values = typedValues(coalesce(chartDefaults, input.given));
+  const found = findSeveralOnMemory({ ...input, values, live: undefined });
+  const fixes = found?.remedies?.flatMap((fix) => describeRemedy(fix)) ?? [];
+  if (found) context.showOnStderr(`Warning: ${[found.message, ...fixes].join('\n  ')}\n`);
 }
 
 /** Names what the cluster needs besides the manifest. */

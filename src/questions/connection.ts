@@ -15,16 +15,22 @@ import {
   reject,
 } from './question.ts';
 
+/** Says why XERV cannot use the bundled server. Returns undefined if it can. */
+export const bundledLimit = (server: ServerName, image?: Values['image']): string | undefined =>
+  server === 'nats' && !hasFeature('natsLogin', image)
+    ? 'XERV cannot log in to this NATS yet, so it cannot use it'
+    : undefined;
+
 /** Merging the layers clears an earlier address: see `withoutReplacedServer`. */
 function bundledQuestion(backend: ServerName): Question {
   const { product } = servers[backend];
-  const limit = backend === 'nats' && !hasFeature('natsLogin') ? ' (XERV cannot log in yet)' : '';
+  const limit = bundledLimit(backend);
   return yesNoQuestion({
     id: `${backend}-bundled`,
-    short: `run for you${limit}`,
+    short: 'run for you',
     section: 'connection',
     title: `Run a ${product} for you?`,
-    help: `run a ${product} for evaluation: one pod without a volume${limit}`,
+    help: `run a ${product} for evaluation: one pod without a volume${limit ? `. ${limit}` : ''}`,
     yes: 'for evaluation: one pod without a volume',
     no: `use your own ${product}`,
     read: ({ dispatch }) => dispatch[backend].bundled.enabled,

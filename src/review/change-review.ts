@@ -1,7 +1,7 @@
 // The review of an upgrade, rollback or restart lists the changes, and sums up the rest in one line.
 
 import { needsOwnRow } from '../apply/steps/step-kind.ts';
-import { counted, cut } from '../base/text.ts';
+import { cut, joinWithAnd } from '../base/text.ts';
 import { byCause, isLimit } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
@@ -158,7 +158,13 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
     plan.action === 'rollback'
       ? ranBefore === live?.revision && ranBefore !== plan.revision
       : preview.wayBack !== undefined;
-  return canRollBack ? [{ label: 'To undo', text: describe(ranBefore) }] : [];
+  return labelled('To undo', canRollBack ? [describe(ranBefore), ...(plan.undoNotes ?? [])] : []);
+}
+
+/** The row "Backend" names the change of the backend, so its warning says only what to do. */
+function withoutRepeatedRow(finding: Finding): Finding {
+  const message = finding.check === 'XV-206' && finding.remedies?.[0]?.text;
+  return message ? { ...finding, message, evidence: [], remedies: [] } : finding;
 }
 
 /** Lists the losses and the new warnings, then sums up in one line what does not change. */
@@ -167,19 +173,16 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
   // The install showed XERV's limits as a note, so the user never saw them as warnings.
-  const earlierCount = byCause(earlierWarnings).filter((finding) => !isLimit(finding)).length;
+  const earlier = byCause(earlierWarnings).flatMap((one) => (isLimit(one) ? [] : one.check));
   const passed = describePassed(plan);
-  const remains = `${counted(earlierCount, 'earlier warning')} ${earlierCount === 1 ? 'remains' : 'remain'}`;
   // Below the warning of a forgotten file, "Everything else stays" would read as an all-clear.
-  const unchanged = [
-    ...(preview.forgottenFiles ? [] : ['Everything else stays']),
-    ...(earlierCount > 0 ? [remains] : []),
-  ].join('; ');
-  const summary = [passed, unchanged].filter(Boolean).join('. ');
+  const stays = !preview.forgottenFiles && 'Everything else stays';
+  const known = earlier.length > 0 && `${joinWithAnd([...new Set(earlier)])} warned before, too`;
+  const summary = [passed, stays, known].filter(Boolean).join('. ');
   return [
     ...volumeLines('', deleted).map(({ text }): Line => ({ text, sign: 'warning' })),
     ...atRiskLines(preview),
-    ...warningLines({ notices, findings: newFindings.map(withFix) }),
+    ...warningLines({ notices, findings: newFindings.map(withoutRepeatedRow).map(withFix) }),
     ...(summary ? [{ text: `${summary}.`, sign: 'done' } as const] : []),
   ];
 }

@@ -14,16 +14,25 @@ import {
 /**
  * The wizard's review of an install. A count of the warnings leads, so that the choices fit on the
  * first page. Long lists are cut here, and complete in the details.
+ * @param isSmall whether the terminal lacks the room for three warnings with their fixes
  */
-export function installScreen(plan: Plan): readonly Line[] {
+export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
   const { choices, preview } = plan;
   // The choices name the volumes, which is enough if all of them are new.
   const isAllNew = choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
+  const warnings = warningLines(plan, maxOnScreen);
+  const values = valueLines(plan, maxOnScreen);
+  const count = warnings.filter(({ sign }) => sign === 'warning').length;
+  const isBrief = isSmall && count > 2;
+  const heading = [`${counted(count, 'warning')} below`, describePassed(plan)].filter(Boolean);
+  const text = heading.join(', ') + (isBrief ? '. The details have the fixes.' : '');
   return [
     ...effectLines(plan),
-    ...countLines(plan),
-    ...foldUnused(choiceLines(plan, maxOnScreen)),
-    ...warningLines(plan, maxOnScreen),
+    ...(count > 0 ? [{ text, sign: 'warning' } as const] : passedLines(plan)),
+    ...foldUnused(choiceLines(plan)),
+    ...(isBrief ? [...warnings.filter(({ sign }) => sign), ...values] : [...values, ...warnings]),
+    ...labelled('In total', plan.totals ?? []),
+    ...limitLines(plan),
     ...objectLines(plan, maxOnScreen),
     ...(isAllNew ? [] : dataLines(plan)),
     ...briefStepLines(plan),
@@ -50,17 +59,14 @@ function foldUnused(rows: readonly Line[]): readonly Line[] {
   });
 }
 
-function countLines(plan: Plan): readonly Line[] {
-  const count = warningLines(plan).filter(({ sign }) => sign === 'warning').length;
-  if (count === 0) return passedLines(plan);
-  const counts = [`${counted(count, 'warning')} below`, describePassed(plan)];
-  return [{ text: counts.filter(Boolean).join(', '), sign: 'warning' }];
-}
+const limitLines = ({ limits }: Plan) => labelled('Limits', limits ? [limits] : []);
 
 /** A command's prompt follows this text, so the most important lines come last. */
 export function installLines(plan: Plan): readonly Line[] {
   return [
     ...choiceLines(plan),
+    ...valueLines(plan),
+    ...labelled('In total', plan.totals ?? []),
     blank,
     ...objectLines(plan),
     ...dataLines(plan),
@@ -69,22 +75,21 @@ export function installLines(plan: Plan): readonly Line[] {
     blank,
     ...effectLines(plan),
     ...failureLines(plan.findings),
+    ...limitLines(plan),
     ...warningLines({ ...plan, findings: plan.findings.map(withFlagRemedies) }),
     ...passedLines(plan),
   ];
 }
 
-function choiceLines(
-  { choices, preview, otherValues: values = [], totals = [] }: Plan,
-  max?: number,
-): readonly Line[] {
+function choiceLines({ choices, preview }: Plan): readonly Line[] {
   return [
     ...choices.map(({ label, text }) => ({ label, text })),
     ...labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []),
-    ...(values.length === 0 ? [] : [{ label: 'Values', text: cut(values, max).join(', ') }]),
-    ...labelled('In total', totals),
   ];
 }
+
+const valueLines = ({ otherValues = [] }: Plan, max?: number) =>
+  labelled('Values', otherValues.length > 0 ? [cut(otherValues, max).join(', ')] : []);
 
 /** An install can take over pods and volumes that are already there. */
 function effectLines(plan: Plan): readonly Line[] {

@@ -43,6 +43,7 @@ function reviewEvents(plan: Plan): ReleaseEvent[] {
       ? [notice(`Namespace ${plan.target.namespace} does not exist and will be created.`)]
       : []),
     ...(plan.onFailure ? [notice(`On failure: ${plan.onFailure.text}.`)] : []),
+    ...(plan.undoNotes ?? []).map((text) => notice(text)),
     ...(plan.merge ? [notice(mergeNote(plan.merge))] : []),
     ...(plan.live && changes.length === 0 ? [notice('The values do not change.')] : []),
     ...describeTakenSettings(plan.takenSettings).map((line) => notice(line)),

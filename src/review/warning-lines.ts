@@ -1,7 +1,7 @@
 import { counted, cut } from '../base/text.ts';
 import { byCause, isLimit } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
-import type { Finding } from '../checks/types.ts';
+import { type Finding, suggestsBackend } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeAtRisk } from '../release/pipelines/forgotten.ts';
@@ -38,14 +38,12 @@ export function atRiskLines({ forgotten, disruption }: Preview): readonly Line[]
   return forgotten ? [{ text: describeAtRisk(forgotten, disruption), sign: 'warning' }] : [];
 }
 
-/** Lists the warnings with their fixes, then the skipped checks. */
-export function warningLines(
-  { findings, notices, limits }: Pick<Plan, 'findings' | 'notices' | 'limits'>,
-  max = Infinity,
-): readonly Line[] {
-  const warnings = [
-    ...notices.map((text): readonly Line[] => [{ text, sign: 'warning' }]),
-    ...byCause(findings)
+type Warned = Pick<Plan, 'findings' | 'limits' | 'earlierWarnings'>;
+
+/** Returns the checks that a review shows as warnings. */
+export function shownWarnings({ findings, limits, earlierWarnings = [] }: Warned): Finding[] {
+  return (
+    byCause(findings.filter((finding) => !earlierWarnings.includes(finding)))
       .filter(({ status }) => status === 'warn' || status === 'unknown')
       .filter((finding) => !limits || !isLimit(finding))
       // One missing permission makes several checks unknown in the same words.
@@ -55,20 +53,22 @@ export function warningLines(
             (other) => other.message === finding.message && subjectOf(other) === subjectOf(finding),
           ) === index,
       )
-      .map((finding) => findingLines(finding, max)),
-    ...findings.flatMap(({ check, skippedBecause }): (readonly Line[])[] =>
+  );
+}
+
+/**
+ * Lists the warnings with their fixes, then the skipped checks.
+ * @param max how many lines of a message to show
+ */
+export function warningLines(plan: Warned & Pick<Plan, 'notices'>, max?: number): readonly Line[] {
+  return [
+    ...plan.notices.map((text): Line => ({ text, sign: 'warning' })),
+    ...shownWarnings(plan).flatMap((finding) => findingLines(finding, max)),
+    ...plan.findings.flatMap(({ check, skippedBecause }): Line[] =>
       skippedBecause === undefined
         ? []
-        : [[{ text: `${check} skipped: ${skippedBecause}`, sign: 'waiting' }]],
+        : [{ text: `${check} skipped: ${skippedBecause}`, sign: 'waiting' }],
     ),
-  ];
-  const hiddenCount = warnings.length - max;
-  return [
-    ...(limits ? [{ label: 'Limits', text: limits }] : []),
-    ...warnings.slice(0, max).flat(),
-    ...(hiddenCount > 0
-      ? [{ text: `${hiddenCount} more: see the details`, sign: 'warning' as const }]
-      : []),
   ];
 }
 
@@ -84,7 +84,7 @@ function subjectOf(finding: Finding): string | undefined {
   const [first, ...others] = finding.evidence ?? [];
   if (finding.status !== 'warn' || isLimit(finding) || !first) return undefined;
   if (finding.message.includes(first)) return undefined;
-  return others.length > 0 ? `${first} (and ${others.length} more)` : first;
+  return cut([first, ...others], 3).join('; ');
 }
 
 /**
@@ -95,6 +95,7 @@ function subjectOf(finding: Finding): string | undefined {
 export function findingLines(finding: Finding, max?: number): readonly Line[] {
   const { status, check, message, evidence = [], remedies = [] } = finding;
   const [remedy] = remedies;
+  const command = remedy?.[suggestsBackend] ? undefined : remedy?.command;
   const subject = subjectOf(finding);
   return [
     {
@@ -103,6 +104,6 @@ export function findingLines(finding: Finding, max?: number): readonly Line[] {
     },
     ...(status === 'fail' ? cut(evidence, max).map((text): Line => ({ text, tone: 'faint' })) : []),
     ...(subject ? [{ text: subject, tone: 'faint' } as const] : []),
-    ...(remedy ? [{ text: [remedy.text, remedy.command].filter(Boolean).join('\n') }] : []),
+    ...(remedy ? [{ text: [remedy.text, command].filter(Boolean).join('\n') }] : []),
   ];
 }

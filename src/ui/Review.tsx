@@ -17,12 +17,15 @@ interface ReviewProps {
 /** The reasons for a typed name take no more rows than this; the review above has them, too. */
 const reasonRows = 3;
 
+/** A terminal of this height holds the choices of an install, and three warnings with their fixes. */
+const roomyRows = 32;
+
 /**
  * Shows what will happen. The user agrees with y, or types a name where y is not enough; letters are
  * text then, and the other keys need Ctrl.
  */
 export function Review({ screen, onReply }: ReviewProps) {
-  const { title, lines, verb, refusal, typed, actions = [], endsWithRisks = false } = screen;
+  const { title, verb, refusal, typed, actions = [], endsWithRisks = false } = screen;
   const isTyping = refusal === undefined && typed !== undefined;
   const [isWrong, setIsWrong] = useState(false);
   const [isRefused, setIsRefused] = useState(false);
@@ -32,7 +35,9 @@ export function Review({ screen, onReply }: ReviewProps) {
   const isShown = useIsShown();
   const mayAgree = refusal === undefined && isRead && isShown;
   const [text, setText] = useState('');
-  const longest = reasonRows * (useWindowSize().columns - 2);
+  const { columns, rows } = useWindowSize();
+  const lines = (rows < roomyRows && screen.briefLines) || screen.lines;
+  const longest = reasonRows * (columns - 2);
   const act = (input: string, key: Key, text = '') => {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
     if (action && key.ctrl === isTyping) onReply({ kind: 'action', id: action.id, value: '' });

@@ -53,6 +53,27 @@ export function actionsFor(
   ];
 }
 
+/** Gives each warning with a fix a key. Its id is the warning's position in the list. */
+export function warningKeys(state: WizardState, warnings: readonly Finding[]): KeyAction[] {
+  // These letters also work with Ctrl, beside the field for a typed name.
+  const letters = [...'gnptx'];
+  // A piped `f` fixes only the warning of a KEDA that never scales.
+  const mayTakeF = ({ check }: Finding) => check === 'XV-210' || !isScripted(state);
+  const first = warnings.find((warning) => fixOf(warning) && mayTakeF(warning));
+  return warnings.flatMap((warning, index) => {
+    const fix = fixOf(warning);
+    const key = fix && (warning === first ? 'f' : letters.shift());
+    return fix && key ? [{ id: String(index), key, label: labelOf(fix) }] : [];
+  });
+}
+
+/** Piped answers choose a fix by its number, so their list keeps the warnings that the review omits. */
+export const listedWarnings = (
+  state: WizardState,
+  all: readonly Finding[],
+  shown: readonly Finding[],
+) => (isScripted(state) ? all : all.filter((warning) => shown.includes(warning)));
+
 /**
  * Says why the user cannot agree yet. Returns undefined if no check failed.
  * @param actions the keys of the screen that help

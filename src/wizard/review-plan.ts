@@ -1,7 +1,7 @@
 import { applyRelease } from '../apply/apply.ts';
 import type { Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
-import type { Finding } from '../checks/types.ts';
+import { type Finding, suggestsBackend } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
 import { type DraftPlan, makePlan, type PlanInput } from '../plan/plan.ts';
@@ -10,24 +10,26 @@ import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/review.ts';
+import { shownWarnings } from '../review/warning-lines.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
 import { reviewOffline } from './first-install/offline.ts';
 import { withFewerReplicasFirst } from './fitting-replicas.ts';
-import { act, actionsFor, fixOf, isFixedByKey, whyNotYet } from './fixes.ts';
+import { act, actionsFor, isFixedByKey, listedWarnings, warningKeys, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { planInput } from './plan-input.ts';
 import { askDecision } from './questions/ask.ts';
+import { askOption } from './questions/ask-option.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
-import { decisionFor, findQuestion } from './questions/path.ts';
+import { decisionFor, findQuestion, lacksServer } from './questions/path.ts';
 import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import { savePlannedValues } from './save-values.ts';
 import { serverToAsk } from './sessions/unsaved.ts';
-import { isRetrying, type WizardState } from './state.ts';
+import { currentValues, isRetrying, type WizardState, withAnswers } from './state.ts';
 import type { KeyAction } from './ui.ts';
 import { withCurrentFiles, writesMergedFile } from './values-files.ts';
 
@@ -35,6 +37,7 @@ import { withCurrentFiles, writesMergedFile } from './values-files.ts';
 const maxPlanAgeMilliseconds = 10 * 60_000;
 
 const editKey: KeyAction = { id: 'edit', key: 'e', label: 'edit' };
+const backendKey: KeyAction = { id: 'backend', key: 'a', label: 'choose another backend' };
 const saveKey: KeyAction = { id: 'save', key: 'w', label: 'save' };
 
 /** The review plans again with this state. */
@@ -136,21 +139,31 @@ async function handleKey(
     case editKey.id: {
       // Where the key for a fix reduces the replicas, the list has the check's other fix.
       const others = checksWith('fail', plan).filter((finding) => !failed.includes(finding));
+      const warnings = listedWarnings(state, checksWith('warn', plan), shownWarnings(plan));
+      return replan((await changeSetting(state, [...warnings, ...others])) ?? state);
+    }
+    case backendKey.id:
+      return replan((await changeBackend(state, suggestedBackend(failed))) ?? state);
+    default: {
+      const warning = shownWarnings(plan)[Number(id)];
       return replan(
-        (await changeSetting(state, [...checksWith('warn', plan), ...others])) ?? state,
+        (await (warning ? act(state, 'fix', [warning]) : act(state, id, failed))) ?? state,
       );
     }
-    default:
-      return replan((await act(state, id, [...failed, ...idleKeda(plan)])) ?? state);
   }
 }
 
-/** A KEDA that never scales only gets a warning, but its fix deserves a key. */
-const idleKeda = (plan: DraftPlan): readonly Finding[] =>
-  checksWith('warn', plan).filter(
-    (finding) =>
-      finding.check === 'XV-210' && fixOf(finding) && !plan.earlierWarnings?.includes(finding),
-  );
+const suggestedBackend = ([first]: readonly Finding[]): string | undefined =>
+  first?.remedies?.map((remedy) => remedy[suggestsBackend]).find(Boolean);
+
+/** Asks only for the backend and its server, so that the replicas and the autoscaler stay. */
+async function changeBackend(start: WizardState, backend = ''): Promise<WizardState | undefined> {
+  const decision = decisionFor(findQuestion('backend'));
+  const state = await askOption(withAnswers(start, { backend }), decision);
+  if (!state || !lacksServer(currentValues(state))) return state;
+  const server = currentValues(state).values.dispatch.backend;
+  return askDecision(state, decisionFor(findQuestion(`${server}-url`)));
+}
 
 /** Names several files in their order. Files that go into a running release get their folder, too. */
 function fileLines(
@@ -185,15 +198,19 @@ async function showPlan(
   const { findings, preview, target, action } = plan;
   const fixes =
     failed.length > 0
-      ? actionsFor(failed, { choice })
-      : actionsFor(idleKeda(plan)).filter(({ id }) => id === 'fix');
+      ? [...(suggestedBackend(failed) ? [backendKey] : []), ...actionsFor(failed, { choice })]
+      : warningKeys(state, shownWarnings(plan));
   const choices = [...fileLines(state, plan), ...plan.choices];
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
+  const hasKey = isFixedByKey(failed[0], fixes);
+  const isUpgrade = plan.summary?.some(({ id = '' }) => ['version', 'image', 'chart'].includes(id));
+  const verb = isUpgrade ? 'Upgrade' : 'Change';
   const screen = {
-    title: `${action === 'install' ? 'Install' : 'Upgrade'} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen({ ...plan, choices }, { hasKey: isFixedByKey(failed[0], fixes) }),
+    title: `${action === 'install' ? 'Install' : verb} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
+    lines: reviewScreen({ ...plan, choices }, { hasKey }),
+    briefLines: reviewScreen({ ...plan, choices }, { hasKey, isSmall: true }),
     endsWithRisks: action !== 'install',
     verb: action,
     refusal: whyNotYet(failed, keys),

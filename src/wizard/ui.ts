@@ -171,6 +171,8 @@ export interface TextScreen extends Screen {
 
 /** A screen that shows what will happen, and asks for consent. */
 export interface ReviewScreen extends Screen {
+  /** Replaces `lines` on a small terminal. */
+  readonly briefLines?: readonly Line[];
   /** The action that the user agrees to, such as `install`. */
   readonly verb: string;
   /** Why the user cannot agree yet, and what to do first. */

@@ -173,7 +173,9 @@ describeCluster('bad input', (cluster) => {
     });
 
     it('a preset’s placeholder host', async () => {
-      await refused(['install', '--preset', 'redis', '--yes'], 3, [/redis-cluster/]);
+      await refused(['install', '--preset', 'redis', '--yes'], 3, [
+        /The preset redis needs a Redis/,
+      ]);
     });
 
     it('a Secret that does not exist', async () => {

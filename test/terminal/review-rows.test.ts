@@ -62,7 +62,7 @@ describeCluster('the review of a change', (cluster) => {
       'y upgrade',
     );
     const end = await wizard.on(/\by upgrade/, 'up');
-    expect(end).toMatch(/cannot shrink again[\s\S]*may not read the data[\s\S]*XV-205/);
+    expect(end).toMatch(/cannot shrink again[\s\S]*XV-205/);
     expect(await wizard.on(/Scroll to the end/, 'ctrl-c')).not.toContain('y upgrade');
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });

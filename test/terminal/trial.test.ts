@@ -130,7 +130,7 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
     expect(JSON.parse(planned.stdout).untried).toEqual([expect.stringMatching(risk)]);
     expect(upgraded.code, upgraded.stderr).toBe(0);
     expect(upgraded.stdout.replace(/\s+/g, ' ')).toMatch(risk);
-    expect(planned.stdout + upgraded.stdout).not.toMatch(/short-lived pod|the trial is over/);
+    expect(planned.stdout + upgraded.stdout).not.toMatch(/short-lived pod|the trial found/);
   });
 
   test('stays in the plan of a user who may not create pods, with a note', async () => {

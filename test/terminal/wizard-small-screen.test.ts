@@ -23,4 +23,21 @@ describeCluster('at 80×24', (cluster) => {
     expect(screen).not.toContain('↓ more');
     await wizard.exit;
   });
+
+  it('the review shows three warnings beside the choices', async () => {
+    const flags = [
+      ...['--preset', 'production-raft', '--replicas', '4'],
+      ...[
+        '--set',
+        'metrics.enabled=false,metrics.serviceMonitor.enabled=true,extraEnv[0].name=PASSWORD,extraEnv[0].value=x',
+      ],
+    ];
+    const wizard = runWizard(await newPlace(cluster), flags, { columns: 80, rows: 24 });
+    await wizard.on(/tab review/, 'tab');
+    const screen = await wizard.on(/\by install/, 'ctrl-c');
+    expect(screen).toMatch(/warnings below[\s\S]*Backend +Raft[\s\S]*Volumes/);
+    // The first sign belongs to the count.
+    expect(screen.match(/^ *! /gm)?.length, screen).toBeGreaterThan(3);
+    await wizard.exit;
+  });
 });

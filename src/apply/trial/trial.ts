@@ -35,7 +35,7 @@ export function trialStep(trial: Trial): Step {
     step: `try ${describeTrial(trial)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
-    result: 'the trial is over',
+    result: 'the trial found no problem',
     writes: true,
     run: (change) => runTrial(change, trial),
   };

@@ -7,19 +7,15 @@ import { type Credential, findCredentials, nameSuspected } from '../../values/cr
 import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
-import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
+import { about, type Check, type CheckResult } from '../types.ts';
+import { type BackendInput, offerAnotherBackend } from './another-backend.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 
 const credentialNotes: Record<Credential['kind'], string> = {
   url: ': a URL with a password',
   variable: '',
   secret: ': the data of a Secret',
-};
-
-const oneReplica: Remedy = {
-  text: 'Run one replica.',
-  changes: [{ path: ['replicaCount'], value: 1 }],
 };
 
 const backendOf = (input: Pick<CheckInput, 'values'>) => input.values.dispatch.backend;
@@ -31,33 +27,10 @@ export const backendChecks: readonly Check[] = [
     category: 'backend',
     title: 'The memory backend runs only one replica',
     why: 'With the memory backend each replica has its own queue and pipelines: a client that reaches another pod finds neither its pipeline nor its workflow run.',
-    fix: 'Run one replica, without an autoscaler.',
+    fix: 'Choose another backend, such as --backend redis --redis-bundled. Or run one replica, without an autoscaler.',
     reads: 'dispatch.backend, replicaCount, the maximum of an autoscaler',
     applies: (input) => backendOf(input) === 'memory',
-    run: ({ values }) => {
-      const { max } = replicaRange(values);
-      if (max <= 1) return pass('There is one replica.');
-      const scaler = scalerOf(values);
-      const off = { keda: ['keda', 'enabled'], hpa: ['autoscaling', 'enabled'] };
-      return fail('The memory backend supports only one replica.', {
-        evidence: [
-          scaler
-            ? `dispatch.backend: memory; ${off[scaler].join('.')}: true, at most ${max} replicas`
-            : `dispatch.backend: memory; replicaCount: ${max}`,
-        ],
-        remedies: [
-          scaler
-            ? {
-                text: 'Run one replica, without the autoscaler.',
-                changes: [
-                  { path: off[scaler], value: false },
-                  { path: ['replicaCount'], value: 1 },
-                ],
-              }
-            : oneReplica,
-        ],
-      });
-    },
+    run: (input) => findSeveralOnMemory(input) ?? pass('There is one replica.'),
   },
   {
     id: 'XV-204',
@@ -173,6 +146,29 @@ export const backendChecks: readonly Check[] = [
         : describeSeparatePods(values, given),
   },
 ];
+
+/** Needs no cluster, so that `render` can warn of it, too. */
+export function findSeveralOnMemory(input: BackendInput): CheckResult | undefined {
+  const { max } = replicaRange(input.values);
+  if (backendOf(input) !== 'memory' || max <= 1) return undefined;
+  const scaler = scalerOf(input.values);
+  const path = scaler ? [scaler === 'hpa' ? 'autoscaling' : 'keda', 'enabled'] : ['replicaCount'];
+  return fail('The memory backend supports only one replica.', {
+    evidence: [
+      `dispatch.backend: memory; ${printPath(path)}: ${scaler ? `true, at most ${max} replicas` : max}`,
+    ],
+    remedies: [
+      ...offerAnotherBackend(input, path),
+      {
+        ...orElse(scaler ? 'run one replica, without the autoscaler.' : 'run one replica.'),
+        changes: [
+          ...(scaler ? [{ path, value: false }] : []),
+          { path: ['replicaCount'], value: 1 },
+        ],
+      },
+    ],
+  });
+}
 
 /** What the user gets until XERV shares work between replicas. */
 function describeSeparatePods(

@@ -11,6 +11,7 @@ import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
+import { originOf } from '../../values/layers.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { addressOf, hasLogin, urlProblem } from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
@@ -23,7 +24,7 @@ import { findServices, judgePort } from './named-services.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
-type Input = Pick<CheckInput, 'target' | 'effective' | 'objects' | 'plannedSecrets'>;
+type Input = Pick<CheckInput, 'target' | 'effective' | 'objects' | 'plannedSecrets' | 'layers'>;
 
 /** The URL of Redis or NATS that the pods will get. */
 interface ServerUrl {
@@ -170,6 +171,9 @@ function judgeMissing(
   const message = `${name} names Service ${service.name}, which does not exist in namespace ${service.namespace}.`;
   const coming = awaited(input, { kind: 'Service', ...service }, message);
   if (coming) return coming;
+  const origin = originOf(input.layers ?? [], connectionPaths(server).url);
+  if (origin?.kind === 'preset' && !isSecret)
+    return fail(`The preset ${origin.name} needs a ${product}.`, { remedies });
   const evidence = [`No pod could reach ${product}.`];
   return isSecret || hasPassword(text)
     ? warn(message, { evidence, remedies })

@@ -15,6 +15,7 @@ export interface ChangeSummary {
   readonly summary: readonly ChangedRow[];
   /** The effects that a rollback does not undo. */
   readonly risks: readonly string[];
+  readonly undoNotes?: readonly string[];
 }
 
 /** Compares the settings of the live release with those of an upgrade or rollback. */
@@ -44,7 +45,13 @@ export async function describeChange(
   const { version, rows } = compareImages(before, after, objects);
   const retagged =
     action === 'rollback' ? [] : rows.filter((row) => isRetagged(row.before, row.after));
+  const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
+  const storesData = hasVolumes || newSettings.values.dispatch.backend !== 'memory';
   return {
+    undoNotes:
+      version && hasVolumes && isNewer(version.after, version.before)
+        ? [`XERV ${version.before} may not read the data that ${version.after} writes.`]
+        : [],
     summary: [
       ...rows,
       ...differing({ id: 'chart', label: 'Chart', before: live.chartVersion, after: chartVersion }),
@@ -56,7 +63,7 @@ export async function describeChange(
     risks: [
       ...retagged.map((row) => describeRetagging(row.before, row.after, target)),
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
-      ...(version && storesData(newSettings, data) ? describeDataFormat(version, action) : []),
+      ...(version && storesData && action !== 'rollback' ? describeDowngrade(version) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
       ...(moves ? describeUnusedLogin(newQueue, newSettings.values) : []),
     ],
@@ -125,15 +132,9 @@ function shorten(
   };
 }
 
-/** With the memory backend and no volume, no data outlasts a pod. */
-function storesData({ values }: Settings, data: Preview['data']): boolean {
-  return data.length > 0 || values.persistence.enabled || values.dispatch.backend !== 'memory';
-}
-
 /** Warns that an older XERV may not read newer data. XV-904 gives this warning for a rollback. */
-function describeDataFormat({ before, after }: ChangedRow, action: ChangePlan['action']): string[] {
-  if (isNewer(after, before)) return [`XERV ${before} may not read the data that ${after} writes.`];
-  return isNewer(before, after) && action !== 'rollback'
+function describeDowngrade({ before, after }: ChangedRow): string[] {
+  return isNewer(before, after)
     ? [`XERV ${after} may not read the data that ${before} has written.`]
     : [];
 }

@@ -1,6 +1,7 @@
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { Cluster } from '../../facts/reads.ts';
+import { bundledLimit } from '../../questions/connection.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import { defaultImage } from '../../release/rollout/causes/image.ts';
@@ -28,7 +29,8 @@ export async function describeInstall(
   const text = usesDefault && (await describeDefaultClass(cluster));
   const { namespace } = session.target;
   const queue = await readQueue(values, { api, namespace, planned, signal });
-  return reviewRows(values, {
+  const limit = queue?.place === 'bundled' && bundledLimit(queue.server, values.image);
+  const rows = reviewRows(values, {
     ...texts,
     ...(queue?.place === 'own' && { backend: queue.text, [`${queue.server}-url`]: undefined }),
     ...(!hasImage &&
@@ -36,6 +38,7 @@ export async function describeInstall(
     replicas: workloadOf(objects).replicas?.toString(),
     ...(text && { 'storage-class': text, 'persistence-class': text }),
   });
+  return limit ? [...rows, { label: 'Queue', text: limit }] : rows;
 }
 
 function namesNoClass(objects: readonly ManifestObject[]): boolean {

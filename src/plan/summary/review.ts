@@ -49,6 +49,8 @@ export interface Review {
   readonly takenSettings?: readonly TakenSetting[];
   /** The effects that a rollback does not undo. `notices` has them, too. */
   readonly risks?: readonly string[];
+  /** What to know before a rollback of this change. */
+  readonly undoNotes?: readonly string[] | undefined;
   /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
   readonly otherValues?: readonly string[];
   /** The requests of all pods and volumes, and the free room on the nodes. Only an install has them. */
@@ -123,6 +125,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
     choices: [...choices, ...(live ? [] : passwords.rows), ...described.rows],
     summary: change.summary,
     risks,
+    undoNotes: change.undoNotes,
     otherValues: otherValues(draft, live && describeTransition),
     ...(outdated?.isOutdated && { outdated: outdated.notices }),
     ...installNotes,

@@ -1,5 +1,6 @@
 import { defaultPort, type ServerName, servers } from '../../base/backends.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
+import { bundledLimit } from '../../questions/connection.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';
 import { describeUnsavedUrl, missingUrl, serverToAsk } from '../sessions/unsaved.ts';
@@ -57,7 +58,7 @@ export async function askServer(
         {
           value: 'bundled',
           label: 'Run one for me',
-          hint: 'for evaluation: one pod, no volume',
+          hint: bundledLimit(server) ?? 'for evaluation: one pod, no volume',
           stays: true,
         },
         {

@@ -54,6 +54,6 @@ test('messages name the version in the tag, and claim nothing about an unknown o
   const image = { tag: '0.2.0' };
   expect(describeMissing('metrics', image)).toBe('XERV 0.2.0 is not known to have metrics.');
   expect(limitsNote({ image, pipeline: { existingSecret: '' } })).toMatch(
-    /^XERV 0\.2\.0 is not known to run pipelines, .* or send traces\.$/,
+    /^XERV 0\.1\.0 does not run pipelines yet\..* XERV 0\.2\.0 may have the same limits\.$/,
   );
 });

@@ -57,7 +57,7 @@ test.each([
     revision: draft.live as StoredRelease,
   });
   const [problem] = printed(findingProblems(findings));
-  const fix = problem?.next?.match(/--.*/g)?.join(' ');
+  const fix = problem?.next?.split('Or run one replica.')[1]?.match(/--.*/g)?.join(' ');
   expect((await draftOf(`${line} ${fix}`, own)).draft.values).toEqual({ ...own, replicaCount: 1 });
   expect(fix).toBe(flags);
 });

@@ -82,7 +82,6 @@ test('a change names only what changes, and what a rollback does not undo', asyn
     'Version: 0.1.0 → 0.2.0',
     'Volumes: 50Gi → 80Gi',
     'Volumes cannot shrink again.',
-    'XERV 0.1.0 may not read the data that 0.2.0 writes.',
   ]);
   expect(await describe({ ...before, image: 'xerv:0.5.0' }, { ...before, size: '1Gi' })).toEqual([
     'Version: 0.5.0 → 0.1.0',
@@ -104,9 +103,9 @@ test.each<[string, Side, boolean]>([
   ['a volume', { size: '1Gi' }, true],
   ['your own PVC', { values: { persistence: { enabled: true, existingClaim: 'own' } } }, true],
   ['Redis', bundled, true],
-])('another version warns of the data only if XERV stores some: %s', async (_, side, warns) => {
-  for (const image of ['xerv:0.2.0', 'xerv:0.0.9'])
-    expect((await describe(side, { ...side, image })).join().includes('may not read')).toBe(warns);
+])('a downgrade warns of the data only if XERV stores some: %s', async (_, side, warns) => {
+  const risks = await describe(side, { ...side, image: 'xerv:0.0.9' });
+  expect(risks.join().includes('may not read')).toBe(warns);
 });
 
 test('a default that null removes is not named', async () => {

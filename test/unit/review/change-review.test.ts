@@ -21,7 +21,7 @@ const preview = {
   steps,
 } as unknown as Preview;
 
-test('the screen of a change ends with every new risk, and counts the earlier warnings', () => {
+test('the screen of a change ends with every new risk, and names the earlier warnings', () => {
   const earlier = warning('XV-205');
   const fresh = ['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5', 'XV-6'].map((check) => warning(check));
   const manifest = { objects: [] };
@@ -44,7 +44,7 @@ test('the screen of a change ends with every new risk, and counts the earlier wa
     ...['50Gi → 80Gi', 'StatefulSet/xerv', 'create Secret xerv-redis', '1 pod restarts', 'xerv-0'],
     ...['roll back to revision 4', '', 'Volumes cannot shrink again.'],
     ...fresh.map(({ check }) => `about ${check} (${check})`),
-    '1 check passed. Everything else stays; 1 earlier warning remains.',
+    '1 check passed. Everything else stays. XV-205 warned before, too.',
   ]);
 });
 

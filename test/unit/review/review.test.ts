@@ -44,7 +44,7 @@ test('the wizard’s review shows failures, then the choices, then the warnings,
     '6 warnings below, 1 check passed',
     ...['Raft', '1, 2, 3, 4, 2 more'],
     ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
-    '2 more: see the details',
+    ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more',
     'write the values',
   ]);

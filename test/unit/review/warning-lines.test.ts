@@ -12,7 +12,7 @@ const warning = (...evidence: string[]) =>
 
 test.each<[string, Finding[], string[]]>([
   ['one line', [warning('Service a')], ['Service a']],
-  ['many lines', [warning('Service a', 'b', 'c')], ['Service a (and 2 more)']],
+  ['many lines', [warning('Service a', 'b', 'c')], ['Service a; b; c']],
   ['the same words for two objects', [warning('Pod a'), warning('Pod b')], ['Pod a', 'Pod b']],
   ['a message that has the line', [warning('Secret tls')], []],
   ['an unknown result', [{ ...warning('forbidden'), status: 'unknown' }], []],

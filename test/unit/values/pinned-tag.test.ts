@@ -18,7 +18,7 @@ test('a tag may end with a digest, which image.digest overrides', () => {
 
 test('the version is the tag without its digest', () => {
   expect(unknownVersion({ tag: `0.1.0@${digest}` })).toBeUndefined();
-  expect(limitsNote({ image, pipeline: { existingSecret: '' } })).toMatch(/^XERV 0.2.0 is not/);
+  expect(limitsNote({ image, pipeline: { existingSecret: '' } })).toMatch(/XERV 0.2.0 may have/);
 });
 
 test.each([

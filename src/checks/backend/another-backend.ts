@@ -1,0 +1,58 @@
+import { serverNames, servers } from '../../base/backends.ts';
+import { typedCommand } from '../../cli/own-command.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { addressPaths, isBundled } from '../../values/bundled-server.ts';
+import { originOf } from '../../values/layers.ts';
+import type { Path } from '../../values/tree.ts';
+import { type Remedy, suggestsBackend } from '../types.ts';
+
+export type BackendInput = Pick<CheckInput, 'target' | 'values' | 'given' | 'layers' | 'live'>;
+
+/**
+ * Offers the typed command with a backend for several replicas. These fixes have no `changes`, because
+ * `check --fix` must not choose a backend for the user.
+ * @param request the value that asks for several replicas
+ */
+export function offerAnotherBackend(
+  { target, given, layers = [], live }: BackendInput,
+  request: Path,
+): Remedy[] {
+  const kindOf = (path: Path) => originOf(layers, path)?.kind;
+  // The address in a preset is only an example.
+  const named = serverNames.find(
+    (name) =>
+      isBundled(given, name) || addressPaths(given, name).some((path) => kindOf(path) !== 'preset'),
+  );
+  const server = named ?? 'redis';
+  const { product } = servers[server];
+  const { command, flags } = target.typed?.() ?? {};
+  const typed = (name: string) => flags?.get(name) ?? [];
+  const chosenBy = kindOf(['dispatch', 'backend']) ?? 'live';
+  const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
+  const byFlag =
+    chosenBy === 'set'
+      ? { set: [...typed('set'), `dispatch.backend=${server}`] }
+      : { backend: [server] };
+  const isAddition = kindOf(request) === 'preset' && chosenBy === 'live';
+  const changes = {
+    // The backend's preset goes first, so that the user's presets override it.
+    ...(isAddition ? { preset: [server, ...presets] } : byFlag),
+    ...(!named && { [`${server}-bundled`]: [true] }),
+    ...(kindOf(request) === 'live' && command !== 'upgrade' && { 'reuse-values': [true] }),
+    // Without --yes, the command asks for the release's name.
+    ...(live && typed('yes').includes(true) && { confirm: [target.release] }),
+  };
+  const loss = live ? ' Queued work does not move to it.' : '';
+  const own = {
+    text: `For production, name your own ${product} in place of the bundled one.`,
+    flags: `--${server}-url URL, or --${server}-secret NAME`,
+  };
+  return [
+    {
+      text: `Use a backend for several replicas, such as ${product}.${loss}`,
+      command: typedCommand(target, changes),
+      [suggestsBackend]: server,
+    },
+    ...(named ? [] : [own]),
+  ];
+}

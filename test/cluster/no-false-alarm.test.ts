@@ -5,11 +5,10 @@ import {
   meshesAtWork,
   prometheusKind,
   scalersAndMonitoringAtWork,
-  served,
   useAddOnCluster,
   warningsListedBy,
 } from '../support/add-on-cluster.ts';
-import { daemonSet, namespaceObject } from '../support/add-ons.ts';
+import { daemonSet, namespaceObject, served } from '../support/add-ons.ts';
 import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';

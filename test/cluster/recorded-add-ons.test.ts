@@ -4,11 +4,17 @@ import {
   meshesAtWork,
   prometheusKind,
   scalersAndMonitoringAtWork,
-  served,
   useAddOnCluster,
 } from '../support/add-on-cluster.ts';
-import { configMapObject, daemonSet, namespaceObject, openCrd, vpa } from '../support/add-ons.ts';
-import { aggregatedApi } from '../support/aggregated-api.ts';
+import {
+  aggregatedApi,
+  configMapObject,
+  daemonSet,
+  namespaceObject,
+  openCrd,
+  served,
+  vpa,
+} from '../support/add-ons.ts';
 import { describeCluster, eventually, kubectl } from '../support/cluster.ts';
 import { recorderOf } from '../support/recorder.ts';
 

@@ -2,16 +2,16 @@ import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll } from 'vitest';
 import { parsePreset } from '../../src/values/presets.ts';
 import {
-  deployment,
+  aggregatedApi,
   istio,
   keda,
   kubePrometheusStack,
   linkerd,
   prometheusKind,
-  serviceObject,
+  served,
   vpa,
 } from './add-ons.ts';
-import { type AggregatedApi, aggregatedApi, serveAggregatedApi } from './aggregated-api.ts';
+import { type AggregatedApi, serveAggregatedApi } from './aggregated-api.ts';
 import { eventually, type SharedCluster } from './cluster.ts';
 import { installCrds } from './crds.ts';
 import { applyObjects } from './facts.ts';
@@ -55,12 +55,6 @@ export function useAddOnCluster(
     },
   };
 }
-
-/** A Deployment of one pod, and a Service in front of it. */
-export const served = (namespace: string, name: string, port: number) => [
-  deployment({ namespace, name, image: `${name}:1` }),
-  serviceObject(namespace, name, port),
-];
 
 /** Istio, and Linkerd as `linkerd install` sets it up by default. */
 export const meshesAtWork = () => [

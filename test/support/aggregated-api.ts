@@ -60,29 +60,3 @@ export async function serveAggregatedApi(): Promise<AggregatedApi> {
     await rm(folder, { recursive: true });
   }
 }
-
-/** An APIService whose Service leads to such a server; the API server takes it as available. */
-export const aggregatedApi = (group: string, service: string, port: number) => {
-  const [namespace = '', name = ''] = service.split('/');
-  return [
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { namespace, name },
-      spec: { type: 'ExternalName', externalName: 'localhost', ports: [{ port }] },
-    },
-    {
-      apiVersion: 'apiregistration.k8s.io/v1',
-      kind: 'APIService',
-      metadata: { name: `v1beta1.${group}` },
-      spec: {
-        group,
-        version: 'v1beta1',
-        groupPriorityMinimum: 100,
-        versionPriority: 100,
-        insecureSkipTLSVerify: true,
-        service: { namespace, name, port },
-      },
-    },
-  ];
-};

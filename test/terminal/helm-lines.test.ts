@@ -2,13 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { readUpstreamReadme, readValuesFile } from '../chart/support/upstream-readme.ts';
-import {
-  meshesAtWork,
-  prometheusKind,
-  served,
-  useAddOnCluster,
-} from '../support/add-on-cluster.ts';
-import { kubePrometheusStack, namespaceObject } from '../support/add-ons.ts';
+import { meshesAtWork, prometheusKind, useAddOnCluster } from '../support/add-on-cluster.ts';
+import { kubePrometheusStack, namespaceObject, served } from '../support/add-ons.ts';
 import { describeCluster, kubectl } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { runWizard } from '../support/wizard.ts';

@@ -2,10 +2,9 @@ import { expect, it } from 'vitest';
 import {
   prometheusKind,
   scalersAndMonitoringAtWork,
-  served,
   useAddOnCluster,
 } from '../support/add-on-cluster.ts';
-import { istio } from '../support/add-ons.ts';
+import { istio, served } from '../support/add-ons.ts';
 import { describeCluster, eventually } from '../support/cluster.ts';
 import { runCommand } from '../support/run-command.ts';
 import { liveValues, newPlace, runWizard } from '../support/wizard.ts';

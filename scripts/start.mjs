@@ -6,7 +6,7 @@
 //   npm start -- kubectl ARGS    runs kubectl with ARGS on the playground
 //   npm start -- stop            stops the playground
 import { join } from 'node:path';
-import { bringUpPlayground, playgroundDirectory, stopPlayground } from './playground.mjs';
+import { bringUpPlayground, stopPlayground } from './playground.mjs';
 import { run } from './run.mjs';
 import { root, say, setUp } from './setup.mjs';
 
@@ -17,6 +17,7 @@ const nextSteps = `
   Open the wizard    npm start
   Status             npm start -- status
   See a failure      npm start -- upgrade --image ghcr.io/unpullable/xerv:1.0
+  See a check fail   npm start -- check --preset linkerd
   Use kubectl        npm start -- kubectl get pods -A
   Stop it all        npm start -- stop`;
 
@@ -28,8 +29,7 @@ if (args[0] === 'stop') {
 
 /** @param {Awaited<ReturnType<typeof setUp>>} tools */
 async function runOnPlayground(tools) {
-  const { kubeconfig } = await bringUpPlayground(tools, say);
-  const env = { ...process.env, KUBECONFIG: kubeconfig };
+  const env = { ...process.env, ...(await bringUpPlayground(tools, say)) };
   if (args[0] === 'kubectl') return (await run(tools.kubectl, args.slice(1), { env })).code;
   const firstRun = args.length === 0;
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY;
@@ -37,19 +37,8 @@ async function runOnPlayground(tools) {
   const command = firstRun ? defaultCommand : args;
   say(['create-xerv-deploy', ...command].join(' '));
   const { code } = await run(process.execPath, [program, ...command], {
-    env: {
-      ...env,
-      // Printed commands then name the playground's kubeconfig, and ours begin with `npm start`.
-      XERV_DEPLOY_KUBECONFIG: kubeconfig,
-      // The folder of the values file. --values-out would replace the edits that people try.
-      XERV_PLAYGROUND: playgroundDirectory(),
-      // The program then leaves out its own list of next commands.
-      ...(firstRun && { XERV_PLAYGROUND_TOUR: '1' }),
-      XERV_DEPLOY_HELM: tools.helm4,
-      XERV_DEPLOY_KUBECTL: tools.kubectl,
-      // Keeps the wizard's saved sessions apart from those for the user's own clusters.
-      XDG_STATE_HOME: join(playgroundDirectory(), '..', 'playground-state'),
-    },
+    // On the tour, the program leaves out its own list of next commands.
+    env: { ...env, ...(firstRun && { XERV_PLAYGROUND_TOUR: '1' }) },
   });
   if (firstRun && code === 0) console.log(nextSteps);
   return code;

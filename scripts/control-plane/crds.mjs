@@ -42,7 +42,7 @@ async function readDocuments(folder) {
  * @param {import('./api.mjs').Client} client
  * @param {string} path of its CRD
  */
-function waitForKind(client, path) {
+export function waitForKind(client, path) {
   const isServed = async () => {
     const { body } = await client.get(path);
     const established = body.status?.conditions?.find(

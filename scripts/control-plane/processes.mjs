@@ -129,7 +129,10 @@ async function listCommandLines(pids) {
 function isRoleIn(directory, command) {
   const line = command.replaceAll('"', '').replaceAll('\\', '/');
   const path = directory.replaceAll('\\', '/');
-  if (line.includes(`/simulation/main.mjs ${path} `)) return true;
+  // The add-ons get no further argument.
+  const runs = (/** @type {string} */ folder) =>
+    `${line} `.includes(`/${folder}/main.mjs ${path} `);
+  if (runs('simulation') || runs('add-ons')) return true;
   const [, program = ''] = /([^/]+?)(?:\.exe)? --/.exec(line) ?? [];
   return Object.hasOwn(ROLES, program) && line.includes(`=${path}/`);
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 /**
  * The saved state of a running control plane.
  * @typedef {{directory: string, server: string, pids: Record<string, number>, users: string[],
- *   profile: string, isReady: boolean}} State isReady: whether its start was finished
+ *   profile: string, isReady: boolean, hasAddOns?: boolean}} State isReady: whether its start was
+ *   finished. hasAddOns: whether the simulated add-ons are complete
  */
 
 /** @param {string} directory */

@@ -45,13 +45,13 @@ const SELECTS_ALL = {
   ruleNamespaceSelector: {},
 };
 
+const isPrometheus = (/** @type {{kind: string}} */ { kind }) => kind === 'Prometheus';
+
 /** Linkerd and the VPA stay missing, so that users can see a check fail. */
 const OBJECTS = [
   ...istio(),
   ...keda(),
-  ...kubePrometheusStack().map((one) =>
-    one.kind === 'Prometheus' ? { ...one, spec: SELECTS_ALL } : one,
-  ),
+  ...kubePrometheusStack().map((one) => (isPrometheus(one) ? { ...one, spec: SELECTS_ALL } : one)),
   deployment({ namespace: 'monitoring', name: 'prometheus-operated', image: 'prometheus:3' }),
   // The preset keda names this Service.
   ...served('monitoring', 'prometheus-server', 80),
@@ -73,15 +73,16 @@ export async function ensureAddOns(directory, log) {
   const client = createClient(await readKubeconfig(LAYOUT.kubeconfig(directory, 'admin')));
   const logFile = LAYOUT.log(directory, ROLE);
   try {
-    await applyAll(client, CRDS);
-    await Promise.all(CRDS.map((crd) => waitForKind(client, pathOf(crd))));
-    await applyAll(client, OBJECTS);
+    // The pods start while the API server establishes the CRDs.
+    await applyAll(client, [...CRDS, ...OBJECTS.filter((one) => !isPrometheus(one))]);
     const args = [join(import.meta.dirname, 'main.mjs'), state.directory];
     const pid =
       state.pids[ROLE] ?? spawnRole({ file: process.execPath, args, directory, logFile }).pid;
     if (!pid) throw new Error('the simulation of the add-ons could not be started');
     const pids = { ...state.pids, [ROLE]: pid };
     await writeState({ ...state, pids });
+    await Promise.all(CRDS.map((crd) => waitForKind(client, pathOf(crd))));
+    await applyAll(client, OBJECTS.filter(isPrometheus));
     await waitFor('the simulated add-ons', () => areAtWork(client), {
       timeout: 60_000,
       interval: 100,

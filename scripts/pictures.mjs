@@ -17,7 +17,6 @@ const down = '\u001b[B';
 const install = [
   [/❯ Evaluation[\s\S]*Access[\s\S]*esc quit/, 2.5, down],
   [/❯ Production Raft/, 2, enter],
-  [/◆ Backend/, 2, enter],
   [/❯ 5 /, 1.2, up],
   [/❯ 3/, 1, enter],
   [/Which StorageClass/, 1.5, enter],

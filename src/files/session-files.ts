@@ -49,6 +49,7 @@ const fileSchema = z.object({
       pipeline: z.optional(z.union([z.string(), z.literal(false)])),
       resetValues: z.boolean(),
       answers: texts,
+      fixed: z.optional(names),
       edits: texts,
       typed: z.optional(z.object({ presets: names, answers: names, edits: names })),
       skips: texts,

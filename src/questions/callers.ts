@@ -59,6 +59,7 @@ export const callerQuestions: readonly Question[] = [
     section: 'network',
     title: 'Which addresses may call it?',
     placeholder: 'CIDR[,...]',
+    isList: true,
     help: 'the only addresses that the load balancer lets in',
     ...onlyFor({
       name: 'a load balancer',

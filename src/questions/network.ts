@@ -49,6 +49,7 @@ export const networkQuestions: readonly Question[] = [
     section: 'network',
     title: 'Which namespaces may call the API?',
     placeholder: 'NAMESPACE[,...]',
+    isList: true,
     help: 'namespaces that the NetworkPolicy lets call the API',
     ...onlyFor({
       name: 'a NetworkPolicy',
@@ -114,6 +115,7 @@ export const networkQuestions: readonly Question[] = [
     section: 'network',
     title: 'Which host name?',
     placeholder: 'HOST[,...]',
+    isList: true,
     help: 'host name of an Ingress to the API; creates the Ingress',
     ...forIngress,
     counterpart: { id: 'gateway-host', name: 'the Gateway' },
@@ -198,6 +200,7 @@ export const networkQuestions: readonly Question[] = [
     section: 'network',
     title: 'Which host name should the Gateway use for it?',
     placeholder: 'HOST[,...]',
+    isList: true,
     help: "host name of the HTTPRoute (default: the listener's)",
     ...forGateway,
     counterpart: { id: 'ingress-host', name: 'the Ingress' },

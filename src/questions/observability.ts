@@ -84,6 +84,7 @@ export const observabilityQuestions: readonly Question[] = [
     section: 'observability',
     title: 'Which labels does your Prometheus select by?',
     placeholder: 'KEY=VALUE[,...]',
+    isList: true,
     help: 'labels on the ServiceMonitor and alerts that Prometheus selects by',
     ...onlyFor(
       operatorObjects(

@@ -78,6 +78,8 @@ export interface Question {
   readonly otherwise?: (values: Values) => string | undefined;
   readonly flag: string;
   readonly placeholder: string;
+  /** Whether the answer holds several items, separated by commas. */
+  readonly isList?: true;
   /** An answer that it takes, for the wizard. */
   readonly example?: string;
   /**

@@ -113,6 +113,10 @@ export const scalingQuestions: readonly Question[] = [
         .filter((count) => count >= min || count === max)
         .map((count) => plainOption(String(count), ''));
     },
+    ruledOut: (count, { values }) => {
+      const { min } = replicaRange(values);
+      return Number(count) < min ? `below the minimum of ${min} replicas` : undefined;
+    },
     implied: { by: 'autoscaling', answer: startingMaximum },
     checkedBy: ['XV-203', 'XV-403', 'XV-411'],
     read: (values) =>

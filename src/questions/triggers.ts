@@ -73,6 +73,7 @@ export const triggerQuestions: readonly Question[] = [
     section: 'scaling',
     title: 'What should replicas scale on?',
     placeholder: 'NAME[,NAME]',
+    isList: true,
     help: `what keda scales on: ${names.join(', ')}`,
     ...onlyFor(kedaScaler),
     options: triggerOptions,

@@ -132,7 +132,7 @@ export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps)
       keys={[
         ...(ticked ? ['space tick', 'enter continue'] : ['↑↓ move', 'enter select']),
         ...(takesPath ? ['tab complete'] : []),
-        ...(offersReview ? ['tab review'] : []),
+        ...(offersReview ? [trail ? 'tab review now' : 'tab review'] : []),
       ]}
       below={
         <>

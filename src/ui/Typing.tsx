@@ -25,9 +25,6 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
   );
   const [problem, setProblem] = useState(screen.problem);
   const input = useRef(value ?? '');
-  useKeys((_, key) => {
-    if (key.escape) onReply({ kind: 'back', input: input.current });
-  });
   const completeText = (typed: string) => {
     const path = isPath ? completeFilePath(typed, folders) : undefined;
     const text = path?.text ?? completed(typed, complete?.(typed) ?? []);
@@ -37,18 +34,26 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
     return text;
   };
   const onTab = isPath || complete ? completeText : undefined;
-  const submit = (typed: string) => {
+  const offersReview = screen.offersReview && !onTab;
+  const tabKey = onTab ? 'tab complete' : offersReview && 'tab review now';
+  const submit = (typed: string, skip?: { readonly skipsToReview: true }) => {
     const text = isPath ? expandHome(typed, folders) : typed;
     const found = check(text);
-    if (found) setProblem(found);
-    else onReply({ kind: 'chosen', value: text });
+    if (!found) onReply({ kind: 'chosen', value: text, ...skip });
+    else if (skip && screen.isOptional && text.trim() === '')
+      onReply({ kind: 'action', id: 'skip', value: '' });
+    else setProblem(found);
   };
+  useKeys((_, key) => {
+    if (key.escape) onReply({ kind: 'back', input: input.current });
+    if (key.tab && !key.shift && offersReview) submit(input.current, { skipsToReview: true });
+  });
   return (
     <Screen
       trail={screen.trail}
       title={title}
       lines={lines}
-      keys={[...(onTab ? ['tab complete'] : []), 'enter continue']}
+      keys={[...(tabKey ? [tabKey] : []), 'enter continue']}
       backLabel="back"
       isTyping
     >

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { containerValues, type Diagnosis } from '../release/events.ts';
 import {
   hasXervImage,
@@ -6,14 +5,12 @@ import {
   imageAssignments,
   memoryAssignment,
 } from '../release/rollout/causes/container-values.ts';
-import { chartDefaults } from '../values/chart-values.ts';
 import { isImageName } from '../values/image-name.ts';
 import { printPath } from '../values/path.ts';
-import { getNode } from '../values/tree.ts';
 import { toEdits } from './edits.ts';
 import { findQuestion } from './questions/path.ts';
 import { askSetting } from './questions/settings.ts';
-import { currentValues, type WizardState, withEdits } from './state.ts';
+import { type WizardState, withEdits } from './state.ts';
 
 /** Asks for another image for the container that has failed. */
 export async function changeImage(
@@ -25,10 +22,6 @@ export async function changeImage(
   const reply = await state.ui.type({
     title: `Which image for ${printPath(values.image.path.slice(0, -1))}?`,
     value: diagnosis.image ?? '',
-    isDefault: isDeepStrictEqual(
-      getNode(currentValues(state).effective, values.image.path),
-      getNode(chartDefaults, values.image.path),
-    ),
     check: (text) =>
       isImageName(text.trim())
         ? undefined

@@ -57,6 +57,7 @@ async function editValue(state: WizardState, name: string): Promise<WizardState 
       ...(isSecret ? [{ text: 'The current value may hold a password, so it is not shown.' }] : []),
     ],
     value: isSecret || node === undefined ? '' : JSON.stringify(node),
+    isList: typeof node === 'object' && node !== null,
     check: (text) => {
       const read = readEdit(given, path, text);
       return 'message' in read ? read : validateValues(setNode(given, ...read))[0];

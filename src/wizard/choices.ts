@@ -22,6 +22,8 @@ export interface Choices {
   readonly resetValues: boolean;
   /** The answers by question id, written as for their flags. `valuesOf` leaves out the void ones. */
   readonly answers: Readonly<Record<string, string>>;
+  /** The ids of the answers that the fix of a check has given. */
+  readonly fixed?: readonly string[] | undefined;
   /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;
   /** The choices that came from flags and variables. Sessions of 0.8.0 and older lack this. */

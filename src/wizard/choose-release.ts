@@ -1,9 +1,8 @@
-import { defaultNamespace, defaultRelease } from '../cli/flag-table/target.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { type FoundReleases, findReleases } from '../plan/find-releases.ts';
 import { findFolderReleases } from '../plan/values-file/folder-releases.ts';
 import { describeFileOwner, findOtherRelease } from '../plan/values-file/values-owner.ts';
-import { describeVolumes } from '../release/volumes/kept-data.ts';
+import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 import { parseHeader } from '../values/file/header.ts';
 import { correctName, explainBadName } from '../values/target-names.ts';
 import { connect, problemsOf } from './connect.ts';
@@ -54,13 +53,17 @@ function describeTargetForFile(state: WizardState): string {
  * Offers the releases of the folder's values files, unless they name only the target.
  * @returns undefined if the user quits
  */
-export async function offerFolderRelease(state: WizardState): Promise<WizardState | undefined> {
+export async function offerFolderRelease(
+  state: WizardState,
+  keptData: readonly KeptData[],
+): Promise<WizardState | undefined> {
   const { ui, context, cluster } = state;
   if (!cluster) return state;
   const releases = await findFolderReleases(context, cluster.session.target);
   if (releases.every(({ isTarget }) => isTarget)) return state;
+  const isInstalled = Boolean(liveOf(state) ?? cluster.unrecorded);
   const options = await ui.busy('Looking for releases', () =>
-    folderOptions(context, cluster.session, releases, Boolean(liveOf(state) ?? cluster.unrecorded)),
+    folderOptions(context, cluster.session, releases, isInstalled, keptData),
   );
   const count = releases.length === 1 ? 'another release' : `${releases.length} releases`;
   return askWhich(state, `This folder holds the values of ${count}.`, options, 'quit');
@@ -178,39 +181,33 @@ async function askNewTarget(
 ): Promise<WizardState | undefined> {
   let state = start;
   for (;;) {
-    const placed = await askName(state, 'namespace', { isDefault: state === start });
+    const placed = await askName(state, 'namespace');
     if (!placed) return undefined;
     const taken = releases.filter(({ namespace }) => namespace === placed.choices.namespace);
     const named = await askName(placed, 'release', {
       taken: taken.map(({ name }) => name),
       typed: typedName,
-      isDefault: true,
     });
     if (named) return named;
     state = placed;
   }
 }
 
-const defaultNames = { namespace: defaultNamespace, release: defaultRelease };
-
 interface NameOptions {
   readonly taken?: readonly string[];
   /** The name that the user has already typed on a list. */
   readonly typed?: string | undefined;
-  /** Whether the current name is only a suggestion, which typing replaces. */
-  readonly isDefault?: boolean;
 }
 
 /** Asks for the namespace or the name of the release, without connecting to it. */
 export async function askName(
   state: WizardState,
   what: 'namespace' | 'release',
-  { taken = [], typed, isDefault }: NameOptions = {},
+  { taken = [], typed }: NameOptions = {},
 ): Promise<WizardState | undefined> {
   const reply = await takeOrAsk(state.ui, typed, {
     title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
     value: state.choices[what],
-    isDefault: isDefault ?? state.choices[what] === defaultNames[what],
     check: (text) => {
       const name = text.trim();
       if (taken.includes(name))

@@ -113,8 +113,9 @@ export async function act(
   if (id === 'fix') {
     const fix = fixOf(finding);
     const replicas = fix && replicasOf(fix);
-    // Unlike an edit, an answer goes when the user changes the backend.
-    if (replicas) return withAnswers(state, { replicas: String(replicas) });
+    // Unlike an edit, the answer of a fix goes when the user changes the backend.
+    const answered = replicas && withAnswers(state, { replicas: String(replicas) });
+    if (answered) return withChoices(answered, { fixed: ['replicas'] });
     return withEdits(state, toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value])));
   }
   const earlier = isScripted(state) ? undefined : await findEarlierSkip(state, finding);
@@ -133,7 +134,7 @@ export async function act(
           ]
         : []),
     ],
-    ...(earlier && { value: earlier.reason, isDefault: true }),
+    ...(earlier && { value: earlier.reason }),
     check: (text) => (text.trim() === '' ? { message: 'Give a reason.' } : undefined),
   });
   if (reply.kind !== 'chosen') return undefined;

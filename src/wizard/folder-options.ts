@@ -4,6 +4,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { Session } from '../plan/session.ts';
 import type { FolderRelease } from '../plan/values-file/folder-releases.ts';
 import { describeFileOwner, type Place } from '../plan/values-file/values-owner.ts';
+import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 import type { Option } from './ui.ts';
 
 /** A release that the user may mean. Without a place, it is the target. */
@@ -17,6 +18,7 @@ const states = [
   'no pod is ready',
   'on another cluster',
   'state unknown',
+  'uninstalled',
   'installed',
   'not installed',
 ] as const;
@@ -30,9 +32,10 @@ export async function folderOptions(
   session: Session,
   releases: readonly FolderRelease[],
   isTargetInstalled: boolean,
+  keptData: readonly KeptData[],
 ): Promise<ReleaseOption[]> {
   const options = await Promise.all(
-    releases.map((release) => optionFor(context, session, release)),
+    releases.map((release) => optionFor(context, session, release, keptData)),
   );
   if (!releases.some(({ isTarget }) => isTarget)) {
     const name = describeFileOwner(session.target);
@@ -49,12 +52,16 @@ async function optionFor(
   context: CommandContext,
   session: Session,
   { place, isTarget }: FolderRelease,
+  keptData: readonly KeptData[],
 ): Promise<RankedOption> {
   const state = await readState(context, session, place);
+  const kept =
+    state === 'not installed' &&
+    keptData.find(({ namespace, name }) => namespace === place.namespace && name === place.release);
   return {
-    state,
+    state: kept ? 'uninstalled' : state,
     label: describeFileOwner(place),
-    hint: state,
+    hint: kept ? `uninstalled, kept ${describeVolumes(kept)}` : state,
     place: isTarget ? undefined : place,
   };
 }

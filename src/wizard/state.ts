@@ -132,10 +132,11 @@ export function withEdits(state: WizardState, edits: Edits): WizardState {
  * A flag whose question they hide no longer counts, such as `--ingress-host` after "Not at all".
  */
 export function withAnswers<State extends Start>(state: State, answers: Choices['answers']): State {
-  const { typed, edits } = state.choices;
+  const { typed, edits, fixed } = state.choices;
   const written = userValues(stackLayers({ answers }).layers);
   return withChoices(withoutAnswers(state, Object.keys(answers)), {
     answers: addAnswers(state.choices.answers, answers),
+    fixed: fixed?.filter((id) => !(id in answers)),
     edits: giveWay(edits, written),
     typed: typed && { ...typed, answers: withoutHidden(typed.answers, state, written) },
   });
@@ -165,6 +166,12 @@ export function withoutAnswers<State extends Start>(state: State, ids: readonly 
     secrets: keep(state.secrets),
   };
 }
+
+/** Whether the user gave this answer, and not a fix. A script counts on the defaults of later screens. */
+export const isOwnAnswer = (state: WizardState, id: string): boolean =>
+  id in { ...state.choices.answers, ...state.secrets } &&
+  !state.choices.fixed?.includes(id) &&
+  !isScripted(state);
 
 /** Clears answers that were given in another context. Those from flags and variables stay. */
 export function forgetAnswers(state: WizardState, ids: readonly string[]): WizardState {

@@ -154,8 +154,14 @@ export interface ChoiceScreen extends Screen {
 /** A screen on which the user types a text. */
 export interface TextScreen extends Screen {
   readonly value?: string;
-  /** Whether `value` is a default that the user has not chosen, so that typing replaces it. */
+  /** Whether typing replaces `value`. `keepingInput` decides that for every field. */
   readonly isDefault?: boolean;
+  /** Whether `value` holds several items, to which typing adds. */
+  readonly isList?: boolean | undefined;
+  /** Whether Tab accepts a valid answer and skips to the review, unless it completes the text. */
+  readonly offersReview?: boolean;
+  /** Whether that Tab also leaves an empty field that has no valid answer. The reply is an action. */
+  readonly isOptional?: boolean;
   readonly placeholder?: string;
   /** Whether the text may hold a password. Line mode does not echo it, and screens mask it. */
   readonly isSecret?: boolean;
@@ -208,6 +214,8 @@ export interface Ui {
   readonly busy: <T>(text: string, work: (say: (line: string) => void) => Promise<T>) => Promise<T>;
   readonly choose: (screen: ChoiceScreen) => Promise<Reply>;
   readonly type: (screen: TextScreen) => Promise<Reply>;
+  /** Records the text that the user has typed on a list for the field with this title. */
+  readonly noteTyped?: (title: string, text: string) => void;
   /** Shows a review. The reply `chosen` means that the user agrees. */
   readonly review: (screen: ReviewScreen) => Promise<Reply>;
   /** Follows a change to its end. */
@@ -228,10 +236,9 @@ export async function takeOrAsk(
   screen: TextScreen,
 ): Promise<Reply> {
   if (typed === undefined) return ui.type(screen);
+  ui.noteTyped?.(screen.title, typed);
   const problem = screen.check(typed);
-  return problem
-    ? ui.type({ ...screen, value: typed, isDefault: false, problem })
-    : { kind: 'chosen', value: typed };
+  return problem ? ui.type({ ...screen, value: typed, problem }) : { kind: 'chosen', value: typed };
 }
 
 /** The end of a change that the screen has followed. */

@@ -72,7 +72,9 @@ export async function wizard(
 async function confirmRelease(state: WizardState): Promise<WizardState | undefined> {
   if (state.given.start) return chooseRelease(state, 'quit');
   // A resumed session has chosen its release.
-  return state.isResumed ? state : offerFolderRelease(state);
+  if (state.isResumed) return state;
+  // Kept data moves a release up the list, whose order a script relies on.
+  return offerFolderRelease(state, isScripted(state) ? [] : (state.cluster?.keptData ?? []));
 }
 
 /** Leads the user through the flow that fits the release: uninstall, home screen or first install. */

@@ -82,7 +82,7 @@ describeCluster('an install with real containers', (cluster) => {
     const place = await openPlace(cluster, { onTestFinished });
     const wizard = runWizard(place, [...oneMember, 'owned-by-root']);
 
-    await wizard.on(/Where should XERV keep/, 'tab');
+    await wizard.on(/How large should each volume be/, 'tab');
     await wizard.on(/\by install/, 'y');
     await wizard.until(/xerv-0 runs, but cannot write to its volume/, 120_000);
     expect(await postPipeline(place)).toContain('Failed to create WAL directory');

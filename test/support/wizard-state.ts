@@ -43,6 +43,7 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
     flags: readFlagValues(new Map()),
     invocation: { flags: readFlagValues(new Map()), typed: new Map(), fromEnvironment: new Set() },
     env: {},
+    terminal: { draws: true },
     homeDirectory: home,
     workingDirectory: home,
     stdin: Object.assign(Readable.from([]), { isTTY: true }),

@@ -31,7 +31,6 @@ describeCluster('the mission', (cluster) => {
 
     const install = runWizard(place, ['--release', 'xerv', '--require-api-key']);
     await install.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await install.on(/Where should XERV keep/, 'enter');
     await install.on(/5 +\(preset\)/, '3', 'tab');
     await install.on(/Install XERV on[\s\S]*\by install/);
     const untouched = await neighbour();

@@ -42,7 +42,6 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, [], { columns, rows });
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/5 +\(preset\)/, 'up', 'enter');
     await wizard.on(/Which StorageClass[\s\S]*❯ standard/, 'enter');
     await wizard.on(/How large[\s\S]*❯ 50Gi/, 'enter');
@@ -88,7 +87,6 @@ describeCluster('the wizard installs', (cluster) => {
     const oneZone = String.raw`nodeSelector.topology\.kubernetes\.io/zone=test-region-a`;
     const args = ['--preset', 'production-raft', '--set', oneZone];
     const wizard = runWizard(place, args, { env: { KUBECONFIG } });
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/❯ 1[\s\S]*5 +\(preset\) too many/, 'down', 'down');
     await wizard.on(/Only 2 of 5 replicas/);
     const first = countReads();
@@ -103,7 +101,6 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await wizard.on(/What is the Redis URL\?/, 'redis://cache.data.svc', 'enter');
     await wizard.on(
@@ -130,7 +127,6 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--replicas', '1']);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'down', 'enter');
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/Where is NATS\?/, 'up', 'up', 'tab');
     await wizard.on(/What is the NATS URL\?/, 'nats://nats.data:4222', 'enter');
     await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
@@ -184,7 +180,6 @@ describeCluster('the wizard installs', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place);
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass/, 'tab');
     await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*\by install/, 'e');

@@ -16,7 +16,6 @@ describeCluster('leaving the wizard', (cluster) => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--storage-class', 'standard'], { inShell: true });
     await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, ...keys);
     await wizard.on(screen, 'ctrl-c');
     const seen = await wizard.untilLeft(130);
@@ -64,7 +63,6 @@ describeCluster('leaving the wizard', (cluster) => {
     const place = await newPlace(cluster);
     const first = runWizard(place);
     await first.on(/How do you want to run XERV\?/, 'down', 'down', 'enter');
-    await first.on(/Where should XERV keep/, 'enter');
     await first.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await first.on(/What is the Redis URL\?/, 'redis://user:s3cret-word@redis.data:6379', 'enter');
     await first.on(/How many replicas\?/, 'up', 'tab');

@@ -12,7 +12,6 @@ it('without a cluster, the wizard keeps an existing file and says how to pass th
   const wizard = runWizard({ env: { HOME: directory }, directory });
   await wizard.on(/There is no kubeconfig/, 'down', 'enter');
   await wizard.on(/❯ Open \.\/xerv-values\.yaml/, '4', 'enter');
-  await wizard.on(/Where should XERV keep/, 'enter');
   await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
   await wizard.on(/What is the Redis URL\?/, 'redis://:hunter2@cache:6379', 'enter');
   await wizard.on(/How many replicas\?/, 'enter');

@@ -8,7 +8,6 @@ import { newPlace, runWizard } from '../support/wizard.ts';
 describeCluster('a text field of the wizard', (cluster) => {
   it.each(['gp3-fast', 'csi-rbd'])('accepts each letter of %s', async (name) => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass[\s\S]*Other…/, 'up', 'enter');
     await wizard.on(/❯ *\n │ +e\.g\. /, ...name);
@@ -16,9 +15,19 @@ describeCluster('a text field of the wizard', (cluster) => {
     await wizard.on(new RegExp(`class ${name}`), 'ctrl-c');
   });
 
+  it.each([
+    ['takes its answer', ['3'], 3],
+    ['skips it if it is empty', ['ctrl-u'], 5],
+  ])('leads to the review with Tab, which %s', async (_, keys, replicas) => {
+    const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
+    await wizard.on(/How many replicas\?/, 'down', 'down');
+    await wizard.on(/❯ Other…/, 'enter');
+    await wizard.on(/e\.g\. 3/, ...keys, 'tab');
+    await wizard.on(new RegExp(`Install XERV on[\\s\\S]*Replicas +${replicas}\\b`), 'ctrl-c');
+  });
+
   it('shows a password as dots, typed or pasted, and an example below the field', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'redis']);
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/Where is Redis\?/, 'up', 'up', 'enter');
     await wizard.on(/What is the Redis URL\?/, ...'redis://:hunt@er2@cache:6379');
     await wizard.on(/❯ redis:\/\/•{9}@cache:6379 *$/m, 'ctrl-u');
@@ -53,7 +62,6 @@ describeCluster('a text field of the wizard', (cluster) => {
 describeCluster('a short list of names in the wizard', (cluster) => {
   it('filters classes by what is typed, and still has its help', async () => {
     const wizard = runWizard(await newPlace(cluster), ['--preset', 'production-raft']);
-    await wizard.on(/Where should XERV keep/, 'enter');
     await wizard.on(/How many replicas\?/, 'enter');
     await wizard.on(/Which StorageClass[\s\S]*Type to filter/, ...'fas');
     expect(await wizard.on(/❯ fast[\s\S]*Filter: fas/, '?')).not.toContain('standard');

@@ -62,7 +62,7 @@ export function recoveryCommands(
 }
 
 /** Whether helm was asked to stop, such as with Ctrl+C. Those are Go's words for it. */
-function wasStopped({ status, description }: ReleaseHistory['newest']): boolean {
+export function wasStopped({ status, description }: ReleaseHistory['newest']): boolean {
   return status === 'failed' && description.includes('context canceled');
 }
 

@@ -139,6 +139,7 @@ async function typeFiles(
         { text: 'Put a space between several files. A later file wins.', tone: 'faint' },
       ],
       value,
+      isList: /[ ,]/.test(value),
       placeholder: './values.yaml',
       isPath: true,
       check: (text) => (text.trim() === '' ? { message: 'Enter a file path.' } : undefined),

@@ -1,3 +1,4 @@
+import { getNode } from '../../values/tree.ts';
 import { askDecision, isOpen, isWorthAsking } from '../questions/ask.ts';
 import { keyQuestion, lacksProtection } from '../questions/ask-callers.ts';
 import { askObservability, observabilityIds } from '../questions/ask-observability.ts';
@@ -58,7 +59,17 @@ const hasStart = ({ choices: { presets, files } }: WizardState) =>
 /** Whether the user answers the topics one by one instead of going straight to the review. */
 const isWalking = (state: WizardState) => !state.skipsToReview && !isComplete(state.choices);
 
-function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
+/** Numbered lines still ask for the backend, because scripts answer them by their order. */
+const hasPresetBackend = (state: WizardState) =>
+  state.context.terminal.draws &&
+  currentValues(state).layers.some(
+    ({ origin, values }) => origin.kind === 'preset' && getNode(values, ['dispatch', 'backend']),
+  );
+
+/** Tab cannot skip a required stop: the address of a server, or who may call an exposed API. */
+type TopicStop = Stop & { readonly isRequired?: boolean };
+
+function stopsOf(topic: Topic, start: WizardState): readonly TopicStop[] {
   const isGiven = (id: string) => start.given.answers.includes(id);
   const [mainId = ''] = topic.ids;
   if (topic.isList)
@@ -90,6 +101,8 @@ function stopsOf(topic: Topic, start: WizardState): readonly Stop[] {
       },
       // A session saves no passwords, so the wizard asks again for an address that had a password.
       isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
+      isSettled: (state) => id === 'backend' && hasPresetBackend(state),
+      isRequired: server !== undefined || id === keyQuestion.id,
       ask: (state) => askDecision(state, decision),
     };
   });
@@ -116,7 +129,7 @@ function wasPassed(start: WizardState, id: string): boolean {
 async function askOnTrail(
   state: WizardState,
   topic: Topic,
-  stop: Stop,
+  stop: TopicStop,
   isFollowUp: boolean,
 ): Promise<WizardState | undefined> {
   const { ui } = state;
@@ -126,10 +139,19 @@ async function askOnTrail(
     isFollowUp,
   };
   let wantsReview = false;
+  let isSkipped = false;
   const onTrail: Ui = {
     ...ui,
-    type: (screen) => ui.type({ trail, ...screen }),
+    type: async (screen) => {
+      const isOptional = !stop.isRequired;
+      const reply = await ui.type({ trail, offersReview: true, isOptional, ...screen });
+      isSkipped = reply.kind === 'action';
+      wantsReview ||= reply.kind === 'chosen' && reply.skipsToReview === true;
+      return reply;
+    },
     choose: async (screen) => {
+      // The list that led to a skipped field does not open again.
+      if (isSkipped) return { kind: 'back' };
       const reply = await ui.choose({ trail, offersReview: true, ...screen });
       if (screen.offersReview !== false)
         wantsReview = reply.kind === 'chosen' && reply.skipsToReview === true;
@@ -137,5 +159,6 @@ async function askOnTrail(
     },
   };
   const answered = await stop.ask({ ...state, ui: onTrail });
+  if (isSkipped) return { ...state, skipsToReview: true };
   return answered && { ...answered, ui, skipsToReview: state.skipsToReview || wantsReview };
 }

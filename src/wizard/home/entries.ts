@@ -15,7 +15,7 @@ import { chooseRevision } from './choose-revision.ts';
 import { showHistory, showLogs } from './inspect.ts';
 import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
-import type { ConnectedState, ReleaseOverview } from './overview.ts';
+import { type ConnectedState, isStopped, type ReleaseOverview } from './overview.ts';
 import { restartFlow } from './restart.ts';
 import { rollBack } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
@@ -100,7 +100,8 @@ const repairEntries: readonly Entry[] = [
   {
     label: 'Try again',
     hint: 'once you have removed the cause',
-    isOffered: needsRepair,
+    isOffered: (situation) =>
+      needsRepair(situation) && (situation.isScripted || !isStopped(situation)),
     blocked: whyNoChange,
     run: (state) => reviewPlan({ ...state, isRetry: true }),
   },
@@ -121,9 +122,10 @@ export const entries: readonly Entry[] = [
   {
     label: finishLabel,
     hint: 'from where it stopped',
-    isOffered: (situation) => situation.isUnfinished && !situation.isScripted,
+    isOffered: (situation) =>
+      (situation.isUnfinished || isStopped(situation)) && !situation.isScripted,
     blocked: whyNoChange,
-    run: (state) => reviewPlan(state),
+    run: (state, overview) => reviewPlan({ ...state, isRetry: isStopped(overview) }),
   },
   {
     label: 'Apply my edits',
@@ -258,7 +260,7 @@ export function firstChoice(situation: Situation): string | undefined {
 /** Puts the user's changes first, and then what the failure screen offered. */
 function inOrder(situation: Situation): readonly Entry[] {
   if (situation.isScripted) return entries;
-  const labels = [draftLabel, finishLabel, suggestedRepair(situation)];
+  const labels = [draftLabel, finishLabel, !isStopped(situation) && suggestedRepair(situation)];
   const first = entries.filter(
     (entry) => labels.includes(entry.label) || repairEntries.includes(entry),
   );

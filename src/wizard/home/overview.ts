@@ -12,6 +12,7 @@ import {
   readOwnPipeline,
 } from '../../release/pipelines/own.ts';
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
+import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
@@ -42,6 +43,10 @@ export interface ReleaseOverview {
   /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
 }
+
+/** Whether Ctrl+C has stopped the last change, so that there is no cause to look for. */
+export const isStopped = ({ history, status }: ReleaseOverview): boolean =>
+  history !== undefined && wasStopped(history.newest) && !status.managedBy;
 
 export type ConnectedState = WizardState & { readonly cluster: ConnectedCluster };
 

@@ -6,6 +6,7 @@ import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
 import type { PodState } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
+import { recoveryCommands } from '../../release/record/describe-state.ts';
 import { describeValues } from '../../release/rollout/name-values.ts';
 import { countRestarts, describeReason } from '../../release/rollout/pod-state.ts';
 import type { Health } from '../../release/status/health.ts';
@@ -14,7 +15,7 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../evidence.ts';
 import type { Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
-import type { ReleaseOverview } from './overview.ts';
+import { isStopped, type ReleaseOverview } from './overview.ts';
 
 export const healthSigns: Readonly<Record<Health, Sign>> = {
   healthy: 'done',
@@ -57,10 +58,13 @@ export function hasMovedOn(earlier: ReleaseStatus, now: ReleaseStatus): boolean 
 export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
   const { status, addresses } = overview;
   const [inside = overview.unrecorded ? 'unknown' : 'none', ...outside] = addresses;
+  // Beside the advice to finish a stopped change, the advice to undo it is left to the details.
+  const [, undo] = isStopped(overview) ? recoveryCommands(overview.history, status.target) : [];
+  const notices = noticesOf(overview).filter((notice) => notice !== undo);
   const notes = [
     ...faultsOf(status),
     ...news,
-    ...noticesOf(overview).map((text): Line => ({ text, sign: 'warning' })),
+    ...notices.map((text): Line => ({ text, sign: 'warning' })),
   ]
     // Only the first line of a note is shown. The lines after it are advice, which the details show.
     .map((line) => ({ ...line, text: adviceForKeys(line.text.split('\n')[0] ?? '') }));

@@ -142,6 +142,7 @@ async function askAddresses(state: WizardState): Promise<WizardState | undefined
     title: addressQuestion.title,
     lines: [{ text: 'IP addresses or ranges, separated by commas.' }],
     value: rangesOf(currentValues(state).values),
+    isList: true,
     placeholder: addressQuestion.example ?? '',
     check: (text) => {
       const ranges = splitList(text);

@@ -14,7 +14,7 @@ import {
 } from '../state.ts';
 import { awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
-import { whyBlocked } from './blocked-options.ts';
+import { ruledOut, whyBlocked } from './blocked-options.ts';
 import { type Decision, type DecisionOption, dependentIds } from './path.ts';
 import { type ListedOption, showOptions, takesText } from './show-options.ts';
 
@@ -89,7 +89,7 @@ export async function optionsOf(
   const failures = await whyBlocked(forgetAnswers(state, dependentIds(decision)), options);
   return options.map((option, index) => {
     const answer = option.answers[question.id] ?? '';
-    const blocked = question.ruledOut?.(answer, { values: chosen.values, facts, live });
+    const blocked = ruledOut(state, question, answer);
     return {
       ...option,
       ...(blocked

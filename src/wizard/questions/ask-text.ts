@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { capitalise } from '../../base/text.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { unsupportedScheme } from '../../checks/backend/unspoken-scheme.ts';
 import type { Question } from '../../questions/question.ts';
@@ -8,10 +9,10 @@ import {
   isScripted,
   type WizardState,
   withAnswers,
-  withChoices,
   withoutAnswers,
 } from '../state.ts';
 import { type TextScreen, takeOrAsk } from '../ui.ts';
+import { ruledOut } from './blocked-options.ts';
 
 interface TextOptions {
   /** The field's initial text. The default is the current answer. */
@@ -41,36 +42,28 @@ export async function askText(
       ...(question.ifEmpty ? [{ text: `Leave it empty for ${question.ifEmpty}.` }] : []),
     ],
     value: state.secrets[question.id]?.reveal() ?? value ?? question.read(values) ?? '',
-    isDefault: value === undefined && hasDefault(state, question),
+    isList: question.isList,
     placeholder: question.example ?? question.placeholder,
     isSecret,
     check: (text) => problemOf(state, question, text.trim()),
   };
-  const checksScheme = question.section === 'connection' && isSecret && !isScripted(state);
+  const warningOf = (text: string) => {
+    if (question.section === 'connection' && isSecret) return unsupportedScheme(text, values.image);
+    const reason = ruledOut(state, question, text);
+    return reason && `${capitalise(reason)}.`;
+  };
   let reply = await takeOrAsk(state.ui, typed, screen);
   let warnedOf: string | undefined;
   while (reply.kind === 'chosen') {
     const text = reply.value.trim();
-    const message = checksScheme && unsupportedScheme(text, values.image);
-    // The user may choose an image that supports the scheme, so a second Enter keeps the URL.
+    const message = !isScripted(state) && warningOf(text);
+    // The user may change another setting next, such as the image, so a second Enter keeps the text.
     if (!message || text === warnedOf) return withText(state, question, text);
     warnedOf = text;
-    const problem = { message, next: 'Change the URL, or press Enter to keep it.' };
+    const problem = { message, next: 'Change it, or press Enter to keep it.' };
     reply = await state.ui.type({ ...screen, value: text, problem });
   }
   return undefined;
-}
-
-/** Whether the current answer comes from the chart or a preset, and not from the user. */
-function hasDefault(state: WizardState, question: Question): boolean {
-  if (question.id in state.choices.answers || question.id in state.secrets) return false;
-  const onlyPresets = withChoices(
-    { ...state, cluster: undefined, secrets: {} },
-    { files: [], answers: {}, edits: {} },
-  );
-  return (
-    question.read(currentValues(state).values) === question.read(currentValues(onlyPresets).values)
-  );
 }
 
 /** Returns the problem of a typed answer, or undefined if the answer is valid. */

@@ -1,10 +1,11 @@
 import { isExposed } from '../../questions/network.ts';
-import { currentValues, forgetAnswers, type WizardState, withoutAnswers } from '../state.ts';
+import { currentValues, type WizardState, withoutAnswers } from '../state.ts';
 import { askCallers, keyQuestion } from './ask-callers.ts';
 import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
+import { keepFittingAnswers } from './keep-answers.ts';
 import { offerPreset } from './offer-preset.ts';
-import { type Decision, dependentIds, idsOf, lacksAddress } from './path.ts';
+import { type Decision, idsOf, lacksAddress } from './path.ts';
 
 /** Whether the decision has any effect, given the answers to the other questions. */
 export function isOpen(state: WizardState, decision: Decision): boolean {
@@ -35,10 +36,8 @@ export async function askDecision(
   if (decision.questions.includes(keyQuestion)) return askCallers(state);
   const answered = await askOption(state, decision);
   if (!answered || !isChanged(state, answered, decision)) return answered;
-  // The dependent answers were given for the previous answer, and may not fit the new answer.
-  const changed = forgetAnswers(answered, dependentIds(decision));
-  if (!idsOf(decision).includes('backend')) return changed;
-  return (await offerPreset(changed)) ?? askDecision(state, decision);
+  const changed = idsOf(decision).includes('backend') ? await offerPreset(answered) : answered;
+  return changed ? keepFittingAnswers(state, changed, decision) : askDecision(state, decision);
 }
 
 /** Whether the user has changed the decision. */

@@ -3,8 +3,10 @@ import { runChecks } from '../../checks/run.ts';
 import type { Finding } from '../../checks/types.ts';
 import { savedCluster } from '../../facts/reads.ts';
 import { questions } from '../../questions/catalogue.ts';
+import type { Question } from '../../questions/question.ts';
 import {
   currentValues,
+  liveValuesOf,
   targetOf,
   valueSourcesOf,
   type WizardState,
@@ -39,10 +41,23 @@ export async function failuresWith(
   const ids = questions
     .filter(({ id }) => id in answers)
     .flatMap(({ checkedBy = [] }) => checkedBy);
+  // A check only warns if an add-on's CRDs are installed without the add-on, but the add-on is still missing.
+  return (await findingsOf(withAnswers(state, answers), ids)).filter(
+    (finding) =>
+      finding.status === 'fail' ||
+      (finding.status === 'warn' && missingAddOns([finding]).length > 0),
+  );
+}
+
+/** Runs the checks with these ids, which must need no rendered manifest. */
+export async function findingsOf(
+  state: WizardState,
+  ids: readonly string[] = [],
+): Promise<readonly Finding[]> {
   if (ids.length === 0) return [];
-  const { values, effective, given } = currentValues(withAnswers(state, answers));
+  const { values, effective, given } = currentValues(state);
   const { live } = valueSourcesOf(state);
-  const findings = await runChecks(
+  return runChecks(
     catalogue.filter(({ id }) => ids.includes(id) && !(id in state.choices.skips)),
     {
       target: targetOf(state),
@@ -56,10 +71,12 @@ export async function failuresWith(
     },
     state.cluster?.reads ?? savedCluster({}),
   );
-  // A check only warns if an add-on's CRDs are installed without the add-on, but the add-on is still missing.
-  return findings.filter(
-    (finding) =>
-      finding.status === 'fail' ||
-      (finding.status === 'warn' && missingAddOns([finding]).length > 0),
-  );
 }
+
+/** Says why an answer cannot work, if the question itself knows. */
+export const ruledOut = (state: WizardState, question: Question, answer: string) =>
+  question.ruledOut?.(answer, {
+    values: currentValues(state).values,
+    facts: state.cluster?.facts ?? {},
+    live: liveValuesOf(state),
+  });

@@ -22,7 +22,7 @@ export async function offerPreset(state: WizardState): Promise<WizardState | und
     title: 'Switch to the preset for this backend?',
     lines: [{ text: `The settings of ${picked.title} are for another backend.` }],
     options: [
-      { value: fitting.name, label: fitting.title, hint: 'use its replicas and resources' },
+      { value: fitting.name, label: fitting.title, hint: 'use its settings; your answers stay' },
       { value: picked.name, label: `Keep ${picked.title}`, hint: 'change only the backend' },
     ],
     offersReview: false,

@@ -122,7 +122,7 @@ const dependents: Readonly<Record<string, readonly string[]>> = {
   replicas: replicaRangeIds,
 };
 
-/** Returns the questions whose answers are cleared when this decision changes. */
+/** Returns the questions whose answers may no longer fit when this decision changes. */
 export function dependentIds(decision: Decision): readonly string[] {
   return [...followUps(decision).flatMap(idsOf), ...(dependents[decision.questions[0].id] ?? [])];
 }

@@ -1,3 +1,4 @@
+import { hasFeature } from '../../base/xerv-features.ts';
 import { serverAddressCheck } from '../../checks/backend/server-address.ts';
 import type { Finding } from '../../checks/types.ts';
 import { answerOf } from '../../questions/describe.ts';
@@ -10,6 +11,7 @@ import { actionsFor, isFixedByKey } from '../fixes.ts';
 import {
   currentValues,
   isScripted,
+  liveValuesOf,
   type WizardState,
   withAnswers,
   withoutAnswers,
@@ -17,6 +19,7 @@ import {
 } from '../state.ts';
 import type { ChoiceScreen, Option, Reply } from '../ui.ts';
 import { addOnNote, addOnsToShow, postponedAddOns } from './add-ons.ts';
+import { findingsOf } from './blocked-options.ts';
 import { checkOptions } from './check-options.ts';
 import {
   type Decision,
@@ -63,7 +66,7 @@ export async function showOptions(
     options: rows.map((row) =>
       fitting && row.value === preselected ? { ...row, hint: 'too many for this cluster' } : row,
     ),
-    selected: highlighted ?? fitting ?? preselected,
+    selected: highlighted ?? fitting ?? (await cpuRow(state, options)) ?? preselected,
     ...keysAndFooter,
     advise: async (value, signal) => {
       const option = options[Number(value)];
@@ -87,6 +90,23 @@ function fittingRow(
   const most = failed.flatMap(({ remedies = [] }) => remedies.map(replicasOf)).find(Boolean) ?? 0;
   const index = options.findLastIndex(({ label, blocked }) => !blocked && Number(label) <= most);
   return index === -1 ? undefined : String(index);
+}
+
+/** Returns KEDA's row for CPU usage, if that can work and the triggers of a preset cannot. */
+async function cpuRow(
+  state: WizardState,
+  options: readonly ListedOption[],
+): Promise<string | undefined> {
+  const index = options.findIndex(({ answers }) => answers['keda-triggers'] === 'cpu');
+  const cpu = options[index];
+  if (!cpu || cpu.blocked || isScripted(state) || state.choices.intent === 'change')
+    return undefined;
+  const { values, layers } = currentValues(state);
+  const paths = writtenPaths({ 'keda-triggers': 'queue,pending,active,cpu,memory' });
+  const isPreset = paths.every((path) => (originOf(layers, path)?.kind ?? 'preset') === 'preset');
+  if (!isPreset || hasFeature('sharedQueue', values.image)) return undefined;
+  const [metricsApi] = await findingsOf(withAnswers(state, cpu.answers), ['XV-410']);
+  return metricsApi?.status === 'pass' ? String(index) : undefined;
 }
 
 /** Returns the rows of the list, and the value of the row on which the cursor starts. */
@@ -162,7 +182,11 @@ function noteOf(
   const { values, layers } = currentValues(state);
   const paths = writtenPaths({ [question.id]: question.read(values) ?? '' });
   const origin = paths.flatMap((path) => originOf(layers, path) ?? [])[0]?.kind;
-  if (state.choices.intent === 'change') return origin === 'flag' ? undefined : 'current';
+  if (state.choices.intent === 'change') {
+    const live = liveValuesOf(state);
+    const runs = live && question.when?.(live) !== false;
+    return runs && question.read(live) === question.read(values) ? 'current' : undefined;
+  }
   if (origin === 'preset') return 'preset';
   if (origin === 'file') return 'values file';
   if (origin === 'set' && !isScripted(state)) return undefined;

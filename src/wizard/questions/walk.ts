@@ -12,6 +12,8 @@ export interface Stop {
    * after such stops, and only Esc leads to them.
    */
   readonly isBehind?: boolean;
+  /** Whether an earlier screen has answered the stop, so that only Esc leads to it. */
+  readonly isSettled?: (state: WizardState) => boolean;
   /** @returns undefined if the user goes back */
   readonly ask: (state: WizardState) => Promise<WizardState | undefined>;
 }
@@ -32,6 +34,7 @@ export async function walk<T>(
   let state = start;
   let ahead = stops;
   let isResuming = true;
+  let previous: Stop | undefined;
   for (;;) {
     const [stop, ...laterStops] = ahead;
     // Esc also leads to the screens that the user answered before skipping to the review.
@@ -40,8 +43,9 @@ export async function walk<T>(
       ahead = laterStops;
       continue;
     }
-    isResuming &&= stop?.isBehind === true;
-    const answered = stop && (isResuming ? state : await stop.ask(state));
+    const isSettled = stop !== previous && stop?.isSettled?.(state) === true;
+    isResuming &&= isSettled || stop?.isBehind === true;
+    const answered = stop && (isResuming || isSettled ? state : await stop.ask(state));
     if (stop && answered) {
       asked.push(stop);
       ahead = laterStops;
@@ -56,7 +60,7 @@ export async function walk<T>(
     }
     state = { ...state, skipsToReview: false };
     // An edit on the review may have made an earlier screen unnecessary, so Esc skips that screen.
-    let previous = asked.pop();
+    previous = asked.pop();
     while (previous && !(await previous.isAsked(state))) previous = asked.pop();
     if (!previous) return undefined;
     ahead = stops.slice(stops.indexOf(previous));

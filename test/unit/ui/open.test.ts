@@ -288,18 +288,35 @@ test('Enter on a review names the key that agrees', async () => {
 });
 
 test.each([
-  ['typing replaces a default', true, 'team', 'team'],
-  ['a paste replaces a default', true, '\u001b[200~team\u001b[201~', 'team'],
-  ['Enter keeps a default', true, '', 'xerv'],
-  ['End lets the user add to a default', true, `${end}-2`, 'xerv-2'],
-  ['typing adds to the user’s own text', false, '-2', 'xerv-2'],
-])('in a field, %s', async (_, isDefault, keys, value) => {
+  ['typing replaces a value', false, 'team', 'team'],
+  ['a paste replaces a value', false, '\u001b[200~team\u001b[201~', 'team'],
+  ['Enter keeps a value', false, '', 'xerv'],
+  ['End lets the user add to a value', false, `${end}-2`, 'xerv-2'],
+  ['Backspace edits a value', false, '\u007fo', 'xero'],
+  ['typing adds to a list', true, '-2', 'xerv-2'],
+])('in a field, %s', async (_, isList, keys, value) => {
   const { ui, stdin, untilDrawn } = openScreens();
-  const screen = { title: 'Which namespace?', value: 'xerv', isDefault, check: () => undefined };
+  const screen = { title: 'Which namespace?', value: 'xerv', isList, check: () => undefined };
   const reply = keepingInput(ui).type(screen);
   await untilDrawn('Which namespace?');
 
   stdin.write(`${keys}\r`);
 
   expect(await reply).toEqual({ kind: 'chosen', value });
+});
+
+test.each([
+  ['takes a valid answer', true, 'ok\t', { kind: 'chosen', value: 'ok', skipsToReview: true }],
+  ['skips an empty field', true, '\t', { kind: 'action', id: 'skip', value: '' }],
+  ['stays on a wrong answer', true, 'o\tk\r', { kind: 'chosen', value: 'ok' }],
+  ['stays on a required field', false, '\tok\r', { kind: 'chosen', value: 'ok' }],
+])('in a field, Tab %s', async (_, isOptional, keys, expected) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const check = (text: string) => (text === 'ok' ? undefined : { message: 'Type ok.' });
+  const reply = ui.type({ title: 'Ready?', offersReview: true, isOptional, check });
+  await untilDrawn('tab review now');
+
+  stdin.write(keys);
+
+  expect(await reply).toEqual(expected);
 });

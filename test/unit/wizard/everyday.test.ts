@@ -104,6 +104,13 @@ test.each([
   expect((await (await openLab()).wizard(steps, here)).last).toMatchObject({ isDefault });
 });
 
+test('typing replaces the user’s own text once the release has it', async () => {
+  const toField = ['Change settings', 'Replicas', 'Other…'];
+  const { wizard } = await openLab('install --backend redis --redis-bundled');
+  const { last } = await wizard([...toField, '4', 'y', ...toField], here);
+  expect(last).toMatchObject({ value: '4', isDefault: true });
+});
+
 test.each([
   { screen: 'the first screen', history: [], steps: ['Evaluation'] },
   { screen: 'the home', history: ['install'], steps: ['Upgrade', '0.1.1'] },

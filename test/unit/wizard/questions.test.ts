@@ -34,7 +34,6 @@ describe('the questions before the review', () => {
     const wrong = 'redis://:wr0ng@cache:6379';
     const seen = await answer(
       [/How do you want to run XERV/, titleOf('redis')],
-      [/Where should XERV keep queued work/, ''],
       [/Where is Redis/, 'Type its URL…'],
       [/What is the Redis URL/, wrong],
       [/How many replicas/, 'back'],
@@ -43,9 +42,9 @@ describe('the questions before the review', () => {
       [/How many replicas/, '3'],
       [/Use a service mesh/, 'back'],
     );
-    expect(seen[5]?.current).toMatch(/^Type its URL… redis:.*@cache:6379$/);
-    expectNoSecret(seen[5]?.current, 'wr0ng');
-    expect(seen[6]?.current).toBe(wrong);
+    expect(seen[4]?.current).toMatch(/^Type its URL… redis:.*@cache:6379$/);
+    expectNoSecret(seen[4]?.current, 'wr0ng');
+    expect(seen[5]?.current).toBe(wrong);
     expect(seen.at(-1)).toMatchObject({ title: 'How many replicas?', current: /^3/ });
   });
 
@@ -79,7 +78,6 @@ describe('the questions before the review', () => {
       [/How many replicas/, 'back'],
       [/Where should XERV keep queued work/, 'back'],
       [/How do you want to run XERV/, titleOf('redis')],
-      [/Where should XERV keep queued work/, ''],
       [/Where is Redis/, 'back'],
       [/Where should XERV keep queued work/, 'back'],
 
@@ -92,7 +90,6 @@ describe('the questions before the review', () => {
 
   const toReplicas: Steps = [
     [/How do you want to run XERV/, titleOf('redis')],
-    [/Where should XERV keep queued work/, ''],
     [/Where is Redis/, 'Run one for me'],
   ];
 
@@ -145,7 +142,6 @@ describe('the questions before the review', () => {
     async (typed, ...rest) => {
       const seen = await answer(
         [/How do you want to run XERV/, titleOf('redis')],
-        [/Where should XERV keep queued work/, ''],
         [/Where is Redis/, `type ${typed}`],
         ...rest,
       );
@@ -174,6 +170,7 @@ describe('the questions before the review', () => {
   it('fit the replicas of a preset to another backend', async () => {
     const seen = await answer(
       [/How do you want to run XERV/, titleOf('redis')],
+      [/Where is Redis/, 'back'],
       [/keep queued work/, 'Memory'],
       [/Switch to the preset/, `Keep ${titleOf('redis')}`],
     );

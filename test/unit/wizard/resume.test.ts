@@ -9,7 +9,8 @@ import { type Lab, openLab } from '../../support/memory/lab.ts';
 
 const here = '--context lab';
 const resume = `${here} --resume`;
-const toServer = ['Redis backend', 'tab'];
+/** Esc leads to the backend, which the preset has answered. */
+const toServer = ['Redis backend', 'esc', 'tab'];
 const ownRedis = [...toServer, 'Type its host…', 'cache.test', 'p@ss/word'];
 const sessionsOf = ({ env }: Lab) => readSessions({ env, homeDirectory: env.HOME ?? '' });
 

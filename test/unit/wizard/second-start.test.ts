@@ -11,7 +11,8 @@ const here = '--context lab';
 const piped = `${here} --plain`;
 const raftPreset = 'Production Raft cluster';
 const savedRow = 'Install ./xerv-values.yaml';
-const toReview = [raftPreset, 'tab'];
+/** Tab on the backend, to which Esc leads, keeps the replicas of the preset. */
+const toReview = [raftPreset, 'esc', 'tab'];
 const ownImage = ['e', 'Image', 'Which image?', 'registry.example/mine:1'];
 
 const rows = (screen: Seen | undefined) => screen?.options?.map(({ label }) => label) ?? [];
@@ -98,7 +99,7 @@ describe('a session', () => {
 
   test('lets Esc return to the question at which the user skipped to the review', async () => {
     const { wizard } = await openLab();
-    await wizard(['Production Raft cluster', 'enter', 'tab'], here);
+    await wizard([raftPreset, 'tab'], here);
     expect((await wizard(['enter', 'esc'], here)).last?.title).toBe('How many replicas?');
   });
 
@@ -193,18 +194,19 @@ describe('Raft on three nodes', () => {
     { line: piped, cursor: '5' },
   ])('starts on $cursor with $line', async ({ line, cursor }) => {
     const { wizard } = await withThreeNodes();
-    expect((await wizard([raftPreset, 'enter'], line)).last?.cursor).toBe(cursor);
+    const keys = line === piped ? [raftPreset, 'enter'] : [raftPreset];
+    expect((await wizard(keys, line)).last?.cursor).toBe(cursor);
   });
 
   test('stays on the number that the user chose', async () => {
     const { wizard } = await withThreeNodes();
-    expect((await wizard([raftPreset, 'enter', '5', 'esc'], here)).last?.cursor).toBe('5');
+    expect((await wizard([raftPreset, '5', 'esc'], here)).last?.cursor).toBe('5');
   });
 
   test('starts on 3 if the other nodes take no pods', async () => {
     const { wizard, api } = await openLab();
     api.patch('Node', 'node-4', { spec: { unschedulable: true } });
-    expect((await wizard([raftPreset, 'enter'], here)).last?.cursor).toBe('3');
+    expect((await wizard([raftPreset], here)).last?.cursor).toBe('3');
   });
 
   test.each([

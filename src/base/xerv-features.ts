@@ -23,7 +23,6 @@ interface Feature {
 export const xervFeatures = {
   /** xerv-executor/src/scheduler/executor.rs always creates MemoryDispatch. */
   sharedQueue: {
-    ability: 'share work between pods',
     missing: `XERV ${bundledServerVersion} gives each pod its own queue and pipelines, whatever the backend.`,
   },
   /** xerv-cli/src/commands/serve.rs opens no port for Raft, so the pods never meet. */
@@ -32,7 +31,6 @@ export const xervFeatures = {
   },
   /** xerv-cli/src/commands/serve.rs starts without pipelines and reads none from disk. */
   keptPipelines: {
-    ability: 'keep pipelines on restart',
     missing:
       "Every restart clears the deployed pipelines. Only the release's own pipeline is loaded again.",
   },
@@ -42,7 +40,6 @@ export const xervFeatures = {
   },
   /** xerv-cli/src/commands/serve.rs gives its ListenerPool no trigger, so nothing starts a pipeline. */
   triggers: {
-    ability: 'run pipelines',
     missing: `XERV ${bundledServerVersion} accepts pipelines, but its server does not run them yet.`,
   },
   /** xerv-cli/src/commands/serve.rs listens on the API port only. */

@@ -81,12 +81,10 @@ export function installLines(plan: Plan): readonly Line[] {
   ];
 }
 
-function choiceLines({ choices, preview }: Plan): readonly Line[] {
-  return [
-    ...choices.map(({ label, text }) => ({ label, text })),
-    ...labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []),
-  ];
-}
+const choiceLines = ({ choices, preview }: Plan): readonly Line[] => [
+  ...choices.map(({ label, text }) => ({ label, text })),
+  ...labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []),
+];
 
 const valueLines = ({ otherValues = [] }: Plan, max?: number) =>
   labelled('Values', otherValues.length > 0 ? [cut(otherValues, max).join(', ')] : []);

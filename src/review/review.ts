@@ -16,10 +16,7 @@ import { firstFailureLines } from './warning-lines.ts';
  * Returns the review as the wizard's screen. An outage and the failed checks come first.
  * @param hasKey whether a key fixes the first failed check, so that its fix need not be described
  */
-export function reviewScreen(
-  plan: Plan,
-  { hasKey = false, isSmall = false } = {},
-): readonly Line[] {
+export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {}): Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
   // Notices name commands, but the wizard's user presses keys instead.
   const shown = { ...plan, notices: plan.notices.map(adviceForKeys) };

@@ -42,18 +42,12 @@ type Warned = Pick<Plan, 'findings' | 'limits' | 'earlierWarnings'>;
 
 /** Returns the checks that a review shows as warnings. */
 export function shownWarnings({ findings, limits, earlierWarnings = [] }: Warned): Finding[] {
-  return (
-    byCause(findings.filter((finding) => !earlierWarnings.includes(finding)))
-      .filter(({ status }) => status === 'warn' || status === 'unknown')
-      .filter((finding) => !limits || !isLimit(finding))
-      // One missing permission makes several checks unknown in the same words.
-      .filter(
-        (finding, index, list) =>
-          list.findIndex(
-            (other) => other.message === finding.message && subjectOf(other) === subjectOf(finding),
-          ) === index,
-      )
-  );
+  const shown = byCause(findings.filter((finding) => !earlierWarnings.includes(finding)))
+    .filter(({ status }) => status === 'warn' || status === 'unknown')
+    .filter((finding) => !limits || !isLimit(finding));
+  // One missing permission makes several checks unknown in the same words.
+  const words = shown.map((finding) => `${finding.message}\n${subjectOf(finding)}`);
+  return shown.filter((_, index) => words.indexOf(words[index] ?? '') === index);
 }
 
 /**

@@ -68,11 +68,8 @@ export function warningKeys(state: WizardState, warnings: readonly Finding[]): K
 }
 
 /** Piped answers choose a fix by its number, so their list keeps the warnings that the review omits. */
-export const listedWarnings = (
-  state: WizardState,
-  all: readonly Finding[],
-  shown: readonly Finding[],
-) => (isScripted(state) ? all : all.filter((warning) => shown.includes(warning)));
+export const isListed = (state: WizardState, shown: readonly Finding[]) => (warning: Finding) =>
+  isScripted(state) || shown.includes(warning);
 
 /**
  * Says why the user cannot agree yet. Returns undefined if no check failed.

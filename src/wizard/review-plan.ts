@@ -17,7 +17,7 @@ import { contextFor } from './context-for.ts';
 import { describeDetails, reviewWithDetails } from './details.ts';
 import { reviewOffline } from './first-install/offline.ts';
 import { withFewerReplicasFirst } from './fitting-replicas.ts';
-import { act, actionsFor, isFixedByKey, listedWarnings, warningKeys, whyNotYet } from './fixes.ts';
+import { act, actionsFor, isFixedByKey, isListed, warningKeys, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { planInput } from './plan-input.ts';
 import { askDecision } from './questions/ask.ts';
@@ -130,6 +130,9 @@ async function handleKey(
   failed: readonly Finding[],
   id: string,
 ): Promise<Ending | Replan> {
+  const shown = shownWarnings(plan);
+  const warning = shown[Number(id)];
+  if (warning) return replan((await act(state, 'fix', [warning])) ?? state);
   switch (id) {
     case saveKey.id:
       return save(state, plan);
@@ -139,17 +142,13 @@ async function handleKey(
     case editKey.id: {
       // Where the key for a fix reduces the replicas, the list has the check's other fix.
       const others = checksWith('fail', plan).filter((finding) => !failed.includes(finding));
-      const warnings = listedWarnings(state, checksWith('warn', plan), shownWarnings(plan));
+      const warnings = checksWith('warn', plan).filter(isListed(state, shown));
       return replan((await changeSetting(state, [...warnings, ...others])) ?? state);
     }
     case backendKey.id:
       return replan((await changeBackend(state, suggestedBackend(failed))) ?? state);
-    default: {
-      const warning = shownWarnings(plan)[Number(id)];
-      return replan(
-        (await (warning ? act(state, 'fix', [warning]) : act(state, id, failed))) ?? state,
-      );
-    }
+    default:
+      return replan((await act(state, id, failed)) ?? state);
   }
 }
 

@@ -58,9 +58,8 @@ describeCluster('the review of a change', (cluster) => {
     const flags = ['--xerv-version', '0.2.0', '--storage-size', '80Gi', '--replicas', '4'];
     const wizard = runWizard(place, [...flags, '--log-level', 'debug'], { columns: 80, rows: 16 });
     await wizard.on(/❯ Review my changes/, 'enter');
-    expect(await wizard.on(/Scroll to the end/, 'y', 'page-down', 'page-down')).not.toContain(
-      'y upgrade',
-    );
+    const pages = ['page-down', 'page-down', 'page-down'] as const;
+    expect(await wizard.on(/Scroll to the end/, 'y', ...pages)).not.toContain('y upgrade');
     const end = await wizard.on(/\by upgrade/, 'up');
     expect(end).toMatch(/cannot shrink again[\s\S]*XV-205/);
     expect(await wizard.on(/Scroll to the end/, 'ctrl-c')).not.toContain('y upgrade');

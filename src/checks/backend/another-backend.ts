@@ -29,10 +29,8 @@ export function offerAnotherBackend(
   const typed = (name: string) => flags?.get(name) ?? [];
   const chosenBy = kindOf(['dispatch', 'backend']) ?? 'live';
   const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
-  const byFlag =
-    chosenBy === 'set'
-      ? { set: [...typed('set'), `dispatch.backend=${server}`] }
-      : { backend: [server] };
+  const set = [...typed('set'), `dispatch.backend=${server}`];
+  const byFlag = chosenBy === 'set' ? { set } : { backend: [server] };
   const isAddition = kindOf(request) === 'preset' && chosenBy === 'live';
   const changes = {
     // The backend's preset goes first, so that the user's presets override it.
@@ -47,12 +45,7 @@ export function offerAnotherBackend(
     text: `For production, name your own ${product} in place of the bundled one.`,
     flags: `--${server}-url URL, or --${server}-secret NAME`,
   };
-  return [
-    {
-      text: `Use a backend for several replicas, such as ${product}.${loss}`,
-      command: typedCommand(target, changes),
-      [suggestsBackend]: server,
-    },
-    ...(named ? [] : [own]),
-  ];
+  const text = `Use a backend for several replicas, such as ${product}.${loss}`;
+  const offer = { text, command: typedCommand(target, changes), [suggestsBackend]: server };
+  return named ? [offer] : [offer, own];
 }

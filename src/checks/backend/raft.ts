@@ -57,7 +57,7 @@ async function judgeMembers(input: CheckInput, cluster: Cluster): Promise<CheckR
   });
   const grow = async (value: number, words: string): Promise<Remedy> =>
     (await hasQuotaFor(value, input, cluster))
-      ? use(value, `Run ${words}.`)
+      ? use(value, `Run ${words} replicas.`)
       : { text: `Ask the namespace’s owner to raise the quota, then run ${words}.` };
   if (count === 1)
     return warn('One raft replica: XERV is down whenever it is.', {

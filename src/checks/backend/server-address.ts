@@ -172,12 +172,13 @@ function judgeMissing(
   const coming = awaited(input, { kind: 'Service', ...service }, message);
   if (coming) return coming;
   const origin = originOf(input.layers ?? [], connectionPaths(server).url);
+  const orSkip = [...remedies, skipIfLater('XV-201')];
   if (origin?.kind === 'preset' && !isSecret)
-    return fail(`The preset ${origin.name} needs a ${product}.`, { remedies });
+    return fail(`The preset ${origin.name} needs a ${product}.`, { remedies: orSkip });
   const evidence = [`No pod could reach ${product}.`];
   return isSecret || hasPassword(text)
     ? warn(message, { evidence, remedies })
-    : fail(message, { evidence, remedies: [...remedies, skipIfLater('XV-201')] });
+    : fail(message, { evidence, remedies: orSkip });
 }
 
 function adviseAddress(server: ServerName, hosts: readonly string[]): Remedy[] {

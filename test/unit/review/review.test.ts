@@ -69,7 +69,7 @@ test('the wizard’s review folds the topics that are off, and names new volumes
 
 test('the wizard’s review gives advice without the commands that its keys and options replace', () => {
   const notices = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
-  const shown = (lines: typeof reviewScreen) => lines({ ...plan, notices }).map((one) => one.text);
+  const shown = (lines: typeof reviewLines) => lines({ ...plan, notices }).map((one) => one.text);
   expect(shown(reviewScreen)).toContain('To start over, roll back.');
   expect(shown(reviewLines)).toContain(notices[0]);
 });

@@ -16,6 +16,12 @@ describe('several replicas on Memory', () => {
     expect(text).toMatch(/--redis-bundled.*--redis-url URL.*Or run one replica/s);
   });
 
+  test('render only warns, and offers the same', async () => {
+    const { code, stderr } = await (await openLab()).run('render --preset keda');
+    expect(code).toBe(0);
+    expect(offered(stderr)).toContain('render --preset redis --preset keda --redis-bundled');
+  });
+
   test.each([
     [[], 'install --replicas 3 --yes'],
     [[], 'install --preset evaluation --replicas 3 --yes'],

@@ -125,7 +125,7 @@ test('suggests odd numbers', async () => {
   expect(result).toMatchObject({
     message: '4 raft replicas are an even number, which only adds cost.',
     remedies: [
-      { text: 'Run 5.', changes: [{ path: ['replicaCount'], value: 5 }] },
+      { text: 'Run 5 replicas.', changes: [{ path: ['replicaCount'], value: 5 }] },
       { text: 'Or 3.', changes: [{ path: ['replicaCount'], value: 3 }] },
     ],
   });

@@ -73,7 +73,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
     );
     expect(failed.stdout).toMatch(/Pods +1 pod stops and is not replaced/);
     expect(failed.stdout).toMatch(
-      /1 of 1 ready.*Cause: The rollout failed: [^\n]*unpullable[^\n]*\n$/s,
+      /1 of 1 ready.*Cause: The rollout failed: [^\n]*unpullable[^\n]*\n.*image \(--image\)\.\n$/s,
     );
     expect(failed.stdout).not.toContain('Nothing was rolled back');
     expect(await readFile(file, 'utf8')).toBe(edited);

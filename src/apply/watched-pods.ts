@@ -2,29 +2,30 @@
 
 import { counted, joinWithAnd } from '../base/text.ts';
 import { labelQuery, paths } from '../cluster/api/paths.ts';
-import { anyObject, type ContainerStatus, type Pod } from '../cluster/objects/objects.ts';
-import { releaseLabel } from '../cluster/objects/xerv-workloads.ts';
+import { type ContainerStatus, type Pod, pod } from '../cluster/objects/objects.ts';
+import { releaseLabel, xervContainer } from '../cluster/objects/xerv-workloads.ts';
 import { readRevision } from '../release/record/working-revisions.ts';
 import type { AdviceContext, FailingValues } from '../release/rollout/causes/possible-cause.ts';
 import { containersOf } from '../release/rollout/pod-state.ts';
+import { isPodReady } from '../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
 import type { ChangePlan, ReleaseReader } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
 import type { StepContext } from './steps/step.ts';
 
-/** Reads the uids of the release's pods. A pod that cannot be read counts as new, and so gets watched. */
+/** Reads the release's pods. A pod that cannot be read counts as new, and so gets watched. */
 export async function readEarlierPods(
   { api }: ReleaseReader,
   { target, live, unrecorded }: ChangePlan,
-): Promise<ReadonlySet<string | undefined>> {
-  if (!live && !unrecorded) return new Set();
+): Promise<readonly Pod[]> {
+  if (!live && !unrecorded) return [];
   const query = labelQuery({ [releaseLabel]: target.release });
-  const pods = await api.list(`${paths.pods(target.namespace)}${query}`, anyObject);
-  return new Set(pods.ok ? pods.value.map(({ metadata }) => metadata.uid) : []);
+  const pods = await api.list(`${paths.pods(target.namespace)}${query}`, pod);
+  return pods.ok ? pods.value : [];
 }
 
 const isNewPod = ({ progress }: StepContext, { metadata }: Pod): boolean =>
-  !progress.earlierPods?.has(metadata.uid);
+  !progress.earlierPods?.some((one) => one.metadata.uid === metadata.uid);
 
 /** Whether a container must stay up. A command that repeats a failed change also answers for that one's pods. */
 export function mustStayUp(change: StepContext, pod: Pod, status: ContainerStatus): boolean {
@@ -39,6 +40,9 @@ export async function readAdviceContext(change: StepContext): Promise<AdviceCont
   return {
     target,
     isFirstInstall: !live,
+    wasUp: (change.progress.earlierPods ?? [])
+      .filter(isPodReady)
+      .some(({ spec }) => spec.containers.some(({ name }) => name === xervContainer)),
     failing: await readValues(change),
     isNewPod: (pod) => isNewPod(change, pod),
   };

@@ -21,8 +21,8 @@ export interface CreatedRevision {
  * the change can report or undo it even if the step then fails or throws.
  */
 export interface Progress {
-  /** The uids of the pods that existed before the first step. */
-  readonly earlierPods?: ReadonlySet<string | undefined>;
+  /** The pods as they were before the first step. */
+  readonly earlierPods?: readonly Pod[];
   wroteValuesFile: boolean;
   createdNamespace: boolean;
   /** The names of the Secrets that this change has created. */

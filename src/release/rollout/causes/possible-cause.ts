@@ -60,7 +60,7 @@ export interface PossibleCause {
    * still resolve itself.
    */
   readonly settles: 'now' | keyof GracePeriods | 'never';
-  /** Whether a pod only lacks room, and no autoscaler has said if it adds a node for it. */
+  /** Whether a new node may help a pod, and no autoscaler has said if it adds one. */
   readonly mayGetNode?: boolean;
   /** Those with the same group become one diagnosis. */
   readonly group: string;
@@ -103,6 +103,8 @@ export interface AdviceContext {
   readonly isTrial?: true;
   /** `--rollback-on-failure` removes a first install, and leaves nothing to upgrade. */
   readonly isFirstInstall?: boolean;
+  /** Whether a pod of XERV was ready before the change. */
+  readonly wasUp?: boolean;
   /** Undefined without helm's record. */
   readonly failing?: FailingValues | undefined;
   /** Whether a pod is newer than the command that watches it. By default, every pod counts. */

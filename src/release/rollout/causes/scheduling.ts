@@ -3,13 +3,14 @@ import {
   type LostVolume,
   lostVolumeRemedies,
 } from '../../../checks/storage/lost-volumes.ts';
-import type { Pod } from '../../../cluster/objects/objects.ts';
+import type { Event, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { hadTaints } from '../read-nodes.ts';
+import { isPodReady, xervWorkloads } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -22,6 +23,11 @@ import { adviseOnTaints } from './taints.ts';
 /** Events of autoscalers that are adding a node (cluster-autoscaler, Karpenter). */
 export const scaleUpReasons = /^(?:TriggeredScaleUp|Nominated)$/;
 
+/** Karpenter refuses with the scheduler's reason, `FailedScheduling`, but in words of its own. */
+const isFromAutoscaler = ({ reason, message }: Event): boolean =>
+  /^(?:TriggeredScaleUp|Nominated|NotTriggerScaleUp|FailedScaleUp)$/.test(reason ?? '') ||
+  (reason === 'FailedScheduling' && /^Failed to schedule pod/.test(message ?? ''));
+
 /** The scheduler's words in a cluster that has no nodes yet, or none any more. */
 const noNodes = /no nodes available to schedule pods/;
 
@@ -30,6 +36,13 @@ const noFreeVolume = /didn't find available persistent volumes to bind/;
 
 /** Its words for the obstacles that one more node of the same kind removes. */
 const lacksRoom = /Insufficient (?:cpu|memory)|pods? anti-affinity/;
+
+/** A new node may remove other obstacles, too. But they may be mistakes, so no outage waits for it. */
+function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean {
+  const isDown = wasUp && !xervWorkloads(snapshot).some(({ pods }) => pods.some(isPodReady));
+  const others = isDown ? [] : [/Too many pods|topology spread/, lacksLabels, hadTaints];
+  return [lacksRoom, ...others].some((words) => words.test(said));
+}
 
 /** Whether a pod waits for the first node of the cluster. */
 export const awaitsFirstNode = ({ diagnosis }: PossibleCause): boolean =>
@@ -43,8 +56,8 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
   if (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) return [];
   if (context.snapshot.releasedVolumes?.some(({ claim }) => claimsOfPod(pod).includes(claim)))
     return [];
-  const scaling = eventsOf(context.snapshot, pod.metadata, scaleUpReasons);
-  const declined = eventsOf(context.snapshot, pod.metadata, /^NotTriggerScaleUp$/);
+  const answers = eventsOf(context.snapshot, pod.metadata).filter(isFromAutoscaler);
+  const isScalingUp = scaleUpReasons.test(answers.at(-1)?.reason ?? '');
   const { name } = pod.metadata;
   const lost = context.snapshot.lostVolumes?.find(({ claim }) => claimsOfPod(pod).includes(claim));
   const {
@@ -55,24 +68,22 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, pod, context) }
     : findObstacle(said, pod, context);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
-  const hasAnswer = scaling.length > 0 || declined.length > 0;
   return [
     {
       key: `${pod.metadata.uid}/unschedulable`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
-      settles: scaling.length > 0 ? 'never' : 'unschedulable',
+      settles: isScalingUp ? 'never' : 'unschedulable',
       ...(fields.length > 0 && {
         suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
       }),
-      mayGetNode: lacksRoom.test(said) && !lacksVolume && !hasAnswer,
+      mayGetNode: mayFitNewNode(said, context) && !lacksVolume && answers.length === 0,
       diagnosis: {
         cause: 'unschedulable',
         object: `Pod ${name}`,
-        message:
-          scaling.length > 0
-            ? `${name} is waiting for a node that the autoscaler is adding`
-            : `${name} fits on no node${why ? `: ${why}` : ''}`,
-        evidence: [said, ...[...scaling, ...declined].map(quoteEvent)].map(context.redact),
+        message: isScalingUp
+          ? `${name} is waiting for a node that the autoscaler is adding`
+          : `${name} fits on no node${why ? `: ${why}` : ''}`,
+        evidence: [said, ...answers.map(quoteEvent)].map(context.redact),
         next,
       },
     },

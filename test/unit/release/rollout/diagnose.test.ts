@@ -497,6 +497,39 @@ describe('nodes', () => {
     expect(only(snapshot).settles).toBe('never');
   });
 
+  describe.each([
+    ['FailedScaleUp', 'Node scale up in zones a failed: GCE quota exceeded.'],
+    ['NotTriggerScaleUp', "pod didn't trigger scale-up: 1 max node group size reached"],
+    ['FailedScheduling', 'Failed to schedule pod, all available instance types exceed limits'],
+  ])('an autoscaler’s refusal (%s)', (reason, message) => {
+    const refusedAt = (second: number) =>
+      only(
+        makeSnapshot({
+          pods: [pending('0/3 nodes are available: 3 Insufficient cpu.')],
+          events: [
+            makeEvent('xerv-0', reason, message, second),
+            makeEvent('xerv-0', 'TriggeredScaleUp', 'pod triggered scale-up', 30),
+            makeEvent('xerv-0', 'FailedScheduling', '0/3 nodes are available', 50),
+          ],
+        }),
+      );
+
+    test('is quoted, and ends the wait for an earlier scale-up', () => {
+      const { settles, diagnosis } = refusedAt(40);
+
+      expect(settles).toBe('unschedulable');
+      expect(diagnosis.message).toContain('fits on no node');
+      expect(diagnosis.evidence.at(-1)).toBe(`${reason}: ${message}`);
+    });
+
+    test('does not end the wait for a later scale-up', () => {
+      const { settles, diagnosis } = refusedAt(20);
+
+      expect(settles).toBe('never');
+      expect(diagnosis.message).toContain('the autoscaler is adding');
+    });
+  });
+
   test('blames the claim if a pod is waiting for it', () => {
     const pods = [pending('pod has unbound immediate PersistentVolumeClaims')];
 

@@ -11,6 +11,7 @@ const shape = releaseShape(
   parseManifest('apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: xerv}\nspec: {}\n'),
 );
 const cpu = 'Insufficient cpu';
+const labels = "didn't match Pod's node affinity/selector";
 
 test.each([
   { when: 'CPU is short', seconds: 300 },
@@ -20,7 +21,22 @@ test.each([
   { when: 'no autoscaler is visible', isVisible: false, seconds: 20 },
   { when: 'only one pod has an event', isVisible: false, event: 'TriggeredScaleUp', seconds: 300 },
   { when: 'the autoscaler declines', pods: ['xerv-0'], event: 'NotTriggerScaleUp', seconds: 20 },
-  { when: 'labels are missing', said: "didn't match Pod's node affinity/selector", seconds: 20 },
+  { when: 'the scale-up fails', pods: ['xerv-0'], event: 'FailedScaleUp', seconds: 20 },
+  { when: 'only the scheduler refuses', pods: ['xerv-0'], event: 'FailedScheduling', seconds: 300 },
+  { when: 'labels are missing', said: labels, seconds: 300 },
+  { when: 'the nodes are full', said: 'Too many pods', seconds: 300 },
+  { when: 'the nodes have taints', said: 'had untolerated taint(s)', seconds: 300 },
+  { when: 'pods must spread', said: "didn't match pod topology spread constraints", seconds: 300 },
+  { when: 'labels are missing without an autoscaler', said: labels, isVisible: false, seconds: 20 },
+  { when: 'labels are missing and XERV went down', said: labels, wasUp: true, seconds: 20 },
+  { when: 'CPU is short and XERV went down', wasUp: true, seconds: 300 },
+  {
+    when: 'labels are missing and an old pod serves',
+    said: labels,
+    wasUp: true,
+    serving: [makePod('xerv-2', { ready: true, revision: 'old' })],
+    seconds: 300,
+  },
   { when: 'a volume is elsewhere', said: `${cpu}, volume node affinity conflict`, seconds: 20 },
   {
     when: 'no volume is free',
@@ -35,7 +51,10 @@ test.each([
   const answers = Object.entries({
     '/statefulsets/': makeSet({ status: { readyReplicas: 0, availableReplicas: 0 } }),
     '/pods': {
-      items: pods.map((name) => makePod(name, { node: null, phase: 'Pending', conditions })),
+      items: [
+        ...pods.map((name) => makePod(name, { node: null, phase: 'Pending', conditions })),
+        ...(row.serving ?? []),
+      ],
     },
     '/events': { items: row.event ? [makeEvent('xerv-0', row.event, '')] : [] },
     '/persistentvolumeclaims': { items: [] },
@@ -57,7 +76,7 @@ test.each([
   const notices: string[] = [];
   for await (const event of watchRollout(
     deps,
-    { target, shape, timeoutSeconds },
+    { target, shape, timeoutSeconds, wasUp: row.wasUp ?? false },
     new AbortController().signal,
   ))
     if (event.type === 'notice') notices.push(event.message);

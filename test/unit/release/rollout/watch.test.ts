@@ -38,10 +38,12 @@ const fakeServer = (
       : ({ ok: true, value: z.parse(schema, value(state === 'ready')) } as const);
   };
   const api = {
-    get: async (_: string, schema: z.ZodMiniType<unknown>) =>
-      answer(schema, (ready) =>
-        makeSet(ready ? {} : { status: { readyReplicas: 0, availableReplicas: 0 } }),
-      ),
+    get: async (path: string, schema: z.ZodMiniType<unknown>) =>
+      path.includes('/statefulsets/')
+        ? answer(schema, (ready) =>
+            makeSet(ready ? {} : { status: { readyReplicas: 0, availableReplicas: 0 } }),
+          )
+        : { ok: false, failure: { kind: 'forbidden', message: path } },
     list: async (path: string, schema: z.ZodMiniType<unknown>) => {
       if (!path.includes('/pods')) return { ok: true, value: [] };
       const state = now();

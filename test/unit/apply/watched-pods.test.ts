@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import type { StepContext } from '../../../src/apply/steps/step.ts';
+import { readAdviceContext } from '../../../src/apply/watched-pods.ts';
+import { makePod } from '../../support/snapshots.ts';
+
+const redis = { containers: [{ name: 'redis', image: 'redis' }] };
+
+test.each([
+  { before: 'a ready pod', pod: makePod('xerv-0', { ready: true }), wasUp: true },
+  { before: 'an unready pod', pod: makePod('xerv-0'), wasUp: false },
+  { before: 'only a ready Redis', pod: makePod('r', { ready: true, spec: redis }), wasUp: false },
+])('whether XERV was up before a change that found $before', async ({ pod, wasUp }) => {
+  const change = { plan: { action: 'restart' }, progress: { earlierPods: [pod] } };
+
+  expect(await readAdviceContext(change as unknown as StepContext)).toMatchObject({ wasUp });
+});

@@ -138,3 +138,28 @@ describe('ingress', () => {
     expect([from('UDP'), from('TCP')]).toEqual([true, false]);
   });
 });
+
+describe('OpenShift’s router', () => {
+  const byName = { matchLabels: { 'kubernetes.io/metadata.name': 'openshift-ingress' } };
+  const byLabel = { matchLabels: { 'policy-group.network.openshift.io/ingress': '' } };
+  const both = [{ namespaceSelector: byName }, { namespaceSelector: byLabel }];
+
+  test.concurrent.each([
+    ['may use the host network if its class is named', 'openshift-default', {}, both],
+    ['may use it if its namespace is named', '', { namespaces: ['openshift-ingress'] }, both],
+    [
+      'is still limited by podLabels',
+      'openshift-default',
+      { podLabels: { a: 'b' } },
+      [{ namespaceSelector: byName, podSelector: { matchLabels: { a: 'b' } } }],
+    ],
+  ])('%s', async (_, className, ingressController, peers) => {
+    const { objects } = await render({
+      ingress: { enabled: true, className },
+      networkPolicy: { enabled: true, ingressController },
+    });
+
+    const policy = objects.find(({ kind }) => kind === 'NetworkPolicy');
+    expect(policy).toHaveProperty('spec.ingress.0.from', peers);
+  });
+});

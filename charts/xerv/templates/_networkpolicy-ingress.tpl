@@ -24,6 +24,10 @@ Allowed connections to the pods; the user's own rules come last. Kubelet probes 
 {{- $controller := .Values.networkPolicy.ingressController | default dict -}}
 {{- $entrances := dict "namespaces" (include "xerv.networkPolicy.entrances" . | fromJsonArray) "podLabels" $controller.podLabels -}}
 {{- $peers := concat $clients (include "xerv.network.namespaces" $entrances | fromJsonArray) | uniq -}}
+{{- /* On the host network, OpenShift's router belongs to another namespace. Both have this label. */ -}}
+{{- if and (.Values.ingress).enabled (has "openshift-ingress" $entrances.namespaces) (not $controller.podLabels) -}}
+{{- $peers = append $peers (dict "namespaceSelector" (dict "matchLabels" (dict "policy-group.network.openshift.io/ingress" ""))) -}}
+{{- end -}}
 {{- include "xerv.networkPolicy.rule" (list "from" $peers (include "xerv.networkPolicy.clientPorts" . | fromJsonArray)) -}}
 {{- end -}}
 

@@ -31,7 +31,7 @@ const withOwnController = ['k3s', 'rke2'];
 
 const path = ['networkPolicy', 'ingressController', 'namespaces'];
 
-/** Warns if the chart guesses a namespace for the ingress controller that the cluster lacks. */
+/** Warns if the chart guesses a namespace for the ingress controller that is missing or unlikely. */
 export async function judgeGuessedController(
   input: CheckInput,
   cluster: Cluster,
@@ -44,19 +44,21 @@ export async function judgeGuessedController(
   // For the other types of Service, the chart admits every address.
   if (service.type !== 'ClusterIP') return [];
   const all = await cluster.read(namespaces);
-  if (Object.hasOwn(all, guessed) || admitsAddresses(values)) return [];
+  const exists = Object.hasOwn(all, guessed);
+  // Without a class, the chart guesses nginx. Its namespace outlasts `helm uninstall`.
+  const classes = exists && !ingress.className ? await cluster.ifKnown(ingressClasses) : undefined;
+  const used = findClass(classes ?? [], classNameOf(values));
+  if (exists && (!used || used.controller.includes('nginx'))) return [];
   // A cloud's load balancer is in no namespace.
-  if ((await findForIngress(values, cluster)).length > 0) return [];
+  if (admitsAddresses(values) || (await findForIngress(values, cluster)).length > 0) return [];
   const likely = await findLikelyNamespace(values, cluster);
   if (admitsNamespace(values, all, likely)) return [];
+  const why = used ? `but the Ingress gets class ${used.name}` : 'which does not exist';
   return [
-    warn(
-      `The NetworkPolicy expects the ingress controller in namespace ${guessed}, which does not exist.`,
-      {
-        evidence: [`${path.join('.')}: not set, so the policy may block the Ingress`],
-        remedies: [await admitController(input, cluster)],
-      },
-    ),
+    warn(`The NetworkPolicy expects the ingress controller in namespace ${guessed}, ${why}.`, {
+      evidence: [`${path.join('.')}: not set, so the policy may block the Ingress`],
+      remedies: [await admitController(input, cluster)],
+    }),
   ];
 }
 

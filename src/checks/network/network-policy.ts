@@ -101,7 +101,7 @@ export const networkPolicyChecks: readonly Check[] = [
     id: 'XV-712',
     category: 'network',
     title: 'The NetworkPolicy lets Prometheus, KEDA and ingress in',
-    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses. The chart guesses the ingress controller’s namespace from the class, but k3s, for example, runs Traefik in kube-system.',
+    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses. The chart guesses the ingress controller’s namespace from the class, but k3s, for example, runs Traefik in kube-system. Without ingress.className it guesses ingress-nginx, whatever the default class is.',
     fix: 'Allow the namespaces in which these clients run in networkPolicy. For a cloud’s load balancer, add an ipBlock to networkPolicy.ingress.',
     reads:
       'networkPolicy.prometheus, keda, ingressController and ingress; the namespaces of Prometheus objects and of KEDA; all namespaces; the class of the Ingress or Gateway',

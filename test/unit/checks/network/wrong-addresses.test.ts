@@ -41,6 +41,15 @@ const onK3s = (policy: Tree = {}, className = '', namespace = 'kube-system'): Ch
   },
 });
 
+/** The namespace ingress-nginx exists, and the Ingress names no class. */
+const besideNginx = (controller: string, ...others: string[]): CheckSituation => ({
+  ...onK3s(),
+  facts: {
+    namespaces: Object.fromEntries(['ingress-nginx', ...others].map((name) => [name, {}])),
+    ingressClasses: [{ name: 'public', controller, isDefault: true }],
+  },
+});
+
 // biome-ignore format: one row for each situation
 judgeTable([
   ['XV-201', 'the right host', redis('redis-master.data.svc'), ['pass']],
@@ -59,6 +68,10 @@ judgeTable([
   ['XV-612', 'a headless Service', tracing('http://tempo:4317', {}, { isHeadless: true }), ['pass']],
   ['XV-612', 'an ExternalName', tracing('http://tempo:4317', {}, { isExternalName: true }), ['pass']],
   ['XV-712', 'a wrong guess', onK3s(), ['warn']],
+  ['XV-712', 'another default controller', besideNginx('traefik.io/ingress-controller', 'public'), ['warn']],
+  ['XV-712', 'another default controller in an unknown namespace', besideNginx('traefik.io/ingress-controller'), ['warn']],
+  ['XV-712', 'nginx as the default under another name', besideNginx('k8s.io/ingress-nginx', 'public'), ['pass']],
+  ['XV-712', 'an unreadable default class', { ...onK3s(), facts: { namespaces: { 'ingress-nginx': {} } }, unknown: ['ingressClasses'] }, ['unknown']],
   ['XV-712', 'a wrong name', onK3s({ ingressController: { namespaces: ['gone'] } }), ['warn']],
   ['XV-712', 'a controller among the clients', onK3s({ clients: { namespaces: ['kube-system'] } }), ['pass']],
   ['XV-712', 'a rule for all namespaces', onK3s({ ingress: [{ from: [{ namespaceSelector: {} }] }] }), ['pass']],
@@ -87,8 +100,7 @@ test('XV-712 knows every guess of the chart', async () => {
   expect(line).not.toBe('');
   for (const [, className, namespace] of line.matchAll(/"(.*?)" "(.*?)"/g)) {
     expect(await runCheck('XV-712', onK3s({}, className))).toMatchObject([{ status: 'warn' }]);
-    expect(await runCheck('XV-712', onK3s({}, className, namespace))).toMatchObject([
-      { status: 'pass' },
-    ]);
+    const right = className ? onK3s({}, className, namespace) : besideNginx('k8s.io/ingress-nginx');
+    expect(await runCheck('XV-712', right)).toMatchObject([{ status: 'pass' }]);
   }
 });

@@ -65,8 +65,8 @@ dispatch:
     heartbeatIntervalMs: 100
   # Used with backend redis.
   redis:
-    # Redis connection URL (redis://, rediss://), or several, separated by commas. A URL with a
-    # password is put into a Secret of the release.
+    # One Redis connection URL (redis://, rediss://). A URL with a password is put into a Secret
+    # of the release.
     # Example:
     #   url: redis://redis:6379
     url: ""
@@ -100,8 +100,8 @@ dispatch:
     consumerGroup: xerv-workers
   # Used with backend nats.
   nats:
-    # NATS connection URL (nats://, tls://, ws://, wss://), or several, separated by commas. A
-    # URL with a password is put into a Secret of the release.
+    # One NATS connection URL (nats://, tls://, ws://, wss://). A URL with a password is put
+    # into a Secret of the release.
     # Example:
     #   url: nats://nats:4222
     url: ""

@@ -76,6 +76,11 @@ export const xervFeatures = {
     ability: 'log in to NATS',
     missing: `The NATS client of XERV ${bundledServerVersion} ignores the login in a URL, and would write it to its log.`,
   },
+  /** xerv-core/src/dispatch/nats.rs and redis.rs give the whole text to their clients. */
+  urlLists: {
+    ability: 'read a list of URLs',
+    missing: `XERV ${bundledServerVersion} would read the whole list as one URL, and fail to connect.`,
+  },
 } satisfies Record<string, Feature>;
 
 const withoutDigest = (tag: Image['tag']): string => String(tag).replace(/@.*/, '');

@@ -36,6 +36,8 @@ export function hasLogin(name: ServerName, text: string): boolean {
   return readUrls(name, text).some((url) => url?.username || url?.password);
 }
 
+export const isUrlList = (name: ServerName, text: string) => readUrls(name, text).length > 1;
+
 /**
  * Returns only the hosts of a server's URL and the database of a Redis, so the result is safe to
  * show.

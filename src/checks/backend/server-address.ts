@@ -13,7 +13,7 @@ import type { ServiceAddress } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { originOf } from '../../values/layers.ts';
 import { connectionPaths } from '../../values/secrets.ts';
-import { addressOf, hasLogin, urlProblem } from '../../values/server-url.ts';
+import { addressOf, hasLogin, isUrlList, urlProblem } from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { isUnservedLoopback, warnOfLoopback } from '../network/loopback.ts';
 import { withFound } from '../network/service-address.ts';
@@ -87,13 +87,25 @@ export async function serverAddressProblems(
     return [report('fail', { message, next, ...advice })];
   }
   const image = { tag: String(getNode(effective, ['image', 'tag']) ?? '') };
-  const losesLogin = server === 'nats' && hasLogin(server, text) && !hasFeature('natsLogin', image);
-  const unusedLogin = report('warn', {
-    message: `${name} has a login that XERV cannot use.`,
-    why: describeMissing('natsLogin', image),
-    next: 'Let XERV into NATS without a login, and limit who can reach NATS, for example with a NetworkPolicy.',
-  });
-  const unsupported = unsupportedScheme(text, image);
+  const lacking = (feature: 'natsLogin' | 'urlLists', isUsed: boolean) =>
+    isUsed && !hasFeature(feature, image) ? describeMissing(feature, image) : undefined;
+  const limits = [
+    {
+      message: `${name} has a login that XERV cannot use.`,
+      why: lacking('natsLogin', server === 'nats' && hasLogin(server, text)),
+      next: 'Let XERV into NATS without a login, and limit who can reach NATS, for example with a NetworkPolicy.',
+    },
+    {
+      message: `${name} begins with a scheme that XERV does not support.`,
+      why: unsupportedScheme(text, image),
+      next: schemeAdvice[server],
+    },
+    {
+      message: `${name} is a list of URLs.`,
+      why: lacking('urlLists', isUrlList(server, text)),
+      next: 'Give one URL, such as the address of a Service in front of your servers.',
+    },
+  ];
   const own = namesOf('Service', objects);
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
@@ -108,16 +120,7 @@ export async function serverAddressProblems(
     : [];
   const remedies = adviseAddress(server, offers);
   return [
-    ...(losesLogin ? [unusedLogin] : []),
-    ...(unsupported === undefined
-      ? []
-      : [
-          report('warn', {
-            message: `${name} begins with a scheme that XERV does not support.`,
-            why: unsupported,
-            next: schemeAdvice[server],
-          }),
-        ]),
+    ...limits.flatMap(({ why, ...limit }) => (why ? [report('warn', { ...limit, why })] : [])),
     ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),
     ...(isLoopback ? [warnOfLoopback(name, remedies)] : []),
     ...existing.flatMap(({ live, port }) => judgePort(name, live, port ?? defaultPort(server))),
@@ -200,7 +203,7 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. It also warns of localhost in a pod without an extra container, and of a port that the Service lacks, unless that is headless or an ExternalName. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. It also warns of a list of URLs, of localhost in a pod without an extra container, and of a port that the Service lacks, unless that is headless or an ExternalName. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name, and its ports; if the host is wrong, the Services that look like the server',

@@ -11,11 +11,7 @@ const addressOf = (name: ServerName) => ({
   url: value(
     z.string(),
     '',
-    `${servers[name].product} connection URL (${Object.keys(servers[name].schemes)
-      .map((scheme) => `${scheme}://`)
-      .join(
-        ', ',
-      )}), or several, separated by commas. A URL with a password is put into a Secret of the release.`,
+    `One ${servers[name].product} connection URL (${Object.keys(servers[name].schemes).join('://, ')}://). A URL with a password is put into a Secret of the release.`,
     servers[name].example,
   ),
   existingSecret: value(

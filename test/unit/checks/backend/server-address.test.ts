@@ -34,6 +34,7 @@ test.each([
   expect(await judge(backend, { url: `${scheme}://may-be.outside` })).toEqual([]);
   for (const host of ['gone', 'gone.flows', 'gone.flows.svc', `here,${scheme}://gone`])
     expect(await judge(backend, { url: `${scheme}://${host}` })).toMatchObject([
+      ...(host.includes(',') ? [{ message: expect.stringContaining('is a list of URLs') }] : []),
       { message: expect.stringContaining('Service gone, which does not exist') },
     ]);
 });
@@ -67,6 +68,9 @@ test.each([
   ['nats', 'nats://app:hunter2@here', 'a login that XERV cannot use'],
   ['nats', 'nats://hunter2@here', 'a login that XERV cannot use'],
   ['nats', 'nats://here', undefined],
+  ['nats', 'nats://here:4222, nats://here:4222', 'is a list of URLs'],
+  ['redis', 'redis://here,redis://:hunter2@here', 'is a list of URLs'],
+  ['redis', 'redis://:a,hunter2@here', undefined],
 ])(
   '%s: the URL that is about to go into a Secret is checked, too (%s)',
   async (backend, url, problem) => {
@@ -77,6 +81,11 @@ test.each([
     if (problem) expectNoSecret(found, 'hunter2');
   },
 );
+
+test('a list of URLs gets only a warning', async () => {
+  const found = await judge('nats', { url: 'nats://here,nats://here' }, '');
+  expect(found).toMatchObject([{ status: 'warn' }]);
+});
 
 test('a missing Service fails only a plain URL, which may be a preset’s example', async () => {
   const url = 'redis://:hunter2@gone';

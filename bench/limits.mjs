@@ -302,7 +302,7 @@ async function measureLogs() {
     ])) {
       const usual = await peak(45_000, more);
       const large = await peak(450_000, more);
-      const measured = `${large.toFixed(0)} MiB, ${(large / usual).toFixed(2)} × that of 10 MiB each`;
+      const measured = `${large.toFixed(0)} MiB, ${(large / usual).toFixed(2)} × the memory for 10 MiB of logs per pod`;
       addRow(name, measured, large / usual <= 1.25, '1.25');
     }
   } finally {

@@ -45,7 +45,7 @@ function readRevision(text: string | undefined, problems: Problem[]): number | u
   if (text === undefined || /^[1-9]\d{0,8}$/.test(text)) return text ? Number(text) : undefined;
   problems.push({
     message: `"${text}" is not a revision.`,
-    next: 'Use a number that the history command lists, or none for the last revision that ran.',
+    next: 'Use a number that the history command lists, or none for the previous revision that ran.',
   });
   return undefined;
 }

@@ -42,6 +42,8 @@ export interface Invocation {
   readonly chart?: ChartOperand | undefined;
   /** HELM_NAMESPACE, if the releases in the cluster decide whether it counts. */
   readonly helmNamespace?: string | undefined;
+  /** HELM_KUBEAPISERVER, if the kubeconfig must lead to the same server. */
+  readonly helmServer?: string | undefined;
   readonly flags: FlagValues;
   /** How to start the program again, if not by its plain name. */
   readonly program: Command | undefined;
@@ -134,7 +136,7 @@ function parseArguments(
     const fromVariable = readEnvironment(flag, environment, problems);
     if (fromVariable !== undefined) values.set(flag.name, fromVariable);
   }
-  const helm = readHelmVariables({ command, hasChart: chart !== undefined }, values, environment);
+  const helm = readHelmVariables(command, operands, values, environment);
   for (const [name, value] of helm.followed) values.set(name, value);
   const fromEnvironment = new Set([...values.keys()].filter((name) => !typed.has(name)));
   notices.push(...resolveFlagConflicts(values, fromEnvironment, problems), ...helm.notices);
@@ -153,6 +155,7 @@ function parseArguments(
     operands: operands.own.map(({ value }) => value),
     chart,
     helmNamespace: helm.undecided,
+    helmServer: helm.server,
     flags: flagValues,
     program,
     fromEnvironment,

@@ -4,6 +4,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { maskMessage } from '../base/suspected-passwords.ts';
 import { oldestHelm } from '../base/versions.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
+import { findOtherServer } from '../cli/helm/variables.ts';
 import { commandTarget, typedCommand } from '../cli/own-command.ts';
 import { openApi } from '../cluster/api/connection.ts';
 import { createHelm } from '../cluster/helm/helm.ts';
@@ -143,6 +144,8 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
     (error.exitCode === exitCodes.usage ? problems : accessProblems).push(...error.problems);
     return undefined;
   });
+  if (resolved)
+    problems.push(...findOtherServer(context.invocation.helmServer, resolved.access.server));
   if (problems.length > 0 || !resolved || !helm.found || !kubectl.found)
     throw new DeployError(problems.length > 0 ? exitCodes.usage : exitCodes.unfit, [
       ...problems,

@@ -2,6 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import type { CommandName } from '../../shell/typed-command.ts';
 import { commandTable } from '../command-table.ts';
 import { defaultNamespace } from '../flag-table/target.ts';
+import type { Operands } from './operands.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -10,7 +11,9 @@ export interface HelmVariables {
   /** The flags that they stand for. */
   readonly followed: ReadonlyMap<string, string[]>;
   /** HELM_NAMESPACE, if the releases in the cluster decide whether it counts. */
-  readonly undecided: string | undefined;
+  readonly undecided?: string | undefined;
+  /** HELM_KUBEAPISERVER, if the kubeconfig must lead to the same server. */
+  readonly server?: string | undefined;
   readonly notices: readonly string[];
   readonly problems: readonly Problem[];
 }
@@ -34,7 +37,8 @@ const connection = [
 
 /** @param given the flags of the invocation, which win over helm's variables */
 export function readHelmVariables(
-  { command, hasChart }: { readonly command: CommandName; readonly hasChart: boolean },
+  command: CommandName,
+  { chart, release }: Operands,
   given: ReadonlyMap<string, unknown>,
   environment: Environment,
 ): HelmVariables {
@@ -49,11 +53,9 @@ export function readHelmVariables(
   );
   const unused = connects ? connection.filter((name) => !/^(?:false)?$/.test(textOf(name))) : [];
   const notices = unused.map((name) => `Warning: ${name} is not used: only the kubeconfig counts.`);
-  if (hasChart) {
-    const isNamed = given.has('context') || given.has('kubeconfig');
-    const problems = unused.includes('HELM_KUBEAPISERVER') && !isNamed ? [otherServer] : [];
-    return { followed: new Map(set), undecided: undefined, notices, problems };
-  }
+  const isNamed = given.has('context') || given.has('kubeconfig');
+  const server = !isNamed && unused.includes('HELM_KUBEAPISERVER') && textOf('HELM_KUBEAPISERVER');
+  if (chart) return { followed: new Map(set), notices, problems: server ? [otherServer] : [] };
   // `resolveAccess` judges HELM_KUBECONTEXT, since that needs the kubeconfig.
   for (const flag of ['as', 'as-group'] as const) {
     const flags = set.get(flag)?.map((value) => `--${flag} ${value}`);
@@ -65,7 +67,16 @@ export function readHelmVariables(
     notices.push(notUsed(variables.namespace, `-n ${namespace}`, 'this lists all namespaces'));
   if (isOther && command === 'render') notices.push(helmNamespaceWarning(namespace));
   const undecided = isOther && connects && command !== 'list' ? namespace : undefined;
-  return { followed: new Map(), undecided, notices, problems: [] };
+  const isGuarded = server && release && (command === 'uninstall' || command === 'rollback');
+  return { followed: new Map(), undecided, ...(isGuarded && { server }), notices, problems: [] };
+}
+
+/** Refuses a line that helm would send to another server than the kubeconfig's. */
+export function findOtherServer(forHelm: string | undefined, server = ''): Problem[] {
+  const [one, other] = [forHelm ?? server, server]
+    .map((text) => (text.includes('://') ? text : `https://${text}`))
+    .map((url) => (URL.canParse(url) ? new URL(url).href.replace(/\/$/, '') : url));
+  return one === other ? [] : [otherServer];
 }
 
 /** The warning for a command that does not follow HELM_NAMESPACE. */

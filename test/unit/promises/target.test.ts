@@ -210,3 +210,19 @@ test.each(['status', 'history', 'upgrade', raft, 'rollback', 'restart', 'uninsta
     expect(await run(line)).toMatchObject({ writes: [], text: expect.stringContaining('Flux') });
   },
 );
+
+test.each([
+  { line: 'uninstall xerv', server: 'https://other.invalid', code: 2 },
+  { line: 'rollback xerv', server: 'https://cluster.invalid:6443', code: 2 },
+  { line: 'uninstall xerv', server: 'https://Cluster.invalid:443/', code: 0 },
+  { line: 'rollback xerv 1', server: 'cluster.invalid', code: 0 },
+  { line: 'uninstall xerv --context lab', server: 'https://other.invalid', code: 0 },
+  { line: 'uninstall --release xerv', server: 'https://other.invalid', code: 0 },
+])('$line exits with $code if HELM_KUBEAPISERVER is $server', async ({ line, server, code }) => {
+  const { run, env } = await openLab('install', 'upgrade --log-level warn');
+  env.HELM_KUBEAPISERVER = server;
+  const result = await run(`${line} --yes`);
+  expect(result.code, result.text).toBe(code);
+  expect(result.writes.length === 0).toBe(code === 2);
+  expect(result.stderr.includes('--context NAME or --kubeconfig FILE')).toBe(code === 2);
+});

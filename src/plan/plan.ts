@@ -35,10 +35,10 @@ import { type Skips, skipArguments, skipFindings } from './input/skips.ts';
 import type { ValuesInput } from './input/values-input.ts';
 import { ownedProblems } from './owned-release.ts';
 import {
-  keepNewApiKey,
   type OnFailure,
   onFailedInstall,
   onFailedUpgrade,
+  withoutRevision,
 } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { type Review, writeReview } from './summary/review.ts';
@@ -235,7 +235,7 @@ function chooseOnFailure(
   makesRevision: boolean,
 ): OnFailure {
   if (!revisions) return onFailedInstall(plan, preview);
-  if (!makesRevision && plan.secrets.some(({ isReplaced }) => isReplaced)) return keepNewApiKey;
+  if (!makesRevision) return withoutRevision(plan.secrets.some(({ isReplaced }) => isReplaced));
   return onFailedUpgrade(currentRevision(revisions), draft.kept);
 }
 

@@ -15,7 +15,7 @@ import { pullAgainSteps } from '../apply/steps/pull-again.ts';
 import { brokenMembers, replaceBrokenPods } from '../apply/steps/replace-broken-pods.ts';
 import { replaceStatefulSets } from '../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../apply/steps/run-helm.ts';
-import { findMemberChange, scaleMembers } from '../apply/steps/scale-members.ts';
+import { findMemberChange, memberCounts, scaleMembers } from '../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../apply/steps/step.ts';
 import { counted } from '../base/text.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
@@ -92,15 +92,15 @@ function* twoRevisionSteps(
   });
 }
 
-/** Returns the step that adds or removes Raft members one at a time, if the change needs it. */
+/** Returns the step that adds or removes Raft members, if the change needs it. */
 function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefined): Step[] {
   const members = membersToMove(input, interimReplicas);
   if (!members) return [];
   return [
     {
       kind: 'scale-members',
-      step: `${members.after > members.before ? 'add' : 'remove'} raft members one at a time: ${members.before} become ${members.after}`,
-      why: 'the Raft protocol allows only one change of members at a time',
+      step: `${members.after > members.before ? 'add' : 'remove'} raft members: ${[members.before, ...memberCounts(members.before, members.after)].join(' → ')}`,
+      why: 'to keep a majority, members change one at a time, except to or from fewer than three',
       meanwhile: 'the other pods keep running',
       writes: true,
       stops: podNames(input.stops.surplus),

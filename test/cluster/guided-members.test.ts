@@ -62,7 +62,7 @@ describeCluster('raft members', (cluster) => {
     };
 
     const grown = await countMembers(api, namespace, async () => {
-      expect((await change(5))[0]).toBe('add raft members one at a time: 3 become 5');
+      expect((await change(5))[0]).toBe('add raft members: 3 → 4 → 5');
     });
     const shrunk = await countMembers(api, namespace, () => change(3));
 
@@ -93,7 +93,7 @@ describeCluster('raft members', (cluster) => {
       'write the values to ./xerv-values.yaml',
       expect.stringMatching(/^helm upgrade --install xerv, still with 5 replicas/),
       expect.stringMatching(/^watch these 5 pods/),
-      'add raft members one at a time: 5 become 7',
+      'add raft members: 5 → 6 → 7',
       'helm upgrade --install xerv with all replicas',
       expect.stringMatching(/^watch the pods/),
     ]);

@@ -41,7 +41,7 @@ describeCluster('a rollback that helm alone cannot do', (cluster) => {
     expect(done.code, done.stdout + done.stderr).toBe(0);
     expect(stepsDone(done.stdout)).toEqual([
       'write the values to ./xerv-values.yaml',
-      'remove raft members one at a time: 5 become 3',
+      'remove raft members: 5 → 4 → 3',
       'replace StatefulSet xerv; its pods keep running on their volumes',
       expect.stringMatching(/^helm rollback xerv /),
       expect.stringMatching(/^watch the pods/),

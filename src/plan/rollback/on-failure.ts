@@ -16,8 +16,9 @@ const noUndo = (why: string): OnFailure => ({
   text: `the release stays as it is, because ${why}`,
 });
 
-/** A change that only replaces the API key cannot be undone. */
-export const keepNewApiKey = noUndo('no rollback brings the old API key back');
+/** A change without a new revision, such as a new API key or a repeated pull, cannot be undone. */
+export const withoutRevision = (replacesKey: boolean): OnFailure =>
+  noUndo(replacesKey ? 'no rollback brings the old API key back' : 'this command adds no revision');
 
 /**
  * Plans what happens if a change of an installed release fails.

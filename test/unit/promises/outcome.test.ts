@@ -123,3 +123,21 @@ test('a repeated command leaves the pods of a revision that ran alone', async ()
   for (const name of api.names('Pod')) api.patch('Pod', name, { status });
   expect((await run('install --dry-run')).text).toContain('Nothing would change');
 });
+
+test('a repeated pull promises no rollback', async () => {
+  const { run } = await openLab('install', `upgrade ${unpullable}`);
+  const { code, text } = await run(`upgrade ${unpullable} --rollback-on-failure --yes`);
+  expect(code).toBe(4);
+  expect(text).toContain('to pull the image again');
+  expect(text).toMatch(/On failure +the release stays as it is.*No automatic rollback/s);
+});
+
+test.each([
+  { before: 1, after: 5, step: 'add raft members: 1 → 3 → 4 → 5' },
+  { before: 5, after: 1, step: 'remove raft members: 5 → 4 → 3 → 1' },
+])('the plan shows the real sizes: $step', async ({ before, after, step }) => {
+  const { run } = await openLab(`install --backend raft --replicas ${before}`);
+  const { text } = await run(`plan --reuse-values --replicas ${after}`);
+  expect(text).toContain(step);
+  expect(text).toContain('except to or from fewer than three');
+});

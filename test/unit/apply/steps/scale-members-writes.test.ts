@@ -6,7 +6,7 @@ import { type Change, failed, openChange, setReady } from '../../../support/memo
 import { raftSet } from '../../../support/memory/manifests.ts';
 import { rollOut } from '../../../support/memory/workloads.ts';
 
-const step = 'raft members one at a time';
+const step = 'raft members:';
 const open = (before: number, after: number, spec: Stored = {}) =>
   openChange({
     from: [raftSet({ replicas: before, ...spec })],

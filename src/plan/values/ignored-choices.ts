@@ -67,15 +67,16 @@ export function warnOfIgnoredChoices(context: CommandContext, chosen: Chosen): v
     context.showOnStderr(`Warning: ${text}\n`);
 }
 
+export const startsAutoscaler = (layers: Layers, values: Values): boolean =>
+  layers.some((layer) => questionOf(layer)?.id === 'autoscaling') &&
+  values.replicaCount === replicaRange(values).min &&
+  scalerOf(values) !== undefined;
+
 /** Leaves out the flags that turn something off, and a `--replicas` that is the minimum of `--autoscaling`. */
 function flagsThatAskForSomething(layers: Layers, values: Values) {
-  const startsAutoscaler =
-    layers.some((layer) => questionOf(layer)?.id === 'autoscaling') &&
-    values.replicaCount === replicaRange(values).min &&
-    scalerOf(values) !== undefined;
   return layers.flatMap((layer) => {
     const question = questionOf(layer);
-    if (!question || (question.id === 'replicas' && startsAutoscaler)) return [];
+    if (!question || (question.id === 'replicas' && startsAutoscaler(layers, values))) return [];
     const answer = question.read(typedValues(withDefaults([layer])));
     return answer !== undefined && turnsOff(answer, question) ? [] : [{ layer, question }];
   });

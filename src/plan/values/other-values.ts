@@ -8,6 +8,7 @@ import type { Values } from '../../values/schema/index.ts';
 import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
+import { startsAutoscaler } from './ignored-choices.ts';
 
 /**
  * Lists the values that no choice of the review describes, such as `podAntiAffinity.type:
@@ -28,12 +29,14 @@ export function otherValues(
   const values = typedValuesFor(chart, effective);
   const liveValues = live && typedValuesFor(chart, before);
   const described = chart.bundled ? describedPaths(values, liveValues) : [];
+  const isMinimum = chart.bundled && startsAutoscaler(layers, values);
   const changes = live
     ? // The program names the Secrets that it creates.
       diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')
     : diffTrees({}, userValues(layers.filter(({ origin }) => origin.kind === 'set')));
   return changes
     .filter((change) => !described.some((describedPath) => covers(describedPath, change)))
+    .filter(({ path }) => !isMinimum || path[0] !== 'replicaCount')
     .map((change) =>
       chart.bundled && hasNoEffect(change, values, liveValues)
         ? markNoEffect(describe(change))

@@ -134,3 +134,13 @@ test('--set changes one field in a list of the running release', async () => {
     { name: 'side-1', image: 'side:2' },
   ]);
 });
+
+test('the review does not mark the replicas that a new autoscaler starts with', async () => {
+  const { run } = await openLab('install --backend redis --redis-bundled');
+  const line = 'upgrade --replicas 4 --autoscaling hpa --skip-check XV-410=later --dry-run';
+  const { text } = await run(line);
+  expect(text).toContain('at least 4');
+  expect(text).not.toMatch(/no effect/i);
+  const overridden = await run(`${line} --min-replicas 2`);
+  expect(overridden.text).toContain('replicaCount: 1 → 4 (no effect)');
+});

@@ -12,7 +12,7 @@ import { writesToCluster } from '../release/preview.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
-import type { Layer } from '../values/layers.ts';
+import type { Layer, Layers } from '../values/layers.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
@@ -38,9 +38,8 @@ async function changeRelease(
   try {
     await refuseOtherRelease(context, request.files, session);
     const startsFromLive = keepsLiveValues(context, request);
-    const hasFileValues = request.layers.some(
-      (layer) => layer.origin.kind === 'file' && !isEmpty(layer),
-    );
+    const given = request.layers.filter((layer) => !isEmpty(layer));
+    const hasFileValues = given.some(({ origin }) => origin.kind === 'file');
     const input = {
       ...request,
       action,
@@ -52,7 +51,7 @@ async function changeRelease(
     const plan = await planWithPrompts(context, async (manualChanges) => {
       const made = await makePlan(context, session, { ...input, manualChanges });
       refuseNameInUse(context, made);
-      return request.layers.every(isEmpty) ? warnOfReset(context, made) : made;
+      return warnOfReset(context, made, given);
     });
     return await confirmAndApply(context, plan);
   } finally {
@@ -63,15 +62,19 @@ async function changeRelease(
 const isEmpty = ({ values, origin }: Layer): boolean =>
   origin.kind === 'file' && Object.keys(values).length === 0;
 
-/** An `install` without values resets a release to the defaults, which its user rarely means. */
-async function warnOfReset(context: CommandContext, plan: DraftPlan): Promise<DraftPlan> {
+/** An `install` without values, or a call with only flags, drops the live values. Users rarely mean that. */
+async function warnOfReset(context: CommandContext, plan: DraftPlan, given: Layers) {
+  const { command, commandGiven } = context.invocation;
   const { target, changes } = plan;
   const dropped = changes.filter(({ kind }) => kind === 'removed');
-  const isMeant = context.invocation.command !== 'install' || context.flags.isOn('reset-values');
+  const isChosen = given.some(
+    ({ origin }) => commandGiven || /^(?:file|preset)$/.test(origin.kind),
+  );
+  const isMeant = isChosen || command !== 'install' || context.flags.isOn('reset-values');
   if (isMeant || dropped.length === 0) return plan;
   const own = await readOwnFile(context, target);
   const resetWarning = [
-    `install has no values, so it drops those of the release: ${listPaths(dropped)}.`,
+    `${given.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops those of the release: ${listPaths(dropped)}.`,
     `To keep them, use upgrade: ${typedCommand(target, { values: [] }, 'upgrade')}`,
     own
       ? `Or apply the saved file: ${typedCommand(target, { values: [own.shown] })}`

@@ -15,7 +15,7 @@ export interface OwnData {
 const isOwn = ({ choices }: WizardState, { namespace, name }: KeptData): boolean =>
   namespace === choices.namespace && name === choices.release;
 
-export const findOwnVolumes = (state: WizardState): KeptData | undefined =>
+const findOwnVolumes = (state: WizardState): KeptData | undefined =>
   state.cluster?.keptData.find((data) => isOwn(state, data));
 
 export async function findOwnData(state: WizardState): Promise<OwnData | undefined> {

@@ -3,7 +3,6 @@ import { chartOf } from '../plan/input/chart.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
 import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
-import { warnOfUnknownValues } from './first-install/unknown-values.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { warningsOf } from './sessions/unsaved.ts';
 import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
@@ -23,7 +22,7 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
       chosen: { ...chosen, pipeline, setFiles: given.setFiles },
       layers,
       topmostFile: await readTopmostFile(state),
-      warnings: [...(await warnOfUnknownValues(state)), ...warningsOf(state)],
+      warnings: warningsOf(state),
     },
     layers: typedLayers(choices, state),
     action: isChange ? 'upgrade' : 'install',

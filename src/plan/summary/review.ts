@@ -1,6 +1,6 @@
 import { isHelm } from '../../apply/steps/step-kind.ts';
 import { servers } from '../../base/backends.ts';
-import { isNewer } from '../../base/versions.ts';
+import { isInRange, isNewer } from '../../base/versions.ts';
 import { limitsNote } from '../../base/xerv-features.ts';
 import { compareTakenSettings, type TakenSetting } from '../../checks/release/take-over.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -20,9 +20,11 @@ import {
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import type { InstallPlan } from '../../release/types.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
+import { versionIn } from '../../release/xerv-version.ts';
 import { describeTransition } from '../../values/diff.ts';
 import type { Layers } from '../../values/layers.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
+import { getNode } from '../../values/tree.ts';
 import type { CheckReport } from '../check-draft.ts';
 import type { compareWithLive } from '../compare/compare.ts';
 import type { Draft } from '../draft.ts';
@@ -34,6 +36,7 @@ import { describeTotals } from '../totals.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { otherValues } from '../values/other-values.ts';
 import type { compareUserFiles } from '../values-file/files-note.ts';
+import { hasSavedFile } from '../values-file/kept-values.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
 import { describeInstall } from './install.ts';
@@ -61,7 +64,7 @@ export interface Review {
   readonly outdated?: readonly string[];
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
-  /** The warning of an `install` without values. It opens the review. */
+  /** The warning of a call that drops the live values unasked. It opens the review. */
   readonly resetWarning?: string;
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
@@ -133,6 +136,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
     notices: [
       ...(plan.valuesFile?.replacement ? [plan.valuesFile.replacement] : []),
       ...risks,
+      ...(await warnOfKeptData(context, planned)),
       ...describeIgnoredChoices(context, { ...draft, layers: input.layers ?? [], findings }),
       ...planned.undone,
       ...(merge?.warning ? [merge.warning] : []),
@@ -140,7 +144,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
       ...planned.otherInstalls,
       ...compared.pipelines.notices,
       ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
-      ...describeOlderChart(draft),
+      ...describeOtherChart(draft, versionIn(manifest.objects)),
       ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
       ...draft.overrides.notices,
       ...input.input.warnings.map(({ message }) => message),
@@ -178,6 +182,19 @@ async function describeFirstInstall(
   };
 }
 
+/** Warns of a default version on kept data: only the values that the uninstall saved say what ran there. */
+async function warnOfKeptData(context: CommandContext, { draft, input, compared }: Planned) {
+  const { state, values, appVersion, session } = draft;
+  const used = compared.preview.data.flatMap(({ claim, fate }) => (fate === 'used' ? claim : []));
+  const kept = state.keptData?.ok ? state.keptData.value : [];
+  const mounts = kept.some(({ name, volume }) => used.includes(name) && volume.kind !== 'none');
+  if (!mounts || ['tag', 'digest'].some((key) => getNode(values, ['image', key]))) return [];
+  if (await hasSavedFile(context, session.target, input.input)) return [];
+  return [
+    `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or the earlier values with -f.`,
+  ];
+}
+
 /** Returns the command that rolls back to the last working revision, unless that one stays live or is out of reach. */
 function wayBackOf(
   { session, live }: Draft,
@@ -200,8 +217,12 @@ function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: 
   return notesBetween(versionOf(live), { chartVersion, values, objects });
 }
 
-/** Warns of a downgrade to a chart that the user named. XV-904 covers the bundled chart. */
-function describeOlderChart({ chart, chartVersion, live }: Draft): string[] {
+/** Warns if the values hold XERV back, or of a downgrade to a named chart. XV-904 covers the bundled chart. */
+function describeOtherChart({ chart, chartVersion, appVersion, live }: Draft, version = '') {
+  if (live && isNewer(chartVersion, live.chartVersion) && isInRange(version, `<${appVersion}`))
+    return [
+      `The values pin XERV ${version}, but chart ${chartVersion} comes with ${appVersion}. To upgrade XERV, too, add --xerv-version ${appVersion}.`,
+    ];
   if (chart.bundled || !live || !isNewer(live.chartVersion, chartVersion)) return [];
   return [
     `This takes the release back from chart ${live.chartVersion} to ${chartVersion}. An older XERV may not read the data of a newer one.`,

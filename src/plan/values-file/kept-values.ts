@@ -9,10 +9,11 @@ import type { Line } from '../../plain/line.ts';
 import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
-import { noChecksums, parseChecksums, withHeader } from '../../values/file/header.ts';
+import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
 import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
+import type { ValuesInput } from '../input/values-input.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
 import { listSome } from './list-paths.ts';
@@ -124,6 +125,14 @@ export function keptValuesLines({ toWrite, unsaved, warnings = [] }: KeptValues)
 export async function findKeptValues(context: CommandContext, target: Target): Promise<KeptValues> {
   const file = (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn);
   return { valuesFile: file?.shown, values: file?.document?.toTree() };
+}
+
+/** Whether the input has the file that the uninstall saved. Outside its folder, only the header tells. */
+export async function hasSavedFile(context: CommandContext, target: Target, input: ValuesInput) {
+  const { values } = await findKeptValues(context, target);
+  if (values) return input.chosen.files?.some((file) => areEqual(file.values, values as Tree));
+  const owner = parseHeader(input.topmostFile?.document.toString() ?? '');
+  return owner !== undefined && !describeOtherOwner(context, '', owner, target);
 }
 
 /** Reads the release's usual file and a spare file beside it, unless the values go to a stream. */

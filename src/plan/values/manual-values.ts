@@ -5,7 +5,7 @@ import type { ManualChange } from '../../facts/reads/change.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
 import { typedValues } from '../../values/chart-values.ts';
-import { type Layers, originOf } from '../../values/layers.ts';
+import { type Layer, type Layers, originOf } from '../../values/layers.ts';
 import { recognised } from '../../values/mask.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { overlap, upToList } from '../../values/path.ts';
@@ -50,6 +50,13 @@ export function isOverriddenByFlag(
 ): boolean {
   const values = valuesFor(change, effective);
   if (!values) return false;
+  // A removal shifts the indexes of the list, so only its name identifies the removed variable.
+  const removed = change.live == null && variableIn(change.path);
+  const setsRemoved = ({ typed = [], values: set }: Layer) =>
+    typed.some(
+      ([key, at = '']) => key === 'extraEnv' && getNode(set, [key, at, 'name']) === removed,
+    );
+  if (removed && layers.some(setsRemoved)) return true;
   const isTyped = (path: Path) =>
     layers.some((layer) =>
       layer.typed
@@ -68,6 +75,7 @@ export function isOverriddenByFlag(
 
 /** The path of XERV's container in a workload. */
 const containerPath = 'spec.template.spec.containers[xerv].';
+const variableIn = (path: string) => /containers\[xerv\]\.env\[([^\]]+)\]/.exec(path)?.[1];
 
 /**
  * The values that make the chart render a field as it is now. Most fields have the same name in the
@@ -85,7 +93,7 @@ function valuesFor(
     const image = questions.find(({ id }) => id === 'image')?.write(String(live));
     return image?.ok ? image.values : undefined;
   }
-  const [, variable] = /containers\[xerv\]\.env\[([^\]]+)\]/.exec(path) ?? [];
+  const variable = variableIn(path);
   if (variable !== undefined) return valuesForVariable(variable, live, effective);
   const field = path.replace(containerPath, '').replace(/^(?:spec\.template\.)?spec\./, '');
   const keys = segmentsOf(field).map((segment) =>

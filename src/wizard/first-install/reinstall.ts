@@ -13,14 +13,9 @@ import { askText } from '../questions/ask-text.ts';
 import { findQuestion } from '../questions/path.ts';
 import type { Stop } from '../questions/walk.ts';
 import { currentValues, type WizardState, withChoices, withoutAnswers } from '../state.ts';
-import { unknownValuesStop } from './unknown-values.ts';
 
-/**
- * These stops ask for what an uninstall deletes: the release's values if this folder lacks them, and
- * a URL with a password and the pipeline, which no values file holds.
- */
+/** These stops ask for what an uninstall deletes and no values file holds: a URL with a password, and the pipeline. */
 export const reinstallStops: readonly Stop[] = [
-  unknownValuesStop,
   ...serverNames.map(urlStop),
   {
     isAsked: async (state) => {

@@ -1,8 +1,9 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { setNode } from '../../../src/values/tree.ts';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { editRecord } from '../../support/memory/helm.ts';
+import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
 const containerOf = ({ api }: Lab) =>
   api.find('Deployment', 'xerv')?.spec.template.spec.containers[0];
@@ -53,6 +54,19 @@ describe('a call without values', () => {
     expect(/use upgrade.*xerv-values\.yaml/s.test(stderr)).toBe(warns);
   });
 
+  test.each([
+    { line: '--xerv-version 0.1.1', warns: true },
+    { line: 'XERV_DEPLOY_LOG_LEVEL=debug', warns: true },
+    { line: '--set podLabels.team=a', warns: true },
+    { line: '--preset evaluation', warns: false },
+    { line: '--require-api-key --log-level debug', warns: false },
+  ])('but with $line warns if it drops values unasked', async ({ line, warns }) => {
+    const { code, stdout, stderr } = await (await installed()).run(`${line} --yes`);
+    expect(code).toBe(0);
+    for (const text of [stdout, stderr])
+      expect(/is install, so it drops.*auth.*use upgrade/s.test(text), text).toBe(warns);
+  });
+
   test('needs no copy if the user’s own file has the values', async () => {
     const { run, directory } = await installed();
     await writeFile(join(directory, 'mine.yaml'), 'auth: {enabled: true}');
@@ -95,6 +109,22 @@ describe('--set of one field in a list', () => {
     });
   });
 
+  test.each([
+    { removed: ['A'], index: 0, left: ['A=b', 'MODE=a'] },
+    { removed: ['A'], index: 1, left: ['MODE=b'] },
+    { removed: ['A', 'MODE'], index: 1, left: ['MODE=b'] },
+  ])('of item $index applies after kubectl removed $removed', async ({ removed, index, left }) => {
+    const lab = await openLab(install);
+    const variables = (): { name: string; value: string }[] => containerOf(lab).env;
+    containerOf(lab).env = variables().filter(({ name }) => !removed.includes(name));
+    changeByHand(lab, 'f:env');
+    const line = `upgrade --set extraEnv[${index}].value=b --manual-changes keep --yes`;
+    const { code, text } = await lab.run(line);
+    expect(code, text).toBe(0);
+    const own = variables().filter(({ name }) => ['A', 'MODE'].includes(name));
+    expect(own.map(({ name, value }) => `${name}=${value}`)).toEqual(left);
+  });
+
   test('does not revert a manual change of another item', async () => {
     const lab = await openLab(install);
     containerOf(lab).env.at(-2).value = 'by-hand';
@@ -135,4 +165,59 @@ test('a new tag on the old digest is no upgrade, and its fix works', async () =>
   await lab.run(`${fix} --yes`);
   expect(containerOf(lab).image).toBe('x.test/xerv:2.0.0');
   expect(await version()).toBe('2.0.0');
+});
+
+describe('a first install on kept data', () => {
+  const warning = 'The version that last ran on the kept data is unknown';
+
+  async function uninstalled(install: string) {
+    const lab = await openLab(install);
+    await lab.run('uninstall --keep-data --yes');
+    return lab;
+  }
+
+  test.each([
+    { before: raft, line: raft, warns: true },
+    { before: raft, line: `${raft} -o json`, warns: true },
+    { before: 'install --persistence', line: 'install --persistence', warns: true },
+    { before: raft, line: `${raft} --xerv-version 0.1.0`, warns: false },
+    { before: raft, line: 'install -f xerv-values.yaml', warns: false },
+    { before: raft, line: 'install', warns: false },
+  ])('warns of $line: $warns', async ({ before, line, warns }) => {
+    const { code, text } = await (await uninstalled(before)).run(`${line} --yes`);
+    expect(code, text).toBe(0);
+    expect(text.split(warning).length - 1).toBe(Number(warns));
+  });
+
+  test('knows the saved file in another folder, and no other file', async () => {
+    const { run, directory } = await uninstalled(raft);
+    await mkdir(join(directory, 'saved'));
+    await rename(join(directory, 'xerv-values.yaml'), join(directory, 'saved/old.yaml'));
+    await writeFile(join(directory, 'mine.yaml'), 'dispatch: {backend: raft}');
+    expect((await run('install -f saved/old.yaml --dry-run')).text).not.toContain(warning);
+    expect((await run('install -f mine.yaml --dry-run')).text).toContain(warning);
+  });
+
+  test('warns of a file that is older than the saved one', async () => {
+    const { run } = await openLab();
+    await run(`${raft} --yes`);
+    await run('upgrade --xerv-version 0.1.1 --values-out /dev/null --yes');
+    await run('uninstall --keep-data --yes');
+    expect((await run('install -f xerv-values.yaml --dry-run')).text).toContain(warning);
+  });
+});
+
+test.each([
+  { chart: '0.3.0', version: '0.0.9', says: true },
+  { chart: '0.3.0', version: '0.1.0-custom', says: false },
+  { chart: '0.3.0', version: '0.1.1', says: false },
+  { chart: undefined, version: '0.0.9', says: false },
+])('an upgrade from chart $chart names the pin $version: $says', async (row) => {
+  const { run, api } = await openLab(`install --xerv-version ${row.version}`);
+  editRecord(api, 1, ({ chart: { metadata } }) => {
+    metadata.version = row.chart ?? metadata.version;
+  });
+  const { code, text } = await run('upgrade --log-level warn --yes');
+  expect(code, text).toBe(0);
+  expect(text.includes(`The values pin XERV ${row.version}, but chart`)).toBe(row.says);
 });

@@ -13,9 +13,7 @@ const here = '--context lab';
 const piped = `${here} --plain`;
 
 describe('Reinstall without the release’s values', () => {
-  const question = 'What ran on this data?';
-  const bothUnknown = 'version and the settings of the earlier install are unknown';
-  const settingsUnknown = 'The settings of the earlier install are unknown';
+  const warning = 'The version that last ran on the kept data is unknown';
 
   async function withKeptData() {
     const lab = await openLab(`${raft} --xerv-version 0.1.1`);
@@ -25,35 +23,19 @@ describe('Reinstall without the release’s values', () => {
   }
 
   test.each([
-    { name: 'says so', keys: [], says: [bothUnknown] },
-    { name: 'takes a version', keys: ['Version', '0.1.2'], says: [':0.1.2', settingsUnknown] },
-    { name: 'takes a flag', line: `${here} --xerv-version 0.1.2`, says: [settingsUnknown] },
-    { name: 'only warns a script', line: piped, says: [':0.1.0', bothUnknown] },
+    { name: 'warns', keys: ['tab'], line: here, warnings: 1 },
+    { name: 'warns a script', keys: ['tab'], line: piped, warnings: 1 },
     {
-      name: 'drops the file for a version',
-      keys: ['Values file', './old.yaml', 'esc', 'Version', '0.1.2', 'tab'],
-      says: [':0.1.2', 'Raft', settingsUnknown],
+      name: 'warns after a preset',
+      keys: ['Production Raft cluster', 'tab'],
+      line: here,
+      warnings: 1,
     },
-  ])('$name', async ({ keys = [], line = here, says }) => {
-    const { last } = await (await withKeptData()).wizard(['tab', ...keys], line);
-    for (const text of says) expect(last?.text).toContain(text);
-  });
-
-  test('takes a file', async () => {
-    const { last } = await (await withKeptData()).wizard(
-      ['tab', 'Values file', './old.yaml'],
-      here,
-    );
-    expect(last?.text).toContain(':0.1.1');
-    expect(last?.text).not.toContain('are unknown');
-  });
-
-  test('has no default version, and asks again after a resume', async () => {
-    const { wizard } = await withKeptData();
-    const { last } = await wizard(['tab', 'enter'], here);
-    expect(last).toMatchObject({ title: 'Which version?', value: '' });
-    expect(last?.check?.('')).toBeDefined();
-    expect((await wizard(['Resume'], here)).last?.title).toBe(question);
+    { name: 'takes a version', keys: ['tab'], line: `${here} --xerv-version 0.1.2`, warnings: 0 },
+  ])('$name', async ({ keys, line, warnings }) => {
+    const { last } = await (await withKeptData()).wizard(keys, line);
+    expect(last?.text, last?.title).toContain('with data');
+    expect(last?.text.split(warning)).toHaveLength(warnings + 1);
   });
 });
 

@@ -74,7 +74,7 @@ async function warnOfReset(context: CommandContext, plan: DraftPlan, given: Laye
   if (isMeant || dropped.length === 0) return plan;
   const own = await readOwnFile(context, target);
   const resetWarning = [
-    `${given.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops those of the release: ${listPaths(dropped)}.`,
+    `${given.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops these values of the release: ${listPaths(dropped)}.`,
     `To keep them, use upgrade: ${typedCommand(target, { values: [] }, 'upgrade')}`,
     own
       ? `Or apply the saved file: ${typedCommand(target, { values: [own.shown] })}`

@@ -1,12 +1,14 @@
 import { isNewer } from '../../base/versions.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { type ChangedRow, changedRows, type Settings } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
-import { describeRetagging } from '../../release/retagged-image.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
+import { originOf } from '../../values/layers.ts';
 import { isSmaller } from '../../values/quantity.ts';
+import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { describeLeftQueue, describeUnusedLogin, readQueue, withQueue } from './queue.ts';
 import { liveSide, type Rendered, settingsWithRoutes, workloadOf } from './settings.ts';
@@ -43,8 +45,7 @@ export async function describeChange(
   const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
   const { version, rows } = compareImages(before, after, objects);
-  const retagged =
-    action === 'rollback' ? [] : rows.filter((row) => isRetagged(row.before, row.after));
+  const isRetag = action !== 'rollback' && rows.some((row) => isRetagged(row.before, row.after));
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
   const storesData = hasVolumes || newSettings.values.dispatch.backend !== 'memory';
   return {
@@ -61,13 +62,23 @@ export async function describeChange(
       ),
     ],
     risks: [
-      ...retagged.map((row) => describeRetagging(row.before, row.after, target)),
+      ...(isRetag ? describeKeptDigest(draft) : []),
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
       ...(version && storesData && action !== 'rollback' ? describeDowngrade(version) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
       ...(moves ? describeUnusedLogin(newQueue, newSettings.values) : []),
     ],
   };
+}
+
+/** Warns of a new tag that comes without a digest, while the release or a file still has one. */
+function describeKeptDigest({ layers, effective, session }: Draft): string[] {
+  const tag = String(getNode(effective, ['image', 'tag']));
+  const [ofTag, ofDigest] = ['tag', 'digest'].map((key) => originOf(layers, ['image', key])?.kind);
+  const stays = ofDigest === 'live' || (ofDigest === 'file' && ofTag !== 'file');
+  if (!stays || tag.includes('@')) return [];
+  const step = `The old digest stays and overrides the tag, so the pods may not run ${tag}. Set image.digest to the digest of ${tag}, or drop the digest`;
+  return [advise(step, ownCommand(session.target, 'upgrade', '--xerv-version', tag))];
 }
 
 const differing = (row: ChangedRow): ChangedRow[] => (row.before === row.after ? [] : [row]);

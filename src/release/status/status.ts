@@ -20,7 +20,6 @@ import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import { lastWorkingRevision, readRevision, readRevisions } from '../record/working-revisions.ts';
-import { findRetagging } from '../retagged-image.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
@@ -127,12 +126,11 @@ async function readRecordedRelease(
   const { target } = empty;
   const { newest } = state.history;
   const objects = newest.manifest.objects;
-  const [read, states, allClaims, current, retagged] = await Promise.all([
+  const [read, states, allClaims, current] = await Promise.all([
     readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
     readObjectStates(deps.api, target, objects, signal),
     readReleaseClaims(deps.api, target, objects, signal),
     readRunning(deps.api, target, state, signal),
-    findRetagging(deps, state.history, target, signal),
   ]);
   const leftRoutes = findLeftRoutes(current, objects);
   const routes = leftRoutes.map(({ object }) => object);
@@ -151,7 +149,6 @@ async function readRecordedRelease(
         : []),
       ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
       ...describeNewerChart(newest),
-      ...(retagged ? [retagged.notice] : []),
     ],
   };
   if (!read.ok) {
@@ -215,7 +212,6 @@ async function readRecordedRelease(
   return {
     ...known,
     ...running,
-    version: retagged?.version ?? running.version,
     workloads: [...running.workloads, ...left.workloads],
     pods: [...running.pods, ...left.pods],
     health,

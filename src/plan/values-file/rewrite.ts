@@ -92,9 +92,9 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
 }
 
 /** A list counts as one value, so the loss of its items shows as a change. */
-const isRemoval = (difference: Difference): boolean =>
-  difference.kind === 'removed' ||
-  (difference.kind === 'changed' && Array.isArray(difference.before));
+const isRemoval = (one: Difference): boolean =>
+  one.kind === 'changed' ? countItems(one.after) < countItems(one.before) : one.kind === 'removed';
+const countItems = (node: unknown): number => (Array.isArray(node) ? node.length : 0);
 
 /** The generated name of a pipeline's Secret is no loss: each install makes a new one. */
 function losesValue(difference: Difference): boolean {

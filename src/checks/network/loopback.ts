@@ -18,7 +18,7 @@ export function isUnservedLoopback(
 }
 
 export const warnOfLoopback = (setting: string, remedies: readonly Remedy[]): CheckResult =>
-  warn(`${setting} leads to the pod itself, where no such server runs.`, {
+  warn(`${setting} leads to the pod itself, so it works only with an injected sidecar.`, {
     evidence: ['In a pod, localhost and 127.0.0.1 mean that pod, not your computer or the node.'],
     remedies,
   });

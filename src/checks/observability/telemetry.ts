@@ -54,7 +54,7 @@ export const telemetryChecks: readonly Check[] = [
     id: 'XV-612',
     category: 'observability',
     title: 'The collector exists',
-    why: 'Traces that cannot be delivered are silently dropped. In a pod without an extra container, localhost leads to no collector.',
+    why: 'Traces that cannot be delivered are silently dropped. In a pod, localhost leads to a collector only if one runs as a sidecar.',
     fix: 'Name the Service of your collector with --tracing-endpoint, or turn tracing off.',
     reads: 'monitoring.tracing.endpoint; the Service of that name, its ports and endpoints',
     applies: (input) => tracingIsOn(input) && isInCluster(tracingOf(input).endpoint, input),

@@ -25,14 +25,16 @@ const harmlessAfter = wordSet(`addr address age algorithm arn attempts audience 
   scopes seconds separator server service size source store strategy suffix threshold through
   timeout ttl type uri url user username version`);
 
-const harmlessNames = wordSet('PWD KEY KEYS');
+/** These words are harmless only together: AUTH_DB names a database, but PASSWORD_DB logs in. */
+const harmlessEnd =
+  /^(?:PWD|KEYS?)$|(?<![^_])(?:AUTH0?_(?:SOCK|LOG_LEVEL|TENANT|DB)|KEY_(?:DE)?SERIALIZER)$/;
 
 export const isInCapitals = (name: string): boolean => /^[A-Z][A-Z\d_]*$/.test(name);
 
 /** Whether the name of a variable, a header or a setting suggests a password. */
 export function isSuspectedName(name: string): boolean {
-  if (harmlessNames.has(name)) return false;
   const words = name
+    .replace(harmlessEnd, '')
     .replace(/([a-z])([A-Z])/g, '$1_$2')
     .toLowerCase()
     .split(/[^a-z]+/);
@@ -54,15 +56,29 @@ const switchValue = /^(?:|true|false|yes|no|on|off|none|null|enabled|disabled|ba
 /** A variable, a template or a file that holds the password. */
 const reference = /^(?:\$[({]|\$[A-Z_][A-Z\d_]*$|\{\{|\/(?:etc|run|var|mnt|certs?|secrets?|tls)\/)/;
 
-const mayBePassword = (value: string): boolean =>
-  !switchValue.test(value) && !reference.test(value) && !value.startsWith(secretMask);
+export const isPath = (value: string): boolean => /^(?:\/[a-z\d._-]+){2,}$/.test(value);
 
-export function isSuspectedVariable(name: string, value: string): boolean {
-  return isSuspectedName(name) && mayBePassword(value);
+const mayBePassword = (value: string): boolean =>
+  !(
+    switchValue.test(value) ||
+    reference.test(value) ||
+    isPath(value) ||
+    value.startsWith(secretMask)
+  );
+
+export const isSuspectedVariable = (name: string, value: string): boolean =>
+  isSuspectedName(name) && mayBePassword(value);
+
+/** Whether an item of a list, such as `args`, follows a flag such as `--password`. */
+export function isSuspectedArgument(flag: unknown, item: unknown): boolean {
+  if (typeof flag !== 'string' || typeof item === 'object' || !/^-[\w.-]+$/.test(flag))
+    return false;
+  return !String(item).startsWith('--') && isSuspectedVariable(flag, String(item));
 }
 
 // Each pattern starts at a fixed word or at the start of a word, which keeps the search linear.
-const tokenInUrl = /(https?:\/\/)(?!git@)([\w.~%+=-]+)(?=:?@)/gi;
+// A clone URL of Azure DevOps has the organisation as its user, and repeats it in the path.
+const tokenInUrl = /(https?:\/\/)(?!git@)([\w.~%+=-]+)(?=:?@)(?!@dev\.azure\.com\/\2\/)/gi;
 
 /** The first group of each pattern stays, and the second is the password. */
 const forms: readonly RegExp[] = [
@@ -88,15 +104,15 @@ function maskLogin(word: string): string {
   return word.slice(0, start) + secretMask + word.slice(end);
 }
 
-/** Masks settings such as `Password=…`, and variables that a text defines in YAML or JSON. */
+/** Masks settings such as `Password=…`, and the variables and arguments in a YAML or JSON text. */
 function maskSettings(text: string): string {
   const starts =
-    /(?<![\w-])([\w-]+) ?=(?![=~]) ?["']?|\bname"?: *["']?([\w-]+)["',\s]+value"?: *["']?/gi;
+    /(?<![\w-])([\w-]+) ?=(?![=~]) ?["']?|\bname"?: *["']?([\w-]+)["',\s]+value"?: *["']?|(?<![\w.-])(-[\w.-]+)["']?(?:,\s*|\n *- )(?!["']?--)(?=\S)["']?/gi;
   const value = /(?:[^\s"';&\\,]|,(?![\w-]+ ?[=:]))*/y;
   let masked = '';
   let position = 0;
   for (let found = starts.exec(text); found; found = starts.exec(text)) {
-    const name = found[1] ?? found[2] ?? '';
+    const name = found[1] ?? found[2] ?? found[3] ?? '';
     // In a connection string of ODBC, PWD is no folder.
     const isOdbc = name === 'PWD' && text[found.index - 1] === ';';
     if (!isOdbc && !isSuspectedName(name)) continue;

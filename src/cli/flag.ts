@@ -1,4 +1,5 @@
 import { maskValue } from '../base/suspected-passwords.ts';
+import type { Known } from '../values/mask.ts';
 import { maskSet } from '../values/set-literal.ts';
 import type { FlagGroup } from './command-table.ts';
 
@@ -23,12 +24,11 @@ export interface Flag {
 /**
  * A flag as arguments, as the documentation writes it: `-f values.yaml`, `--preset redis`,
  * `--alerts`, `--no-alerts`, `--confirm=xerv`. Secrets are masked.
- * @param sets the expressions of the command's `--set` flags: see `maskExpression`
  */
 export function flagArguments(
   { name, short }: Pick<Flag, 'name' | 'short'>,
   value: string | boolean,
-  sets: readonly string[],
+  known: Known,
 ): readonly string[] {
   if (typeof value === 'boolean') return [value ? `--${name}` : `--no-${name}`];
   // An empty value, or one with a leading dash, must be attached with "=".
@@ -39,6 +39,6 @@ export function flagArguments(
   const isSet = ['set', 'set-string', 'set-json', 'set-literal'].includes(name);
   return [
     short ? `-${short}` : `--${name}`,
-    isSet ? maskSet(`--${name}`, value, sets) : maskValue(value),
+    isSet ? maskSet(`--${name}`, value, known) : maskValue(value),
   ];
 }

@@ -109,10 +109,11 @@ export function typedCommand(
   ]);
   const known = flagsOf(groups).filter((flag) => !isTargetFlag(flag.name));
   const sets = setKinds.flatMap((kind) => flags.get(kind) ?? []).map(String);
+  const sources = [target.values?.() ?? {}, ...sets];
   const args = [...flags].flatMap(([given, values]) =>
     known
       .filter((flag) => flag.name === given)
-      .flatMap((flag) => values.flatMap((value) => flagArguments(flag, value, sets))),
+      .flatMap((flag) => values.flatMap((value) => flagArguments(flag, value, sources))),
   );
   if (isSame && typed.chart) {
     // NAME and CHART give the line its meaning, so they stay, in the place of their flags.

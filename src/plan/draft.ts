@@ -158,7 +158,7 @@ export async function makeDraft(
   const used = 'auth' in chartDefaults ? effective : deleteNode(effective, ['auth']);
   const generated = await planGeneratedSecrets(api, session.target, used, signal, given.newApiKey);
   return {
-    session,
+    session: { ...session, target: { ...session.target, values: () => userValues(chosen.layers) } },
     api,
     manualChanges: given.manualChanges,
     skips: given.skips,

@@ -116,7 +116,7 @@ export async function makePlan(
   const { signal } = context;
   const draft = await makeKeepingDraft(context, session, input);
   const { api, live } = draft;
-  const { target } = session;
+  const { target } = draft.session;
   // The other checks would judge an install, which is not what the user asked for.
   if (input.action === 'upgrade' && draft.state.unrecorded)
     throw new DeployError(exitCodes.unfit, {

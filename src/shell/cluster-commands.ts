@@ -14,6 +14,8 @@ export interface CommandTarget {
   readonly program?: string | undefined;
   /** What the user typed. A function, because JSON output has the target and must not have this. */
   readonly typed?: (() => TypedCommand) | undefined;
+  /** The merged values, once they are read. They show which `--set` holds a password. */
+  readonly values?: () => object;
   /** The typed command on another target, for code that does not know the flags. */
   readonly retype?: (target: CommandTarget) => Command;
   /** Whether the way to start this program gives a flag that value anyway. */

@@ -1,7 +1,11 @@
 import { serverNames } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
-import { hasSuspectedForm, isSuspectedVariable } from '../base/suspected-passwords.ts';
+import {
+  hasSuspectedForm,
+  isSuspectedArgument,
+  isSuspectedVariable,
+} from '../base/suspected-passwords.ts';
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { definesSecretVariable, isSecretName, isSuspectedKey } from './mask.ts';
@@ -32,11 +36,12 @@ export function nameSuspected(values: Tree): readonly string[] {
   return [...leaves(values)].flatMap(({ path, node }) => {
     if (typeof node === 'object') return [];
     const text = String(node);
-    const key = String(path.at(-1));
+    const key = path.at(-1) ?? '';
     const name = key === 'value' ? getNode(values, path.with(-1, 'name')) : undefined;
+    const flag = typeof key === 'number' && getNode(values, path.with(-1, key - 1));
     const isVariable = typeof name === 'string';
-    const hasName = isVariable ? isSuspectedVariable(name, text) : isSuspectedKey(key, text);
-    if (!hasName && !hasSuspectedForm(text)) return [];
+    const hasName = isVariable ? isSuspectedVariable(name, text) : isSuspectedKey(`${key}`, text);
+    if (!hasName && !isSuspectedArgument(flag, text) && !hasSuspectedForm(text)) return [];
     if (kindOfCredential(values, path, node)) return [];
     return isVariable ? `${name} (${printPath(path)})` : printPath(path);
   });

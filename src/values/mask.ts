@@ -2,15 +2,18 @@ import { servers } from '../base/backends.ts';
 import {
   hasSuspectedForm,
   isInCapitals,
+  isPath,
+  isSuspectedArgument,
   isSuspectedName,
   isSuspectedVariable,
   maskMessage,
   maskValue,
 } from '../base/suspected-passwords.ts';
 import { decode, findUserInfo, hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
+import { parsePath } from './path.ts';
 import type { SecretMaterial } from './secret-material.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';
-import { isList, isTree, type TreeNode } from './tree.ts';
+import { getNode, isList, isTree, type TreeNode } from './tree.ts';
 
 /**
  * Removes the given secrets from a text: as they are, URL-encoded or in base64. For a secret URL,
@@ -61,6 +64,7 @@ export function isSecretName(name: string): boolean {
 export interface PasswordTest {
   readonly isVariable: (name: string, value: TreeNode) => boolean;
   readonly isKey: (key: string, text: string) => boolean;
+  readonly isArgument?: typeof isSuspectedArgument;
   readonly maskText: (text: string) => string;
 }
 
@@ -76,6 +80,7 @@ export const recognisedOrSuspected: PasswordTest = {
   isVariable: (name, value) =>
     isSecretName(name) || (typeof value !== 'object' && isSuspectedVariable(name, String(value))),
   isKey: (key, text) => isSecretName(key) || isSuspectedKey(key, text),
+  isArgument: isSuspectedArgument,
   maskText: maskValue,
 };
 
@@ -83,16 +88,11 @@ export const recognisedOrSuspected: PasswordTest = {
 export const isSuspectedKey = (key: string, text: string): boolean =>
   isInCapitals(key) && isSuspectedVariable(key, text);
 
-const suggestsPassword = (name: string): boolean => isSecretName(name) || isSuspectedName(name);
+const suggestsPassword = (name: string, value: string): boolean =>
+  isSecretName(name) || (isSuspectedName(name) && !isPath(value.replace(/^"(.*)"$/, '$1')));
 
-/**
- * Whether a path may set the password in an entry with a `name` and a `value`.
- * @param name undefined if it comes from a file or the release, so that it may be any name
- */
-export function maySetPassword(path: string, name: string | undefined): boolean {
-  if (name === undefined) return /(?:envs?|vars|headers)(?:\[\d+\]|\.\d+)\.value$/i.test(path);
-  return path.endsWith('.value') && suggestsPassword(name);
-}
+/** What may name a variable, a flag or an object's kind: the merged values, and `--set` expressions. */
+export type Known = readonly (object | string)[];
 
 /** Whether an object that is given as text sets a variable with a name such as API_TOKEN. */
 export function definesSecretVariable(text: string): boolean {
@@ -102,34 +102,36 @@ export function definesSecretVariable(text: string): boolean {
 
 /**
  * A `--set` expression with its secrets masked: passwords in URLs, values of keys such as
- * `password`, the values of secret environment variables, and the data of Secrets.
- * @param allExpressions the expressions of the whole command, which may name a variable or an object's kind
+ * `password`, the values of secret environment variables and flags, and the data of Secrets.
  */
-export function maskExpression(
-  expression: string,
-  allExpressions: readonly string[] = [expression],
-): string {
+export function maskExpression(expression: string, known: Known = [expression]): string {
   const isSecret = secretKeysOf(expression);
-  const isSecretPath = (path: string) =>
-    isSecret(path.split(/[.\]]/).at(-1) ?? '') || leadsToSecret(path, allExpressions);
+  const isSecretAt = (path: string, value: string) =>
+    isSecret(path.split(/[.\]]/).at(-1) ?? '', value) || leadsToSecret(path, value, known);
   const quotedMask = `"${secretMask}"`;
   const isSuspected = (value: string) => hasSuspectedForm(withoutEscapes(value));
-  return maskUrl(maskObjects(expression, allExpressions))
+  return maskUrl(maskObjects(expression, known))
     .replace(jsonText, (text) => (isSuspected(text.slice(1, -1)) ? quotedMask : text))
     .replace(assignmentWithCommas, (whole, path: string, value: string) =>
-      isSecretPath(path) || isSuspected(value) ? `${path}=${secretMask}` : whole,
+      isSecretAt(path, value) || isSuspected(value) ? `${path}=${secretMask}` : whole,
     )
     .replace(assignment, (whole, path: string, value: string) =>
-      value !== '' && isSecretPath(path) ? `${path}=${secretMask}` : whole,
+      value !== '' && isSecretAt(path, value) ? `${path}=${secretMask}` : whole,
     )
-    .replace(/"([^"\\]+)"(\s*:\s*)"(?:[^"\\]|\\[\s\S])+"/g, (whole, key: string, colon: string) =>
-      isSecret(key) ? `"${key}"${colon}${quotedMask}` : whole,
+    .replace(/"([^"\\]+)"(\s*:\s*)"((?:[^"\\]|\\[\s\S])+)"/g, (whole, key, colon, value) =>
+      isSecret(key, value) ? `"${key}"${colon}${quotedMask}` : whole,
     )
     .replace(assignment, (whole, path: string, value: string) =>
       isSuspected(value) ? `${path}=${secretMask}` : whole,
+    )
+    .replace(argument, (item, flag: string) =>
+      isSuspectedArgument(flag, item.trim().replaceAll('"', '')) ? secretMask : item,
     );
 }
 
+/** The item after a flag, in a list of JSON or in braces. */
+const argument =
+  /(?<=[{[,]\s*"?(-[\w.-]+)"?\s*,)\s*(?:"(?:[^"\\]|\\.)*"|\d+(?=\s*\])|(?:\\.|[^,}\\])+)/gs;
 const jsonText = /(?<!\\)"(?:[^"\\]|\\[\s\S])*"/g;
 const assignment = /(?<![^=,])([^=,]*)=((?:\\[\s\S]|[^,\\])*)/g;
 /** A text in JSON and a list in braces do not end at a comma. */
@@ -138,25 +140,34 @@ const assignmentWithCommas = /(?<![^,])([^=,]*)=("(?:[^"\\]|\\[\s\S])+"|\{[^{}"]
 const withoutEscapes = (text: string): string =>
   text.replace(/\\u[\da-f]{4}|\\[nrt]/g, (code) => JSON.parse(`"${code}"`)).replace(/\\(.)/g, '$1');
 
-/** Whether an assignment to this path sets a secret variable, or the data of what may be a Secret. */
-function leadsToSecret(path: string, allExpressions: readonly string[]): boolean {
-  const assigned = (to: string) =>
-    allExpressions
-      .flatMap((expression) => expression.split(','))
-      .findLast((part) => part.startsWith(`${to}=`))
-      ?.slice(to.length + 1)
-      .replaceAll('"', '');
+/** Whether an assignment sets a secret variable, argument or data. One with an unknown name may. */
+export function leadsToSecret(path: string, value: string, known: Known): boolean {
   const [, object] = dataAssignment.exec(`${path}=`) ?? [];
-  if (object !== undefined) return (assigned(`${object}.kind`) ?? 'Secret') === 'Secret';
-  return path.endsWith('.value') && maySetPassword(path, assigned(path.replace(/value$/, 'name')));
+  if (object !== undefined) return (lookUp(`${object}.kind`, known) ?? 'Secret') === 'Secret';
+  const [, list, index] = /^(.*(?:args|command))\[([1-9]\d*)\]$/i.exec(path) ?? [];
+  const flag = list && (lookUp(`${list}[${Number(index) - 1}]`, known) ?? '--password');
+  if (flag) return isSuspectedArgument(flag, value);
+  if (!path.endsWith('.value')) return false;
+  const name = lookUp(path.replace(/value$/, 'name'), known);
+  if (name !== undefined) return suggestsPassword(name, value);
+  return /(?:envs?|vars|headers)(?:\[\d+\]|\.\d+)\.value$/i.test(path);
+}
+
+function lookUp(path: string, known: Known): string | undefined {
+  const found = known.flatMap((source) => {
+    if (typeof source !== 'string') return getNode(source, parsePath(path) ?? [path]) ?? [];
+    const part = source.split(',').findLast((one) => one.startsWith(`${path}=`));
+    return part?.slice(path.length + 1).replaceAll('"', '') ?? [];
+  });
+  return found.at(-1)?.toString();
 }
 
 /** Masks JSON or a template with a Secret up to the expression's end, because it may hold commas. */
-function maskObjects(expression: string, allExpressions: readonly string[]): string {
+function maskObjects(expression: string, known: Known): string {
   for (const { 0: start, index } of expression.matchAll(/\bextraObjects[^=:,]*[=:]/g)) {
     const end = index + start.length;
     const value = expression.slice(end);
-    const isData = /^\s*[{["]/.test(value) && leadsToSecret(start.slice(0, -1), allExpressions);
+    const isData = /^\s*[{["]/.test(value) && leadsToSecret(start.slice(0, -1), value, known);
     if (isData || definesSecretData(value) || definesSecretVariable(value))
       return expression.slice(0, end) + secretMask;
   }
@@ -164,13 +175,13 @@ function maskObjects(expression: string, allExpressions: readonly string[]): str
 }
 
 /** Returns a test of whether a key in this expression has a secret value. */
-function secretKeysOf(expression: string): (key: string) => boolean {
-  const names = [...expression.matchAll(/\bname"?\s*[=:]\s*"?([\w-]+)/g)];
-  const isSecretVariable = names.some(([, name = '']) => suggestsPassword(name));
-  return (key) =>
-    isSecretName(key) ||
-    (isInCapitals(key) && isSuspectedName(key)) ||
-    (isSecretVariable && key === 'value');
+function secretKeysOf(expression: string): (key: string, value?: string) => boolean {
+  const variable = /\bname"?\s*[=:]\s*"?([\w-]+)(?="?,[^,=:{]*value"?[=:] ?("[^"]*"|[^,]*)|)/g;
+  const variables = [...expression.matchAll(variable)];
+  const hasSecret = variables.some(([, name = '', value = '']) => suggestsPassword(name, value));
+  return (key, value = '') =>
+    (isInCapitals(key) ? suggestsPassword(key, value) : isSecretName(key)) ||
+    (hasSecret && key === 'value');
 }
 
 const serverScheme = new RegExp(
@@ -197,7 +208,7 @@ export function maskTyped(text: string, isSecret: boolean): string {
 /** Counts the characters of an expression before the first value that may be secret. */
 function plainLength(expression: string): number {
   const isSecret = secretKeysOf(expression);
-  const keys = [...expression.matchAll(/([\w-]+)"?\s*[=:]\s*/g)];
+  const keys = [...expression.matchAll(/([\w-]+)"?\s*(?:[=:]|,(?<=--[\w-]+"?,))\s*/g)];
   const key = keys.find(([, name = '']) => isSecret(name));
   const url = /[a-z][a-z0-9+.-]*:\/\//i.exec(expression);
   const data = dataAssignment.exec(expression);
@@ -222,7 +233,10 @@ export function maskNode(node: TreeNode, key?: string, test = recognisedOrSuspec
       ? secretMask
       : test.maskText(node);
   }
-  if (isList(node)) return node.map((item) => maskNode(item, undefined, test));
+  if (isList(node))
+    return node.map((item, index) =>
+      test.isArgument?.(node[index - 1], item) ? secretMask : maskNode(item, undefined, test),
+    );
   if (!isTree(node)) return node;
   const variable = node.name;
   const isSecretVariable =

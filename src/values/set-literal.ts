@@ -1,4 +1,4 @@
-import { maskExpression } from './mask.ts';
+import { type Known, maskExpression } from './mask.ts';
 
 /** The `--set-string` expression that sets the same value as one of `--set-literal`. */
 export function literalAsString(expression: string): string {
@@ -7,17 +7,10 @@ export function literalAsString(expression: string): string {
   return `${key.replace(/(?<!\\),/g, '\\,')}=${text.replace(/[\\,{]/g, '\\$&')}`;
 }
 
-/**
- * Masks the secrets in the expression of a `--set` flag. A literal value does not end at a comma.
- * @param allExpressions see `maskExpression`
- */
-export function maskSet(
-  flag: string,
-  expression: string,
-  allExpressions?: readonly string[],
-): string {
-  if (flag !== '--set-literal') return maskExpression(expression, allExpressions);
+/** Masks the secrets in the expression of a `--set` flag. A literal value does not end at a comma. */
+export function maskSet(flag: string, expression: string, known?: Known): string {
+  if (flag !== '--set-literal') return maskExpression(expression, known);
   const escaped = literalAsString(expression);
-  const masked = maskExpression(escaped, allExpressions);
+  const masked = maskExpression(escaped, known);
   return masked === escaped ? expression : masked.replace(/\\([\\,{])/g, '$1');
 }

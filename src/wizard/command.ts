@@ -13,11 +13,11 @@ import { currentValues, replacesApiKey, targetOf, type WizardState } from './sta
  * @param needsName whether consent needs the release's name
  */
 export function equivalentCommand(state: WizardState, needsName: boolean): string {
-  const { answers } = currentValues(state).chosen;
+  const { chosen, given } = currentValues(state);
   const variables = questions
-    .filter(({ id }) => id in answers && id in state.secrets)
+    .filter(({ id }) => id in chosen.answers && id in state.secrets)
     .map(({ flag }) => [environmentVariable({ name: flag }), '...']);
-  const target = { ...targetOf(state), typed: () => chosenCommand(state) };
+  const target = { ...targetOf(state), typed: () => chosenCommand(state), values: () => given };
   const command = typedCommand(target, needsName ? { confirm: [state.choices.release] } : {});
   return withVariables(Object.fromEntries(variables), command);
 }

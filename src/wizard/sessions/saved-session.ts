@@ -4,9 +4,9 @@ import { hasSuspectedForm } from '../../base/suspected-passwords.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { endSession, type Unsaved, writeSession } from '../../files/session-files.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
-import { isSecretName, maySetPassword } from '../../values/mask.ts';
+import { type Known, leadsToSecret, maskNode } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
-import { leaves, setNode, type TreeNode } from '../../values/tree.ts';
+import { areEqual, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import type { Choices } from '../choices.ts';
 import { currentValues, liveValuesOf, type WizardState } from '../state.ts';
 import { describeUnsaved, listOf, missingUrl, missingValues, withoutLogin } from './unsaved.ts';
@@ -17,9 +17,9 @@ type Progress = Pick<
 >;
 
 /** Saves a session without its secrets. */
-export function saveSession(state: Progress): Promise<void> {
+export function saveSession(state: Progress, values: Tree = {}): Promise<void> {
   const { context, choices, isAtReview, skipsToReview } = state;
-  const draft = withoutSecrets(choices);
+  const draft = withoutSecrets(choices, values);
   return writeSession(context, {
     version: 1,
     draft,
@@ -77,13 +77,13 @@ export function withSaving(start: WizardState): WizardState {
     );
     if (saved && hasMoved) await endSession(context, saved);
     saved = choices;
-    await saveSession(state);
+    await saveSession(state, currentValues(state).given);
     state.onSaved?.(choices);
   };
   return { ...start, remember };
 }
 
-function withoutSecrets(choices: Choices): Choices {
+function withoutSecrets(choices: Choices, values: Tree): Choices {
   return {
     ...choices,
     // A resumed session could not read standard input again.
@@ -93,7 +93,7 @@ function withoutSecrets(choices: Choices): Choices {
         ([, answer]) => !hasPassword(answer) && !hasSuspectedForm(answer),
       ),
     ),
-    edits: harmlessEdits(choices.edits),
+    edits: harmlessEdits(choices.edits, values),
   };
 }
 
@@ -101,24 +101,16 @@ function withoutSecrets(choices: Choices): Choices {
  * Drops the edits that hold a secret. A list with a secret goes as a whole, because the rest of it
  * would install an empty password.
  */
-function harmlessEdits(edits: Choices['edits']): Choices['edits'] {
+function harmlessEdits(edits: Choices['edits'], values: Tree): Choices['edits'] {
   const entries = Object.entries(edits);
-  const secretLists = entries
-    .filter((edit) => !isHarmless(edit, edits))
-    .map(([name]) => listOf(name));
-  return Object.fromEntries(entries.filter(([name]) => !secretLists.includes(listOf(name))));
+  const known = [values, ...entries.map((edit) => edit.join('='))];
+  const lists = entries.filter((edit) => !isHarmless(edit, known)).map(([name]) => listOf(name));
+  return Object.fromEntries(entries.filter(([name]) => !lists.includes(listOf(name))));
 }
 
-function isHarmless([name, json]: readonly [string, string], edits: Choices['edits']): boolean {
+function isHarmless([name, json]: readonly [string, string], known: Known): boolean {
   const path = parsePath(name);
-  if (!path || hasPassword(json)) return false;
-  const node = JSON.parse(json) as TreeNode;
-  const texts = [...leaves(node, path)].filter(
-    (leaf) => typeof leaf.node === 'string' && leaf.node !== '',
-  );
-  if (texts.some((leaf) => isSecretName(String(leaf.path.at(-1))))) return false;
-  // The name of an environment variable is a separate edit.
-  const variable = edits[name.replace(/value$/, 'name')];
-  if (maySetPassword(name, variable && String(JSON.parse(variable)))) return false;
-  return !mayHoldPassword(setNode({}, path, node));
+  if (!path || hasPassword(json) || leadsToSecret(name, json, known)) return false;
+  const tree = setNode({}, path, JSON.parse(json) as TreeNode);
+  return !mayHoldPassword(tree) && areEqual(tree, maskNode(tree));
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { setNode } from '../../../src/values/tree.ts';
 import { editRecord } from '../../support/memory/helm.ts';
-import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
+import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
 const containerOf = ({ api }: Lab) =>
   api.find('Deployment', 'xerv')?.spec.template.spec.containers[0];
@@ -92,6 +92,41 @@ describe('--set of one field in a list', () => {
     expect(containerOf(lab).env.slice(-2)).toEqual(changed);
   });
 
+  test('leaves a copy of the values file only if the list gets shorter', async () => {
+    const { run, directory } = await openLab();
+    await run(`${install} --yes`);
+    for (const more of ['extraEnv[1].value=b', 'extraEnv[2].name=C,extraEnv[2].value=c'])
+      expect((await run(`${install},${more} --yes`)).text).not.toContain('This removes');
+    expect(await readdir(directory)).not.toContain('xerv-values.yaml.1');
+    expect((await run(`${install} --yes`)).text).toContain('This removes');
+    expect(await readdir(directory)).toContain('xerv-values.yaml.1');
+  });
+
+  test('is repeated in the fix of a manual change, which works when pasted', async () => {
+    const lab = await openLab(install);
+    containerOf(lab).env.at(-1).value = 'z';
+    changeByHand(lab, 'f:env', 'k:{"name":"MODE"}', 'f:value');
+    const { text } = await lab.run('upgrade --set extraEnv[0].value=b --yes');
+    const [, fix = ''] = /create-xerv-deploy (.*--manual-changes keep.*)/.exec(text) ?? [];
+    expect(await lab.run(fix.replaceAll("'", '')), text).toMatchObject({ code: 0 });
+    expect(containerOf(lab).env.slice(-2)).toMatchObject([{ value: 'b' }, { value: 'z' }]);
+  });
+
+  test('is repeated in the advice after a failed rollout', async () => {
+    const { run } = await openLab();
+    await run(`${install} --yes`);
+    const { text } = await run(`upgrade --set extraEnv[0].value=b ${unpullable} --atomic --yes`);
+    expect(text).toContain("--set 'extraEnv[0].value=b'");
+    expect(text).not.toContain('[secret]');
+  });
+
+  test('is repeated in the command that the wizard prints', async () => {
+    const { wizard } = await openLab(install);
+    const keys = ['Review my changes', 'd', 'y', 'esc'];
+    const { pages } = await wizard(keys, '--context lab --set extraEnv[1].value=b');
+    expect(pages.join()).toMatch(/--set(?:-json)? 'extraEnv\[1\]\.value="?b/);
+  });
+
   test('is accepted beside an item with a password', async () => {
     const { run, directory } = await openLab();
     const extraEnv = [{ name: 'DB', value: 'postgres://me:hunter22@db' }, { name: 'MODE' }];
@@ -154,12 +189,31 @@ test.for([
   expect(text.includes('--manual-changes keep has no effect')).toBe(row.warns);
 });
 
+const digest = `sha256:${'a'.repeat(64)}`;
+
+test.each([
+  `--image x.test/xerv:2.1.0@${digest}`,
+  `--set image.tag=2.1.0@${digest}`,
+  `--set image.tag=2.1.0 --set image.digest=${digest}`,
+])('%s promotes an image without a warning, and status shows its new tag', async (flags) => {
+  const { run } = await openLab(`install --image x.test/xerv:2.1.0-rc1@${digest}`);
+  expect((await run(`upgrade ${flags} --yes`)).text).not.toContain('drop the digest');
+  const { stdout } = await run('status');
+  expect(stdout).toContain(`x.test/xerv:2.1.0@${digest}`);
+  expect(stdout).not.toContain('drop the digest');
+  expect(JSON.parse((await run('status -o json')).stdout).version).toBe('2.1.0');
+});
+
 test('a new tag on the old digest is no upgrade, and its fix works', async () => {
-  const lab = await openLab(`install --image x.test/xerv:1.0.0@sha256:${'a'.repeat(64)}`);
+  const lab = await openLab(`install --image x.test/xerv:1.0.0@${digest}`);
+  await writeFile(join(lab.directory, 'pinned.yaml'), `image: {digest: '${digest}'}`);
+  const onFile = await lab.run('install -f pinned.yaml --set image.tag=2.0.0 --dry-run');
+  expect(onFile.text).toContain('may not run 2.0.0');
   const version = async () => JSON.parse((await lab.run('status -o json')).stdout).version;
   const { text } = await lab.run('upgrade --set image.tag=2.0.0 --yes');
   expect(text).not.toMatch(/Upgraded|Version /);
-  expect(await version()).toBe('1.0.0');
+  expect(text).toContain('may not run 2.0.0');
+  expect(await version()).toBe('2.0.0');
 
   const [, fix] = /drop the digest: create-xerv-deploy (.*)/.exec(text) ?? [];
   await lab.run(`${fix} --yes`);

@@ -24,6 +24,12 @@ const setAll = (password: string) =>
   `--set-json extraEnv=${JSON.stringify(variables(password)).replaceAll(' ', '\\u0020')}`;
 const warning = (file: string) => new RegExp(`${file} may hold a password: .*DB_PASS`);
 
+async function readSessions(home: string): Promise<string[]> {
+  const files = await readdir(home, { recursive: true });
+  const names = files.filter((name) => name.endsWith('.json'));
+  return Promise.all(names.map((name) => readFile(join(home, name), 'utf8')));
+}
+
 test('suspected passwords show in no output, and scripts keep working', async () => {
   const { api, run, wizard, directory, env } = await openLab();
   const read = (name: string) => readFile(join(directory, name), 'utf8');
@@ -39,12 +45,7 @@ test('suspected passwords show in no output, and scripts keep working', async ()
     ({ verb }) => (verb ? keys.pop() : 'tab'),
     `--context lab --tracing-endpoint https://hunter0@host.test:4318 ${setAll('hunter0')}`,
   );
-  const files = await readdir(env.HOME ?? '', { recursive: true });
-  const sessions = await Promise.all(
-    files
-      .filter((name) => name.endsWith('.json'))
-      .map((name) => readFile(join(env.HOME ?? '', name), 'utf8')),
-  );
+  const sessions = await readSessions(env.HOME ?? '');
   expect(sessions.join()).toContain('extraEnv');
   expect(pages.join()).toMatch(/--set-json.*Manifests:/s);
   expectNoSecret([screens.map((screen) => screen.text), pages, text, sessions], 'hunter');
@@ -97,6 +98,41 @@ test('advice masks a new value for a variable that only the release names', asyn
   );
   expectNoSecret(text, 'hunter2');
   expect(text).toContain('extraEnv[0].value=[secret]');
+});
+
+test.each(['args', 'command'])('a password after a flag in %s shows in no output', async (key) => {
+  const { run, wizard, directory, env } = await openLab();
+  const sidecar = { name: 'side', image: 'side:1', [key]: ['run', '--password', 'hunter1'] };
+  await writeFile(join(directory, 'secrets.yaml'), JSON.stringify({ extraContainers: [sidecar] }));
+  const set = `--set extraContainers[0].${key}[2]=hunter2`;
+  const texts = [];
+  for (const line of [
+    'install -f secrets.yaml --yes',
+    `plan --reuse-values ${set}`,
+    `plan --reuse-values ${set} -o json`,
+    `upgrade ${set} ${unpullable} --atomic --yes`,
+    'upgrade --set extraContainers[0].image=side:2 --yes -o json',
+  ])
+    texts.push((await run(line)).text);
+  expect(texts[0]).toContain('XV-207');
+  expect(texts[3]).toContain(`${key}[2]=[secret]`);
+  expect(texts[4]).toContain('Update extraContainers, which may hold a password.');
+  expect((await run('get values')).stdout).toContain('hunter1');
+
+  const keys = ['Change settings', 'Any value', `extraContainers[0].${key}[2]=hunter2`, 'd'];
+  const { pages } = await wizard(keys, '--context lab --set podLabels.team=a');
+  expect(pages.join()).toContain(`${key}[2]=[secret]`);
+  const sessions = await readSessions(env.HOME ?? '');
+  expect(sessions.join()).toContain('podLabels.team');
+  expectNoSecret([texts, pages, sessions], 'hunter');
+});
+
+test('a session keeps harmless variables, also if only the release names them', async () => {
+  const { wizard, env } = await openLab(
+    'install --set extraEnv[0].name=TLS_KEY,extraEnv[0].value=/opt/old.key',
+  );
+  await wizard(['Change settings', 'Any value', 'extraEnv[0].value=/opt/new.key'], '--context lab');
+  expect((await readSessions(env.HOME ?? '')).join()).toContain('/opt/new.key');
 });
 
 test('a plan with the data of a Secret is saved with a warning', async () => {

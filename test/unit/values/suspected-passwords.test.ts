@@ -11,7 +11,7 @@ import {
   findPasswordsInArguments,
   nameSuspected,
 } from '../../../src/values/credentials.ts';
-import { maskExpression, recognised, redact } from '../../../src/values/mask.ts';
+import { maskExpression, maskTyped, recognised, redact } from '../../../src/values/mask.ts';
 import { maskValues } from '../../../src/values/masked-manifest.ts';
 import { maskSet } from '../../../src/values/set-literal.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -30,7 +30,8 @@ function flagsFor({ name, value }: { name: string; value: string }) {
 
 test.each([
   ...named(`DB_PASS MYSQL_PWD DB_PASSWORD_PROD ENCRYPTION_KEY ADMIN_PW SSHPASS CACHE_PASS dbPass
-    API_KEY_2 TOKEN_PROD PASSWORD2 STRIPE_KEY clientSecret REDISCLI_AUTH HASH_SALT GITHUB_PAT`),
+    API_KEY_2 TOKEN_PROD PASSWORD2 STRIPE_KEY clientSecret REDISCLI_AUTH HASH_SALT GITHUB_PAT
+    STRIPE_KEY_LIVE PASSWORD_DB API_KEY_TENANT TOKEN_AUTH_DB AUTH_DB_PASS KEY_LEVEL`),
   ...valued(
     'Authorization=Bearer hunter2',
     'team=a,authorization=Basic%20hunter2',
@@ -46,6 +47,10 @@ test.each([
     'server --requirepass hunter2',
     '{"user":"me","password":"hunter2"}',
     'https://hunter2@host/a',
+    'https://hunter2@dev.azure.com/acme/shop',
+    '--password=hunter2',
+    'args: ["--password", "hunter2"]',
+    'args:\n  - --api-key\n  - hunter2',
     'https://host/a?apikey=hunter2',
     'https://hooks.slack.com/services/T/hunter2',
     'user:hunter2@tcp(db:3306)/shop',
@@ -69,10 +74,13 @@ test.each([
 test.each([
   ...named(`PWD OLDPWD BYPASS_CACHE TOKEN_URL PASSWORD_FILE COMPASS PASSENGERS PASS_THROUGH KEYBOARD
     MAX_TOKENS TOKENIZER TOKEN_TTL_SECONDS PASSWORD_MIN_LENGTH PUBLIC_KEY CACHE_KEY PARTITION_KEY
-    KEY_PREFIX SSH_KEY_PATH AWS_ACCESS_KEY_ID AUTH_MODE AUTHOR PATH API_KEY_HEADER tls-secret`),
+    KEY_PREFIX SSH_KEY_PATH AWS_ACCESS_KEY_ID AUTH_MODE AUTHOR PATH API_KEY_HEADER tls-secret
+    SSH_AUTH_SOCK AUTH_LOG_LEVEL AUTH0_TENANT AUTH_DB KAFKA_KEY_SERIALIZER`),
+  { name: 'TLS_KEY', value: '/opt/tls/tls.key' },
   ...valued(
     'https://host/a@v1',
     'ssh://git@host/a',
+    'https://acme@dev.azure.com/acme/shop/_git/shop',
     'postgres://me@db',
     'user@tcp(db:3306)/shop',
     'xerv:1@sha256:abc',
@@ -85,11 +93,61 @@ test.each([
 ])('$name with $value is harmless', (variable) => {
   const values = { extraEnv: [variable] };
   expect([nameSuspected(values), maskValues(values)]).toEqual([[], values]);
-  for (const { typed, shown } of flagsFor(variable).slice(0, 2)) expect(shown).toBe(typed);
+  for (const { typed, shown } of flagsFor(variable)) expect(shown).toBe(typed);
 });
 
 test.each(['', 'true', '$(OTHER)', '/etc/tls/tls.key'])('the value %j is no password', (value) => {
   expect(nameSuspected({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
+});
+
+test.each(['/Ab3+xY/Zq', '/hunter2', '/opt/Hunter2', 'opt/tls'])('%s is no path', (value) => {
+  const variable = { name: 'TLS_KEY', value };
+  expect(nameSuspected({ extraEnv: [variable] })).toHaveLength(1);
+  for (const { shown } of flagsFor(variable)) expect(shown).not.toContain(value);
+});
+
+test.each([
+  ['--password', 'hunter2'],
+  ['--db.password', '-hunter2 x'],
+  ['-token', ';hunter2'],
+  ['--client-secret', 20242024],
+])('the item after %s is suspected, but not recognised', (flag, password) => {
+  const args = ['--verbose', flag, password, 'last'];
+  const values = { sidecar: { args } };
+  expect(nameSuspected(values)).toEqual(['sidecar.args[2]']);
+  expect(maskValues(values)).toEqual({ sidecar: { args: args.with(2, '[secret]') } });
+  expect(maskValues(values, recognised)).toEqual(values);
+  const shown = [
+    maskExpression(`args={${args}}`),
+    maskExpression(`command=${JSON.stringify(args, null, 1)}`),
+    maskExpression(`args[1]=${flag},args[2]=${password}`),
+    maskExpression(`args[2]=${password}`),
+    maskExpression(`sidecar.args[2]=${password}`, [values]),
+  ];
+  expect(shown.join()).not.toContain(String(password));
+  expect(maskExpression('sidecar.args[3]=last', [values])).toBe('sidecar.args[3]=last');
+});
+
+test('the item after a flag is hidden while the user types it', () => {
+  expect(maskTyped('args={--password,hun', false)).toBe('args={--password,•••');
+});
+
+test.each([
+  ['--password-file', 'login.txt'],
+  ['--password', '$(PASSWORD)'],
+  ['--ask-password', '--verbose'],
+  ['password', 'reset'],
+])('%s %s holds no password', (...args) => {
+  expect([nameSuspected({ args }), maskValues({ args })]).toEqual([[], { args }]);
+  expect(maskExpression(`args={${args}}`)).toBe(`args={${args}}`);
+});
+
+test.each([
+  'extraEnv=[{"name":"TLS_KEY","value":"/opt/tls.key"},{"name":"A","value":"b"}]',
+  'env[0].name=TLS_KEY,env[0].value=/opt/tls.key,env[1].name=A,env[1].value=b',
+  'env.TLS_KEY="/opt/tls.key"',
+])('%s stays as it is', (typed) => {
+  expect(maskExpression(typed)).toBe(typed);
 });
 
 test.each([
@@ -135,6 +193,9 @@ test.each([
   'password: ',
   '\\"',
   ',a={',
+  ',--a',
+  '-',
+  'name=a,value="',
 ])('a large value of %j takes no quadratic time', (part) => {
   const value = part.repeat(200_000 / part.length);
   const start = process.cpuUsage();

@@ -32,4 +32,6 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
+      description: "The chart's NetworkPolicy also admits OpenShift's router on the host network. Other pods on that network may then reach the API, too."
+    - kind: changed
       description: "Chart 0.11.0 restarts no pod when you upgrade from chart 0.10.0."

@@ -5,7 +5,7 @@ export const exitCodes = {
   done: 0,
   failure: 1,
   usage: 2,
-  unfit: 3,
+  notReady: 3,
   applyFailed: 4,
   changesFound: 5,
   bug: 70,
@@ -18,8 +18,8 @@ export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 /** The code for a command that has written to the cluster: 1, 2 and 3 promise that it has not. */
 export function afterWrites(code: ExitCode): ExitCode {
-  const { failure, usage, unfit, applyFailed } = exitCodes;
-  return code === failure || code === usage || code === unfit ? applyFailed : code;
+  const { failure, usage, notReady, applyFailed } = exitCodes;
+  return code === failure || code === usage || code === notReady ? applyFailed : code;
 }
 
 /** What each code means to a script, in the order of `--help`. */
@@ -34,7 +34,7 @@ export const exitCodeMeanings: readonly { code: ExitCode; meaning: string }[] = 
     meaning: 'a wrong flag, preset, file, value or name, or missing consent; nothing changed',
   },
   {
-    code: exitCodes.unfit,
+    code: exitCodes.notReady,
     meaning: 'the cluster or this machine is not ready; nothing changed',
   },
   {

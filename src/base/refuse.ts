@@ -5,7 +5,7 @@ import type { ExitCode } from './exit-codes.ts';
  * Stops the command if there are problems.
  * @throws DeployError with all of them
  */
-export function refuseProblems(exitCode: ExitCode, problems: readonly Problem[]): void {
+export function throwIfProblems(exitCode: ExitCode, problems: readonly Problem[]): void {
   if (problems.length > 0) throw new DeployError(exitCode, problems);
 }
 

@@ -1,5 +1,5 @@
 import type { CheckInput } from '../facts/check-input.ts';
-import { type Cluster, type Read, ReadError } from '../facts/reads.ts';
+import { type ClusterReader, type Read, ReadError } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import { unknown, unread } from './results.ts';
@@ -9,7 +9,7 @@ import type { Check, CheckResult, Finding, Remedy } from './types.ts';
 export async function runChecks(
   checks: readonly Check[],
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly Finding[]> {
   const applicable = checks.filter((check) => check.applies(input));
   const findings = await Promise.all(
@@ -63,18 +63,18 @@ function withNamespace(
 export async function runCheck(
   check: Check,
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly CheckResult[]> {
   const missed = new Map<string, CheckResult>();
   const read = async <T>(what: Read<T>, words?: string): Promise<T> => {
     const value = await cluster.read(what, words);
     return what.withRelease ? what.withRelease(value, input) : value;
   };
-  const hint: Cluster['hint'] = async (what) => {
+  const hint: ClusterReader['hint'] = async (what) => {
     const value = await cluster.hint(what);
     return value !== undefined && what.withRelease ? what.withRelease(value, input) : value;
   };
-  const ifKnown: Cluster['ifKnown'] = (what) =>
+  const ifKnown: ClusterReader['ifKnown'] = (what) =>
     read(what).catch((error) => {
       missed.set(what.name, unread(error));
       return undefined;

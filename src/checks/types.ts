@@ -1,5 +1,5 @@
 import type { CheckInput } from '../facts/check-input.ts';
-import type { Cluster } from '../facts/reads.ts';
+import type { ClusterReader } from '../facts/reads.ts';
 import type { Command } from '../shell/command.ts';
 import type { Path } from '../values/tree.ts';
 
@@ -106,7 +106,7 @@ export interface Check {
   readonly needsTypedName?: 'always' | { readonly changing: readonly string[] };
   /** Whether the check applies to these values. */
   readonly applies: (input: CheckInput) => boolean;
-  readonly run: (input: CheckInput, cluster: Cluster) => CheckResults | Promise<CheckResults>;
+  readonly run: (input: CheckInput, cluster: ClusterReader) => CheckResults | Promise<CheckResults>;
 }
 
 export interface Finding extends CheckResult {

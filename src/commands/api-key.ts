@@ -1,6 +1,6 @@
 import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { optional } from '../cluster/api/api-result.ts';
 import { paths } from '../cluster/api/paths.ts';
@@ -61,7 +61,7 @@ async function findRelease(
   // A user may be allowed to read the key's Secret, but not helm's.
   if (workloads.ok && workloadsOf(workloads.value).length > 0 && !state.copy)
     return { ...reader, objects: workloads.value };
-  refuseProblems(exitCodes.unfit, state.problems);
+  throwIfProblems(exitCodes.notReady, state.problems);
   if (!workloads.ok) throw readError(reader, 'list the workloads', workloads.failure);
   throw notFoundError(target, 'API key');
 }
@@ -79,7 +79,7 @@ async function findSource(reader: Reader, signal: AbortSignal) {
   const template = (workloads[0]?.live ?? shape.workloads[0]?.object)?.spec.template;
   const [source] = [template, ...pods].flatMap((one) => apiKeySourceOf(one?.spec) ?? []);
   if (source) return { source, pods };
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: `Release ${target.release} has no API key: its API asks for none.`,
     next: adviceFor(found)(`To require one: ${ownCommand(target, 'upgrade', '--require-api-key')}`),
   });
@@ -94,7 +94,7 @@ async function readKey(reader: Reader, { name, key }: ApiKeySource, signal: Abor
   if (text !== '') return text;
   const isGenerated =
     !read.value && !reader.found.state.unrecorded && name === apiKeySecretName(target.release);
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: `The API key of release ${target.release} is gone.`,
     why: `Secret ${name} ${read.value ? `has nothing under ${key}` : 'does not exist'}.`,
     next: isGenerated

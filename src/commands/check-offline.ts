@@ -6,7 +6,7 @@ import type { CommandContext } from '../command-context.ts';
 import { readFactsFile } from '../facts/facts-file.ts';
 import { apis } from '../facts/reads/apis.ts';
 import { server } from '../facts/reads/server.ts';
-import { type Cluster, savedCluster } from '../facts/reads.ts';
+import { type ClusterReader, savedClusterReader } from '../facts/reads.ts';
 import { checksFor } from '../plan/check-draft.ts';
 import { describeChart } from '../plan/draft.ts';
 import { typedValuesFor } from '../plan/input/chart.ts';
@@ -30,7 +30,7 @@ export async function checkOffline(
   const { flags, signal, stdin } = context;
   const helm = openOfflineHelm(context);
   const saved = await readFactsFile(flags.text('facts') ?? '-', { stdin });
-  const cluster = savedCluster(saved.facts);
+  const cluster = savedClusterReader(saved.facts);
   const target = { ...saved.target, ...commandTarget(context.invocation, saved.target) };
   const [{ defaults }, version] = await Promise.all([
     describeChart(helm, chart, signal),
@@ -66,7 +66,7 @@ export async function checkOffline(
   return reportFindings(context, skipFindings(findings, skips), { target, takenAt });
 }
 
-async function renderedFor(cluster: Cluster) {
+async function renderedFor(cluster: ClusterReader) {
   const [version, apiVersions = []] = await Promise.all([
     cluster.ifKnown(server),
     cluster.ifKnown(apis),

@@ -1,10 +1,10 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { factsOf, writeFactsFile } from '../facts/facts-file.ts';
-import { allReads, type Cluster } from '../facts/reads.ts';
+import { allReads, type ClusterReader } from '../facts/reads.ts';
 import { checkDraft } from '../plan/check-draft.ts';
 import type { Draft } from '../plan/draft.ts';
 import { keepsLiveValues, type Request, readRequest } from '../plan/input/request.ts';
@@ -33,7 +33,7 @@ export async function check(context: CommandContext): Promise<ExitCode> {
   const request = await readRequest(context, problems);
   printWarnings(context, request.input);
   if (isOffline) {
-    refuseProblems(exitCodes.usage, problems);
+    throwIfProblems(exitCodes.usage, problems);
     return checkOffline(context, request);
   }
   const session = await openSession(context, problems);
@@ -66,7 +66,7 @@ async function findAndFix(
   const file = context.flags.text('facts-out');
   const look = async (of: Draft) => {
     const report = await checkDraft(context, of, draft.live ? 'upgrade' : 'install');
-    refuseProblems(exitCodes.usage, report.problems);
+    throwIfProblems(exitCodes.usage, report.problems);
     return { ...report, findings: skipFindings(report.findings, skips) };
   };
   const { findings, cluster } = await look(draft);
@@ -83,7 +83,7 @@ async function findAndFix(
 async function saveFacts(
   { cleanup, flags, showOnStderr }: CommandContext,
   target: Target,
-  cluster: Cluster,
+  cluster: ClusterReader,
   path: string,
 ): Promise<void> {
   if (flags.isOn('fix') && flags.isOn('dry-run')) {

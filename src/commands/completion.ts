@@ -1,5 +1,5 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { suggest } from '../base/suggest.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { releaseParts } from '../cli/command-table.ts';
@@ -25,7 +25,7 @@ export async function completion(context: CommandContext): Promise<ExitCode> {
         : `There is no completion for "${word}"${near ? `. Did you mean ${near}?` : ''}`,
     next: `One of: ${shells.join(', ')}`,
   };
-  refuseProblems(exitCodes.usage, shell ? problems : [...problems, unknown]);
+  throwIfProblems(exitCodes.usage, shell ? problems : [...problems, unknown]);
   if (!shell) return exitCodes.usage;
   context.print(completionScripts[shell]);
   return exitCodes.done;

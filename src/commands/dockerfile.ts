@@ -1,5 +1,5 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { xervCrate } from '../base/xerv-crate.ts';
 import type { CommandContext } from '../command-context.ts';
 
@@ -35,7 +35,7 @@ CMD ["serve"]
 
 /** `dockerfile`: prints a Dockerfile for XERV's image. Needs no cluster. */
 export async function dockerfile(context: CommandContext): Promise<ExitCode> {
-  refuseProblems(exitCodes.usage, context.invocation.problems);
+  throwIfProblems(exitCodes.usage, context.invocation.problems);
   context.print(text);
   return exitCodes.done;
 }

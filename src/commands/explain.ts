@@ -1,6 +1,6 @@
 import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { referenceOf } from '../checks/reference.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
@@ -9,7 +9,7 @@ import { toCheckId, unknownCheck } from '../plan/input/skips.ts';
 
 /** `explain [ID]`: what a check reads, and why it matters. Needs no cluster. */
 export async function explain(context: CommandContext): Promise<ExitCode> {
-  refuseProblems(exitCodes.usage, context.invocation.problems);
+  throwIfProblems(exitCodes.usage, context.invocation.problems);
   const [id] = context.invocation.operands;
   const wanted =
     id === undefined ? catalogue : catalogue.filter((check) => check.id === toCheckId(id));

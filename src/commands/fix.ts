@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { applyChanges, type Fix, fixesOf } from '../checks/fixes.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -48,7 +48,7 @@ export async function fixValues(
   const values = applyChanges(draft.values, fixes);
   const problems: Problem[] = [...validateValues(values)];
   const { file, notices } = await planFixedFile(context, draft, input, fixes, problems);
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   for (const change of diffTrees(draft.values, values))
     context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
   for (const notice of notices) context.showOnStderr(`${notice}\n`);

@@ -125,7 +125,7 @@ async function readRecord(
   const read = await reader.releases.revision({ namespace, name, revision }, signal);
   if (!read.ok) throw readError(reader, `read revision ${revision}`, read.failure);
   if (read.value) return read.value;
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: `helm keeps no revision ${revision} of release ${name}.`,
     next: `One of: ${revisions.map((one) => one.revision).join(', ')}`,
   });
@@ -156,7 +156,7 @@ async function readPipeline(
   const source = pipelineSourceOf(manifest.objects);
   const add = reader.fitAdvice(ownCommand(reader.target, 'upgrade', '--pipeline', 'FILE'));
   if (!source)
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       message: `Revision ${revision} of release ${name} has no pipeline of its own.`,
       why: "A pipeline that was sent to XERV's API is not part of the release.",
       next: `Add one: ${add}`,
@@ -166,7 +166,7 @@ async function readPipeline(
     throw readError(reader, `read Secret ${source.secret}`, read.failure);
   const encoded = read.ok ? read.value.data[source.key] : undefined;
   if (encoded) return Buffer.from(encoded, 'base64').toString();
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: `The pipeline of revision ${revision} is gone.`,
     why: `Secret ${source.secret} ${read.ok ? `has no key ${source.key}` : 'does not exist'}.`,
     next: `Deploy it again from your file: ${add}`,
@@ -178,7 +178,7 @@ function parsePipeline(yaml: string): unknown {
   try {
     return parse(yaml, { uniqueKeys: false, logLevel: 'error' });
   } catch {
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       message: 'The pipeline is not valid YAML.',
       next: 'Leave out -o json to see it as it is.',
     });

@@ -1,7 +1,7 @@
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { collect, refuseProblems } from '../base/refuse.ts';
+import { collect, throwIfProblems } from '../base/refuse.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import type { Finding } from '../checks/types.ts';
 import { flagsOf } from '../cli/flag-table.ts';
@@ -38,7 +38,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
   const skips = readSkips(context, problems);
   const saved = await collect(() => readPlanFile(path, context), problems);
   problems.push(...valueFlags(context, saved));
-  if (!saved || problems.length > 0) refuseProblems(exitCodes.usage, problems);
+  if (!saved || problems.length > 0) throwIfProblems(exitCodes.usage, problems);
   return applySaved(context, saved as PlanFile, path, skips);
 }
 
@@ -57,7 +57,7 @@ async function applySaved(
     );
   const session = await openSession(planned, misnamedConsent(planned));
   try {
-    refuseProblems(exitCodes.unfit, otherTarget(saved, session.target));
+    throwIfProblems(exitCodes.notReady, otherTarget(saved, session.target));
     const chosen = { files: [{ path, values: saved.values as Tree }] };
     const plan = await makePlan(planned, session, {
       chart: chartOfPlan(planned, saved),
@@ -87,7 +87,7 @@ async function applySaved(
       bindPlan(planned, plan),
       programVersion(planned),
     ]);
-    refuseProblems(exitCodes.unfit, [
+    throwIfProblems(exitCodes.notReady, [
       ...findPlanDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),
     ]);

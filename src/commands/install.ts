@@ -96,7 +96,7 @@ function refuseNameInUse({ invocation }: CommandContext, plan: DraftPlan): void 
   if (live.chartName !== plan.draft.chartName) return;
   if (changes.length === 0 && !writesToCluster(preview.steps)) return;
   const asUpgrade = { command: 'upgrade', operands: [], chart, flags: typed } as const;
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: `Release ${target.release} is already installed in namespace ${target.namespace}.`,
     why: 'As in helm, install NAME CHART does not change an installed release.',
     next: `To change it: ${typedCommand({ ...target, typed: () => asUpgrade }, { install: [true] })}`,

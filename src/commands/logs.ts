@@ -1,6 +1,6 @@
 import { DeployError, type Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { parseDuration } from '../cli/duration.ts';
 import type { FlagValues } from '../cli/flag-values.ts';
 import { ownCommand, typedCommand } from '../cli/own-command.ts';
@@ -51,7 +51,7 @@ export async function logs(context: CommandContext): Promise<ExitCode> {
     noteAuth();
     if (!read.hasLog) throw new DeployError(exitCodes.failure, noLog(release, request));
     read.notices.forEach(notify);
-    refuseProblems(exitCodes.unfit, read.problems);
+    throwIfProblems(exitCodes.notReady, read.problems);
     return exitCodes.done;
   } finally {
     await session.close();

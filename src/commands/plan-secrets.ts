@@ -2,7 +2,7 @@ import { hasSameContent } from '../apply/secrets.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { paths } from '../cluster/api/paths.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
@@ -44,7 +44,7 @@ export async function plannedSecrets(
     const pending = { backend, name, key, material: new SecretMaterial(url) };
     return [{ name, pending, exists: false }];
   });
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   return planned;
 }
 
@@ -72,7 +72,7 @@ export async function reuseLeftSecrets(
       return { ...secret, exists: true };
     }),
   );
-  refuseProblems(exitCodes.unfit, problems);
+  throwIfProblems(exitCodes.notReady, problems);
   return secrets;
 }
 

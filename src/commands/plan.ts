@@ -50,7 +50,7 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
       context.showOnStderr(`Warning: ${text}\n`);
     const code = exitCodeOf(context, plan);
     if (out === undefined) return code;
-    if (code === exitCodes.unfit)
+    if (code === exitCodes.notReady)
       context.showOnStderr('A plan with failed checks cannot be applied, so none was saved.\n');
     else await savePlan(context, plan, request, out);
     return code;
@@ -85,7 +85,7 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
 }
 
 function exitCodeOf({ flags }: CommandContext, { findings, preview }: DraftPlan): ExitCode {
-  if (findings.some(({ status }) => status === 'fail')) return exitCodes.unfit;
+  if (findings.some(({ status }) => status === 'fail')) return exitCodes.notReady;
   const changes = writesToCluster(preview.steps);
   return changes && flags.isOn('detailed-exitcode') ? exitCodes.changesFound : exitCodes.done;
 }

@@ -1,13 +1,13 @@
 import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatPresets } from '../plain/reference-lines.ts';
 import { readPreset, readPresets, unknownPreset } from '../plan/input/preset-files.ts';
 
 /** `presets [NAME]`: lists the presets, or prints one as YAML. */
 export async function presets(context: CommandContext): Promise<ExitCode> {
-  refuseProblems(exitCodes.usage, context.invocation.problems);
+  throwIfProblems(exitCodes.usage, context.invocation.problems);
   const [name] = context.invocation.operands;
   const all = await readPresets(context.packageRoot);
   if (name === undefined) {

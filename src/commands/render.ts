@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import type { BackendInput } from '../checks/backend/another-backend.ts';
 import { findSeveralOnMemory } from '../checks/backend/backend.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
@@ -48,11 +48,11 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   } = readTargetFlags(flags, context.invocation);
   const problems: Problem[] = [...context.invocation.problems, ...targetProblems];
   const { chart, input, files, layers } = await readRequest(context, problems);
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   const helm = openOfflineHelm(context);
   if (flags.text('pipeline') !== undefined) {
     const { defaults } = await describeChart(helm, chart, signal);
-    refuseProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
+    throwIfProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
   }
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);

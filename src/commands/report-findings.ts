@@ -16,7 +16,7 @@ export function reportFindings(
   const isText = (context.flags.text('output') ?? 'text') === 'text';
   const write = isText ? context.show : context.print;
   write(format(context, findings, about));
-  return findings.some(({ status }) => status === 'fail') ? exitCodes.unfit : exitCodes.done;
+  return findings.some(({ status }) => status === 'fail') ? exitCodes.notReady : exitCodes.done;
 }
 
 function format(

@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
 import { readSkips } from '../plan/input/skips.ts';
@@ -16,7 +16,7 @@ export async function restart(context: CommandContext): Promise<ExitCode> {
   const session = await openSession(context, problems);
   try {
     const plan = await makeRestartPlan(context, session, skips);
-    refuseProblems(exitCodes.unfit, findingProblems(plan.findings));
+    throwIfProblems(exitCodes.notReady, findingProblems(plan.findings));
     return await confirmAndApply(context, plan);
   } finally {
     await session.close();

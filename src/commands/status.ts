@@ -17,8 +17,8 @@ const exitCodeOf: Readonly<Record<Health, ExitCode>> = {
   healthy: exitCodes.done,
   progressing: exitCodes.done,
   failing: exitCodes.failure,
-  absent: exitCodes.unfit,
-  unknown: exitCodes.unfit,
+  absent: exitCodes.notReady,
+  unknown: exitCodes.notReady,
 };
 
 /** `status`: shows the release, its pods and PVCs, and explains what is wrong. Changes nothing. */

@@ -1,7 +1,7 @@
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
 import { endSession } from '../files/session-files.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
@@ -30,9 +30,9 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
           absent = review.plan.problems[0]?.message;
           return undefined;
         }
-        refuseProblems(exitCodes.unfit, review.plan.problems);
+        throwIfProblems(exitCodes.notReady, review.plan.problems);
         showUninstall(context, reporter, review);
-        refuseProblems(exitCodes.unfit, review.problems);
+        throwIfProblems(exitCodes.notReady, review.problems);
         return isDryRun
           ? undefined
           : askToChange(context, 'uninstall', session.target, { preview: review.effects });

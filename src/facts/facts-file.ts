@@ -6,7 +6,7 @@ import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { parseVersionedJson } from '../files/versioned-json.ts';
 import { type WriteResult, writeFileAtomically } from '../files/write-file.ts';
 import { printCommands } from '../shell/print.ts';
-import { type Cluster, type Fact, known, type Read, unreadReasons } from './reads.ts';
+import { type ClusterReader, type Fact, known, type Read, unreadReasons } from './reads.ts';
 
 /** The content of a facts file. A new version means that older files no longer work. */
 export interface SavedFacts {
@@ -57,7 +57,7 @@ const fileSchema = z.strictObject({
  * @throws if an answer does not match its schema, which is a bug
  */
 export async function factsOf(
-  cluster: Cluster,
+  cluster: ClusterReader,
   reads: readonly Read<unknown>[],
 ): Promise<SavedFacts['facts']> {
   const facts = await Promise.all(

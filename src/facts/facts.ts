@@ -9,7 +9,7 @@ import { prometheusOperator } from './reads/prometheus-operator.ts';
 import { secretNames } from './reads/secret-names.ts';
 import { server } from './reads/server.ts';
 import { storageClasses } from './reads/storage-classes.ts';
-import type { Cluster, Fact, ValueOf } from './reads.ts';
+import type { ClusterReader, Fact, ValueOf } from './reads.ts';
 
 /** What the wizard's questions know of the cluster before they are asked. */
 const reads = {
@@ -32,7 +32,7 @@ export type ClusterFacts = { readonly [Name in FactName]?: Fact<FactValue<Name>>
 
 /** Reads the named facts in parallel. Leaves out those that no cluster was asked for. */
 export async function readFacts(
-  cluster: Cluster,
+  cluster: ClusterReader,
   names: Iterable<FactName>,
 ): Promise<ClusterFacts> {
   const facts = await Promise.all(

@@ -37,7 +37,7 @@ export interface Read<T> {
   readonly isSaved?: false;
   /**
    * Uses {@link unwrap}: the first failed request makes the whole read fail. Absent where the caller
-   * of {@link openCluster} supplies the value.
+   * of {@link openClusterReader} supplies the value.
    */
   readonly find?: (context: ReadContext) => Promise<NoInfer<T>>;
   /** The value as checks get it: with the release's own objects, which helm is about to apply. */
@@ -51,11 +51,11 @@ export interface ReadContext {
   readonly api: ReadApi;
   readonly subject: ReadScope;
   /** For what another read has found. */
-  readonly cluster: Cluster;
+  readonly cluster: ClusterReader;
 }
 
-/** Reads each thing when it is first asked for, and once. */
-export interface Cluster {
+/** A cache of reads: it reads each thing from the cluster or a facts file when first asked, and once. */
+export interface ClusterReader {
   /**
    * @param words replace those of the read in "Could not check …"
    * @throws ReadError, which makes a check unknown
@@ -114,13 +114,13 @@ interface OpenOptions {
 }
 
 /**
- * A cluster that answers, as it is for one deployment.
+ * Reads from a live cluster, for one deployment.
  * @param supplied what only the caller can find out, by the name of the read
  */
-export function openCluster(
+export function openClusterReader(
   { api: shared, subject, signal }: OpenOptions,
   supplied: Readonly<Record<string, () => Promise<unknown>>> = {},
-): Cluster {
+): ClusterReader {
   const api = endingWith(signal, shared);
   const cluster = readOnce(async ({ name, find }) => {
     const context = { api, subject, cluster };
@@ -160,8 +160,10 @@ export function endingWith(signal: AbortSignal, api: ReadApi): ReadApi {
   };
 }
 
-/** A cluster as a facts file has it. */
-export function savedCluster(facts: Readonly<Record<string, Fact<unknown> | undefined>>): Cluster {
+/** Reads from a facts file. */
+export function savedClusterReader(
+  facts: Readonly<Record<string, Fact<unknown> | undefined>>,
+): ClusterReader {
   return readOnce(async ({ name, schema }) => {
     const fact = facts[name] ?? notAsked;
     if (fact.state !== 'known') return fact;
@@ -175,7 +177,10 @@ export function savedCluster(facts: Readonly<Record<string, Fact<unknown> | unde
 
 const notAsked: Fact<never> = { state: 'unknown', reason: 'no-cluster', detail: '' };
 
-function readOnce(find: (what: Read<unknown>) => Promise<Fact<unknown>>, api?: ReadApi): Cluster {
+function readOnce(
+  find: (what: Read<unknown>) => Promise<Fact<unknown>>,
+  api?: ReadApi,
+): ClusterReader {
   const facts = new Map<string, Promise<Fact<unknown>>>();
   const fact = <T>(what: Read<T>): Promise<Fact<T>> => {
     const found = facts.get(what.name) ?? find(what as Read<unknown>);

@@ -14,7 +14,13 @@ import type { CheckInput } from '../facts/check-input.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { readNodePage } from '../facts/reads/node-page.ts';
 import { releaseFact } from '../facts/reads/release.ts';
-import { type Cluster, endingWith, openCluster, ReadError, unwrap } from '../facts/reads.ts';
+import {
+  type ClusterReader,
+  endingWith,
+  openClusterReader,
+  ReadError,
+  unwrap,
+} from '../facts/reads.ts';
 import type { ReleaseName } from '../release/target.ts';
 import type { ChangePlan, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
@@ -33,7 +39,7 @@ import { isOverriddenByFlag } from './values/manual-values.ts';
 /** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
   readonly findings: readonly Finding[];
-  readonly cluster: Cluster;
+  readonly cluster: ClusterReader;
   /** The rendered draft. If the chart refuses the values, it is undefined and `problems` say why. */
   readonly manifest: Manifest | undefined;
   readonly problems: readonly Problem[];
@@ -75,7 +81,7 @@ export async function checkDraft(
   const input = { ...toCheckInput(draft, objects, action), serverSide, inherited };
   const getDryRuns =
     manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
-  const cluster = openCluster(
+  const cluster = openClusterReader(
     {
       api: draft.api,
       subject: readScopeOf(input),

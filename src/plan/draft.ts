@@ -2,7 +2,7 @@ import { planSecrets } from '../apply/secrets.ts';
 import { bundledChartVersion, bundledServerVersion } from '../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { isNewer } from '../base/versions.ts';
 import { notXervChart } from '../cli/helm/operands.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
@@ -111,11 +111,11 @@ export async function makeDraft(
   const { state: read, served, api: liveApi } = liveState;
   const { chart: operand } = context.invocation;
   if (operand && operand.source !== 'bundled' && described.name !== 'xerv')
-    refuseProblems(exitCodes.usage, [notXervChart(operand)]);
+    throwIfProblems(exitCodes.usage, [notXervChart(operand)]);
   const isAgreed = context.flags.text('confirm') === session.target.release;
   const copy = isAgreed && read.copy?.chartName === described.name ? read.copy : undefined;
   const state = copy ? { ...read, problems: [] } : read;
-  if (!given.withoutRecord) refuseProblems(exitCodes.unfit, state.problems);
+  if (!given.withoutRecord) throwIfProblems(exitCodes.notReady, state.problems);
   const live = liveRelease(state.history?.newest);
   const current = await readCurrentObjects(session, liveState, signal);
   const base = live ?? copy;
@@ -149,10 +149,10 @@ export async function makeDraft(
   if (chart.bundled && problems.length === 0) {
     const invalid = validateLayers(complete, isReuseImplied(context.invocation));
     if (invalid.length > 0 && live && isNewer(live.chartVersion, described.version))
-      refuseProblems(exitCodes.unfit, [tooOldFor(live, described.version, invalid)]);
+      throwIfProblems(exitCodes.notReady, [tooOldFor(live, described.version, invalid)]);
     problems.push(...invalid);
   }
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   const effective = coalesce(chartDefaults, values);
   // An older chart ignores `auth`, so a key would protect nothing.
   const used = 'auth' in chartDefaults ? effective : deleteNode(effective, ['auth']);

@@ -64,7 +64,7 @@ async function readServedApis(
   const failure = failed?.ok === false ? failed.failure : undefined;
   if (failure && anyImpersonation.test(failure.message))
     throw await connectionError(failure, { doing: 'ask the cluster', access, target }, access);
-  throw new DeployError(exitCodes.unfit, {
+  throw new DeployError(exitCodes.notReady, {
     message: 'The cluster does not report its Kubernetes version.',
     ...(failure && { why: failure.message }),
     next: 'Ask a cluster admin to let you read /version and /apis: by default everyone who is logged in may (ClusterRole system:discovery).',

@@ -2,7 +2,7 @@ import type { SteppedPlan } from '../apply/steps/step.ts';
 import { changesCluster, isHelm } from '../apply/steps/step-kind.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import { takeOverCheck } from '../checks/release/take-over.ts';
@@ -119,7 +119,7 @@ export async function makePlan(
   const { target } = draft.session;
   // The other checks would judge an install, which is not what the user asked for.
   if (input.action === 'upgrade' && draft.state.unrecorded)
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       ...noRecordProblem(draft.state, target),
       where: releaseRecordCheck.id,
     });
@@ -149,7 +149,7 @@ export async function makePlan(
   ]);
   signal.throwIfAborted();
   const { steps, preview } = compared;
-  refuseProblems(exitCodes.unfit, ownedProblems(draft, steps));
+  throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
   const review = await writeReview(context, {
     ...inspected,
     draft,
@@ -220,7 +220,7 @@ async function inspectDraft(context: CommandContext, draft: Draft, input: PlanIn
     describeUndone(context, target, input.input, current, values),
     compareUserFiles(context, draft, input),
   ]);
-  refuseProblems(exitCodes.usage, [...report.problems, ...fileProblems]);
+  throwIfProblems(exitCodes.usage, [...report.problems, ...fileProblems]);
   const undone = [...undoneByHeader, ...files.undone];
   const changes = diffTrees(current?.values ?? {}, values);
   return { report, otherInstalls, written, complete, files, undone, changes };

@@ -42,6 +42,6 @@ const noCluster = {
  */
 export function openOfflineHelm({ env, debug }: Pick<CommandContext, 'env' | 'debug'>): HelmReader {
   const program = findProgram('helm', env);
-  if (!program.found) throw new DeployError(exitCodes.unfit, program.problem);
+  if (!program.found) throw new DeployError(exitCodes.notReady, program.problem);
   return createHelm({ path: program.path, exec: createExec(debug), access: noCluster, env });
 }

@@ -5,7 +5,7 @@ import { unread } from '../checks/results.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 import { ownCommand, typedCommand } from '../cli/own-command.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
-import { openCluster } from '../facts/reads.ts';
+import { openClusterReader } from '../facts/reads.ts';
 import type { WorkloadSnapshot } from '../release/rollout/snapshot.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { inTurn } from '../shell/command.ts';
@@ -22,7 +22,7 @@ export async function checkRestart(
   );
   const objects = restarting.map(({ object }) => object);
   const subject = readScopeOf({ target, objects, effective: {} });
-  const cluster = openCluster({ api, subject, signal });
+  const cluster = openClusterReader({ api, subject, signal });
   const { remedies, ...result } = await judgeRestartQuota(restarting, cluster).catch(unread);
   const { id, category, title } = podQuotaCheck;
   const finding = { check: id, category, title, ...result };

@@ -6,7 +6,7 @@ import { shownSteps } from '../apply/steps/step.ts';
 import { deleteEndedTrials } from '../apply/trial/trial.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -52,7 +52,7 @@ export async function makeRestartPlan(
     (workload) =>
       workload.replicas > 0 && (!workload.server || outdated.affected.includes(workload)),
   );
-  refuseProblems(exitCodes.unfit, [
+  throwIfProblems(exitCodes.notReady, [
     ...(restarting.length === 0
       ? [{ message: 'XERV is scaled to zero: there is no pod to restart.' }]
       : []),
@@ -136,14 +136,14 @@ async function readRelease(session: Session, signal: AbortSignal) {
   const { api, access, target } = session;
   const { state } = await readLiveState(session, signal);
   const { history, problems } = state;
-  refuseProblems(exitCodes.unfit, problems);
+  throwIfProblems(exitCodes.notReady, problems);
   if (!isInstalled(history)) {
     const problem = await notInstalledProblem(session, target, state, 'restart', signal);
-    throw new DeployError(exitCodes.unfit, problem);
+    throw new DeployError(exitCodes.notReady, problem);
   }
   const now = session.now();
-  refuseProblems(
-    exitCodes.unfit,
+  throwIfProblems(
+    exitCodes.notReady,
     releaseStateProblems({ target, action: 'restart', chartName: 'xerv', history, now }),
   );
   const live = history.newest;
@@ -155,7 +155,7 @@ async function readRelease(session: Session, signal: AbortSignal) {
   );
   if (!read.ok)
     throw new DeployError(
-      exitCodes.unfit,
+      exitCodes.notReady,
       describeApiFailure(read.failure, { doing: 'read the pods', access }),
     );
   return { live, workloads: read.value.workloads };

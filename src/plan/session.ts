@@ -147,7 +147,7 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
   if (resolved)
     problems.push(...findOtherServer(context.invocation.helmServer, resolved.access.server));
   if (problems.length > 0 || !resolved || !helm.found || !kubectl.found)
-    throw new DeployError(problems.length > 0 ? exitCodes.usage : exitCodes.unfit, [
+    throw new DeployError(problems.length > 0 ? exitCodes.usage : exitCodes.notReady, [
       ...problems,
       ...accessProblems,
       ...missing,
@@ -174,10 +174,10 @@ function otherNamespace(
 function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {
   if (!result.ok) {
     const { message, detail, next } = result.failure;
-    throw new DeployError(exitCodes.unfit, { message, why: detail, next });
+    throw new DeployError(exitCodes.notReady, { message, why: detail, next });
   }
   if (result.value.tooOld)
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       message: `helm ${result.value.version} is too old: ${oldestHelm} or newer is required.`,
       next: `Install helm ${oldestHelm} or newer: https://helm.sh/docs/intro/install/`,
     });

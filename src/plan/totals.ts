@@ -4,7 +4,7 @@ import { amountText, bytesText } from '../checks/shared/amounts.ts';
 import { workloadsWithDefaults } from '../checks/shared/workloads.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import { nodes } from '../facts/reads/nodes.ts';
-import type { Cluster } from '../facts/reads.ts';
+import type { ClusterReader } from '../facts/reads.ts';
 import { mayRunOn } from '../facts/scheduling/nodes.ts';
 import { requestOf } from '../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../facts/scheduling/workloads.ts';
@@ -14,7 +14,7 @@ import { parseQuantity } from '../values/quantity.ts';
 /** Describes the release's total requests and the free room on the nodes, which the checks have read. */
 export async function describeTotals(
   objects: readonly ManifestObject[],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<string[]> {
   const workloads = await workloadsWithDefaults(objects, cluster);
   const [main] = workloads;

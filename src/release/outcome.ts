@@ -70,7 +70,7 @@ export const concludeDone = (parts: OutcomeParts) => conclude('done', exitCodes.
 
 /** @param wrote whether it had changed the cluster */
 export const concludeFailed = (wrote: boolean, parts: OutcomeParts) =>
-  conclude('failed', wrote ? exitCodes.applyFailed : exitCodes.unfit, parts);
+  conclude('failed', wrote ? exitCodes.applyFailed : exitCodes.notReady, parts);
 
 export const concludeCancelled = (parts: OutcomeParts) =>
   conclude('cancelled', exitCodes.cancelled, parts);

@@ -58,7 +58,7 @@ export async function offerRepair(
   for (;;) {
     const result = await events.next();
     if (!result.done) report?.(result.value);
-    else if (result.value) throw new DeployError(exitCodes.unfit, result.value);
+    else if (result.value) throw new DeployError(exitCodes.notReady, result.value);
     else return true;
   }
 }

@@ -1,5 +1,5 @@
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { byCause } from '../checks/causes.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import type { Finding } from '../checks/types.ts';
@@ -33,7 +33,7 @@ export async function planWithPrompts(
   const isAboutRelease = findings.some(
     (finding) => finding.status === 'fail' && finding.category === 'release',
   );
-  refuseProblems(exitCodes.unfit, isAboutRelease ? problems : withSkipHint(problems));
+  throwIfProblems(exitCodes.notReady, isAboutRelease ? problems : withSkipHint(problems));
   return plan;
 }
 

@@ -7,7 +7,7 @@ import { isHelm } from '../apply/steps/step-kind.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
@@ -195,7 +195,7 @@ async function prepareRollback(
     },
   );
   if (!rollback.steps.some(isHelm)) return nothingChanged;
-  refuseProblems(exitCodes.unfit, findingProblems(rollback.findings, false));
+  throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings, false));
   const typed = typedNameFor(rollback.findings, plan.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);
   return {
@@ -216,7 +216,7 @@ async function prepareUninstall({
 }: FailedChange): Promise<PlannedUndo> {
   const { deps, signal, progress } = change;
   const fullUninstall = await planUninstall(plan.session, plan.target, signal);
-  refuseProblems(exitCodes.unfit, fullUninstall.problems);
+  throwIfProblems(exitCodes.notReady, fullUninstall.problems);
   const uninstall = {
     ...fullUninstall,
     secrets: fullUninstall.secrets.filter((name) => progress.createdSecrets.includes(name)),

@@ -9,7 +9,7 @@ import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type FactName, readFacts } from '../facts/facts.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
-import { openCluster } from '../facts/reads.ts';
+import { openClusterReader } from '../facts/reads.ts';
 import type { Line } from '../plain/line.ts';
 import { findInHelmNamespace } from '../plan/helm-namespace.ts';
 import { readLiveState } from '../plan/live-state.ts';
@@ -188,7 +188,7 @@ async function connectTo(
       return offer;
     }
     if (state.problems.length > 0 && !unrecorded)
-      throw new DeployError(exitCodes.unfit, state.problems);
+      throw new DeployError(exitCodes.notReady, state.problems);
     const isNamed = context.invocation.flags.text('namespace') !== undefined;
     const [cluster, keptData] = await Promise.all([
       readCluster(session, api, signal),
@@ -216,7 +216,7 @@ async function findKeptData(
 
 function openReads({ target }: Session, api: ReadApi, signal: AbortSignal) {
   const subject = readScopeOf({ target, objects: [], effective: {} });
-  return openCluster({ api, subject, signal });
+  return openClusterReader({ api, subject, signal });
 }
 
 async function readCluster(session: Session, api: ReadApi, signal: AbortSignal) {

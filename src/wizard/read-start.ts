@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { hasPassword } from '../base/url-credentials.ts';
 import { withFlags } from '../cli/flag-values.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -28,7 +28,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
     conflicts,
   );
   const skips = readSkips(context, problems);
-  refuseProblems(exitCodes.usage, [...problems, ...setProblems]);
+  throwIfProblems(exitCodes.usage, [...problems, ...setProblems]);
 
   const { answers, files, pipeline, setFiles } = input.chosen;
   const presets = flags.list('preset');

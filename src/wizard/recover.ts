@@ -124,7 +124,7 @@ function recoveryOptions(failure: Failure): readonly Option[] {
   const { event, outcome, ranBefore, isUninstall } = failure;
   const leave = { value: 'leave', label: 'Leave it as it is' };
   if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
-  const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.unfit;
+  const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting' };
   const retry = { value: 'retry', label: 'Try again' };
   return [

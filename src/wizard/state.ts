@@ -5,7 +5,7 @@ import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
-import type { Cluster } from '../facts/reads.ts';
+import type { ClusterReader } from '../facts/reads.ts';
 import type { Unsaved } from '../files/session-files.ts';
 import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import type { Session } from '../plan/session.ts';
@@ -37,7 +37,7 @@ export interface ConnectedCluster {
   /** The volumes that uninstalls have left, of this release and of others. */
   readonly keptData: readonly KeptData[];
   /** The reads for the checks of options. "Check again" replaces them and the facts in place. */
-  reads: Cluster;
+  reads: ClusterReader;
   /** The facts from which the questions build their options. */
   facts: ClusterFacts;
 }

@@ -1,5 +1,5 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { refuseProblems } from '../base/refuse.ts';
+import { throwIfProblems } from '../base/refuse.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -95,7 +95,7 @@ async function guideUninstall(state: WizardState): Promise<Ending | Quit> {
   // No answer of the user can change this refusal.
   if (session && unrecorded) {
     const plan = await planUninstall(session, session.target, state.context.signal);
-    refuseProblems(exitCodes.unfit, plan.problems);
+    throwIfProblems(exitCodes.notReady, plan.problems);
   }
   const uninstalled = await uninstallFlow(state);
   const result = uninstalled?.kind === 'failed' ? await recover(state, uninstalled) : uninstalled;

@@ -7,7 +7,7 @@ import { orPass } from '../../src/checks/results.ts';
 import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding, Status } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
-import { known, savedCluster } from '../../src/facts/reads.ts';
+import { known, savedClusterReader } from '../../src/facts/reads.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { checkInput } from '../support/check-input.ts';
 import { liveChecks } from '../support/live-checks.ts';
@@ -54,7 +54,7 @@ async function judge({
     const own = problems.filter((problem) => problem.check === check.id);
     return { ...check, run: () => orPass(own, check.title) };
   });
-  return runChecks(checks, input, savedCluster(facts));
+  return runChecks(checks, input, savedClusterReader(facts));
 }
 
 /** Hides each fact in turn, and lists the checks that objected before but now pass. */
@@ -70,7 +70,7 @@ async function falsePasses(
     const withoutFact = await runChecks(
       objecting,
       input,
-      savedCluster({ ...facts, [name]: forbidden }),
+      savedClusterReader({ ...facts, [name]: forbidden }),
     );
     return objecting
       .filter(({ id }) =>

@@ -6,7 +6,12 @@ import type { CheckId, CheckResult } from '../../src/checks/types.ts';
 import { createApi } from '../../src/cluster/api/api.ts';
 import type { CheckInput } from '../../src/facts/check-input.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
-import { type Cluster, known, openCluster, savedCluster } from '../../src/facts/reads.ts';
+import {
+  type ClusterReader,
+  known,
+  openClusterReader,
+  savedClusterReader,
+} from '../../src/facts/reads.ts';
 import { typedValues } from '../../src/values/chart-values.ts';
 import { coalesce } from '../../src/values/merge.ts';
 import { valuesSchema } from '../../src/values/schema/index.ts';
@@ -62,10 +67,10 @@ export function checkInput({
 }
 
 /** A cluster with the facts that a test supplies. */
-export function clusterOf(situation: CheckSituation): Cluster {
+export function clusterOf(situation: CheckSituation): ClusterReader {
   const { facts = {}, unknown = [], answers } = situation;
   const forbidden = { state: 'unknown', reason: 'forbidden', detail: 'no' } as const;
-  const saved = savedCluster({
+  const saved = savedClusterReader({
     ...Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, known(value)])),
     ...Object.fromEntries(unknown.map((name) => [name, forbidden])),
   });
@@ -76,7 +81,7 @@ export function clusterOf(situation: CheckSituation): Cluster {
       ? { status: answer, json: { kind: 'Status', message: path } }
       : { json: answer };
   });
-  const { ask } = openCluster({
+  const { ask } = openClusterReader({
     api: createApi(transport, 1_000),
     subject: readScopeOf(checkInput(situation)),
     signal: new AbortController().signal,

@@ -3,7 +3,7 @@ import { openApi } from '../../src/cluster/api/connection.ts';
 import { createExec } from '../../src/cluster/process/exec.ts';
 import type { Api } from '../../src/cluster/types.ts';
 import type { ReadScope } from '../../src/facts/read-scope.ts';
-import { openCluster } from '../../src/facts/reads.ts';
+import { openClusterReader } from '../../src/facts/reads.ts';
 import { scheduledWorkloads } from '../../src/facts/scheduling/workloads.ts';
 import { type ClusterUser, kubectl, type SharedCluster } from './cluster.ts';
 import { testHome } from './home.ts';
@@ -75,7 +75,7 @@ export async function seeFacts<Name extends FactName>(
 ): Promise<Required<Pick<ClusterFacts, Name>>> {
   const api = await connectAs(cluster, options);
   const { signal } = new AbortController();
-  const facts = await readFacts(openCluster({ api, subject, signal }), names);
+  const facts = await readFacts(openClusterReader({ api, subject, signal }), names);
   return facts as Required<Pick<ClusterFacts, Name>>;
 }
 

@@ -3,7 +3,7 @@ import { runChecks } from '../../src/checks/run.ts';
 import type { CheckId, Finding } from '../../src/checks/types.ts';
 import type { CheckInput } from '../../src/facts/check-input.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
-import { openCluster } from '../../src/facts/reads.ts';
+import { openClusterReader } from '../../src/facts/reads.ts';
 import { releaseReaders } from '../../src/plan/check-draft.ts';
 import type { TargetState } from '../../src/release/record/target-state.ts';
 import type { Target } from '../../src/release/target.ts';
@@ -42,7 +42,7 @@ export async function runLiveChecks(
   const { signal } = new AbortController();
   const { target, objects } = deployment;
   const draft = { session: { ...deps, target }, api, state, chartName: 'xerv' };
-  const cluster = openCluster(
+  const cluster = openClusterReader(
     { api, subject: readScopeOf(deployment), signal },
     { dryRun: async () => tried, ...releaseReaders(draft, wanted, objects, signal) },
   );

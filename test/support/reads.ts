@@ -29,7 +29,7 @@ import { storageClasses } from '../../src/facts/reads/storage-classes.ts';
 import { vpa } from '../../src/facts/reads/vpa.ts';
 import { webhooks } from '../../src/facts/reads/webhooks.ts';
 import { currentWorkload } from '../../src/facts/reads/workload.ts';
-import type { Cluster, Fact, ValueOf } from '../../src/facts/reads.ts';
+import type { ClusterReader, Fact, ValueOf } from '../../src/facts/reads.ts';
 
 /** The reads that tests refer to by their key in a facts file. */
 export const reads = {
@@ -74,7 +74,7 @@ export type ClusterFacts = { readonly [Name in FactName]?: Fact<FactValue<Name>>
 
 /** Reads the named facts in parallel. Leaves out those that no cluster was asked for. */
 export async function readFacts(
-  cluster: Cluster,
+  cluster: ClusterReader,
   names: Iterable<FactName>,
 ): Promise<ClusterFacts> {
   const facts = await Promise.all(

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Finding } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
-import { known, openCluster } from '../../src/facts/reads.ts';
+import { known, openClusterReader } from '../../src/facts/reads.ts';
 import { dryRunObjects } from '../../src/plan/dry-run/dry-run.ts';
 import { isInstalled } from '../../src/release/record/release-state.ts';
 import { readTargetState } from '../../src/release/record/target-state.ts';
@@ -68,7 +68,7 @@ export async function record(
   const look = (names: readonly FactName[], objects: ReturnType<typeof parseManifest>) => {
     const { effective } = checkInput({ values, objects });
     const subject = readScopeOf({ target, objects, effective });
-    return readFacts(openCluster({ api: deps.api, subject, signal }), names);
+    return readFacts(openClusterReader({ api: deps.api, subject, signal }), names);
   };
   const first = await look(['server', 'apis'], []);
   const rendering = await renderFor({ namespace, facts: first }, values, live !== undefined);

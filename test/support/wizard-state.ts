@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import { readFlagValues } from '../../src/cli/flag-values.ts';
 import { createApi } from '../../src/cluster/api/api.ts';
-import { savedCluster } from '../../src/facts/reads.ts';
+import { savedClusterReader } from '../../src/facts/reads.ts';
 import { createCleanup } from '../../src/files/cleanup.ts';
 import { readPresets } from '../../src/plan/input/preset-files.ts';
 import type { ConnectedCluster, WizardState } from '../../src/wizard/state.ts';
@@ -35,7 +35,7 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
   const target = { context: 'lab', namespace: 'xerv', release: 'xerv' };
   const cluster = {
     facts: known,
-    reads: savedCluster(known),
+    reads: savedClusterReader(known),
     session: { target, api },
     keptData: [],
   };

@@ -4,7 +4,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { cmd } from '../../shell/command.ts';
 import { fail, orElse, pass, unread, warn } from '../results.ts';
@@ -48,7 +48,7 @@ export const raftChecks: readonly Check[] = [
   },
 ];
 
-async function judgeMembers(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeMembers(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
   const count = input.values.replicaCount;
   const evidence = [`replicaCount: ${count}`];
   const use = (value: number, text: string): Remedy => ({
@@ -81,7 +81,7 @@ async function judgeMembers(input: CheckInput, cluster: Cluster): Promise<CheckR
 async function hasQuotaFor(
   members: number,
   { objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<boolean> {
   const [main] = scheduledWorkloads(objects);
   const found = (await cluster.hint(quotas)) ?? [];
@@ -141,7 +141,7 @@ function judgeChange(
 async function judgeLeftoverClaims(
   { name, before, after }: MemberChange,
   target: CheckInput['target'],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult | readonly CheckResult[]> {
   const existing = (await cluster.read(claims)).map((claim) => claim.name);
   const left = memberClaims(name, before, after).filter((claim) => existing.includes(claim));

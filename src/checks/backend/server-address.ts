@@ -8,7 +8,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { findMaker } from '../../facts/own-objects.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
-import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
+import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { originOf } from '../../values/layers.ts';
@@ -52,7 +52,7 @@ const schemeAdvice: Readonly<Record<ServerName, string>> = {
 export async function serverAddressProblems(
   input: Input,
   api: ReadApi,
-  cluster?: Cluster,
+  cluster?: ClusterReader,
 ): Promise<CheckResult[]> {
   const { target, effective, objects } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));

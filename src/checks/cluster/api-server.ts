@@ -4,7 +4,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { serviceNumbersCheck } from '../network/service-numbers.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
 import { immutableFieldCheck } from '../release/immutable-fields.ts';
@@ -84,7 +84,7 @@ export const apiServerChecks: readonly Check[] = [
 async function checkDryRun(
   results: readonly DryRunResult[],
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly CheckResult[]> {
   const { target } = input;
   const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {

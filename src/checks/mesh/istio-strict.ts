@@ -4,7 +4,7 @@ import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { type Exposure, findExposures } from '../network/exposures.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
@@ -32,7 +32,7 @@ const mayBeStrict = ({ values }: Pick<CheckInput, 'values'>, port: number) =>
 async function strictSetting(
   values: CheckInput['values'],
   port: number,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<string | undefined | null> {
   const own = ownMode(values, port);
   if (own !== undefined)
@@ -160,7 +160,7 @@ export const istioStrictChecks: readonly Check[] = [
 async function judgeAmbientScrape(
   values: CheckInput['values'],
   port: number,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const mode = await strictSetting(values, port, cluster);
   if (mode === undefined)
@@ -192,7 +192,10 @@ function metricsPort({ metrics, server }: CheckInput['values']): number {
   return metrics.onApiPort ? server.apiPort : metrics.port;
 }
 
-async function isIstioController({ kind, object }: Exposure, cluster: Cluster): Promise<boolean> {
+async function isIstioController(
+  { kind, object }: Exposure,
+  cluster: ClusterReader,
+): Promise<boolean> {
   if (kind === 'VirtualService') return true;
   if (kind === 'Service') return false;
   const spec = object.spec as {

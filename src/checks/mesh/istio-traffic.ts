@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { backendUrlSecret, externalEndpoints } from '../network/endpoints.ts';
 import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
@@ -66,7 +66,7 @@ export const istioTrafficChecks: readonly Check[] = [
 /** Passes the revision that injects the sidecar to `judge`. XV-502 reports a missing one. */
 export async function withRevision(
   values: CheckInput['values'],
-  cluster: Cluster,
+  cluster: ClusterReader,
   judge: (
     revision: ValueOf<typeof istio>['revisions'][number],
   ) => CheckResult | Promise<CheckResult>,

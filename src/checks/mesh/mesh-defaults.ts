@@ -2,7 +2,7 @@ import { requestedRevision } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
 import { isAmbient, isIstioInjected, isLinkerdInjected } from './selected-mesh.ts';
@@ -39,7 +39,7 @@ export interface MeshDefault {
 const defaultInjector = 'auto.sidecar-injector.istio.io';
 
 /** Leaves out what cannot be read. */
-export async function meshDefaults(cluster: Cluster): Promise<readonly MeshDefault[]> {
+export async function meshDefaults(cluster: ClusterReader): Promise<readonly MeshDefault[]> {
   const [space, hooks = [], found] = await awaitAll([
     cluster.hint(namespace),
     cluster.hint(webhooks),
@@ -83,7 +83,7 @@ export const optsOut = (values: Values, mode: MeshMode): boolean =>
 /** The defaults that add a proxy which the values neither ask for nor refuse. */
 export async function unaskedProxies(
   values: Values,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly MeshDefault[]> {
   return (await meshDefaults(cluster)).filter(
     ({ mode }) =>

@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { fail, orElse, pass, skip, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import { hasPods } from '../shared/workloads.ts';
@@ -112,7 +112,7 @@ const judgeOwnOptOut = ({ values }: CheckInput): CheckResult[] =>
 async function judgeUnasked(
   input: CheckInput,
   cause: MeshDefault,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult[]> {
   const provider = cause.mode === 'linkerd' ? 'linkerd' : 'istio';
   const [space, mesh] = await awaitAll([
@@ -132,7 +132,7 @@ async function judgeUnasked(
     : [];
 }
 
-async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: Cluster) {
+async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: ClusterReader) {
   const { served, injectsNamespace } = await cluster.read(linkerd);
   const key = 'linkerd.io/inject';
   const own = values.podAnnotations[key];
@@ -148,7 +148,7 @@ async function judgeLinkerdBesideIstio({ values, target }: CheckInput, cluster: 
   });
 }
 
-async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: Cluster) {
+async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: ClusterReader) {
   const [{ injectsNamespace, ambient, revisions }, { labels }, defaults] = await awaitAll([
     cluster.read(istio),
     cluster.read(namespace),

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
-import { type Cluster, unwrapOptional } from '../../facts/reads.ts';
+import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
 import { warn } from '../results.ts';
@@ -103,7 +103,7 @@ export const awsGatewayController = 'gateway.k8s.aws/alb';
  */
 export async function judgeAwsGateway(
   { values, objects, target }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult | undefined> {
   const isForXerv = (one: unknown) =>
     routeNames(objects).includes(textAt(one, 'spec', 'targetReference', 'name'));
@@ -146,7 +146,7 @@ const ownPolicy = ['httpRoute', 'gkeHealthCheck'];
  */
 export async function judgeGkeGateway(
   { values, objects, target, live }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult | undefined> {
   if (values.httpRoute.gkeHealthCheck) return undefined;
   const names = routeNames(objects);

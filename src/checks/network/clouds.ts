@@ -3,7 +3,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { readNodePage } from '../../facts/reads/node-page.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { server } from '../../facts/reads/server.ts';
-import { type Cluster, unwrap } from '../../facts/reads.ts';
+import { type ClusterReader, unwrap } from '../../facts/reads.ts';
 import { contains } from '../../values/address-ranges.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
@@ -39,7 +39,7 @@ export const cloudChecks: readonly Check[] = [
 const awsType = 'service.beta.kubernetes.io/aws-load-balancer-type';
 
 /** Source: kubernetes/cloud-provider-aws, pkg/providers/v1/aws.go */
-async function judgeAffinity({ values }: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeAffinity({ values }: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
   const { sessionAffinity, loadBalancerClass, annotations } = values.service;
   const isSticky = sessionAffinity ? sessionAffinity === 'ClientIP' : replicaRange(values).max > 1;
   if (!isSticky) return pass('The Service has none.');
@@ -64,7 +64,7 @@ async function judgeAffinity({ values }: CheckInput, cluster: Cluster): Promise<
 }
 
 /** Returns the provider id of a node, which begins with the cloud's name. */
-async function readProvider(cluster: Cluster): Promise<string | undefined> {
+async function readProvider(cluster: ClusterReader): Promise<string | undefined> {
   if ((await cluster.hint(server))?.distribution === 'eks') return 'aws';
   const page = await cluster
     .ask('the nodes', async (api) => unwrap(await readNodePage(api, z.looseObject({}))))
@@ -75,7 +75,10 @@ async function readProvider(cluster: Cluster): Promise<string | undefined> {
 const computeType = 'eks.amazonaws.com/compute-type';
 
 /** Source: https://docs.aws.amazon.com/eks/latest/userguide/auto-net-pol.html */
-async function judgeNodeDns({ values, given }: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeNodeDns(
+  { values, given }: CheckInput,
+  cluster: ClusterReader,
+): Promise<CheckResult> {
   const { seen = [] } = (await cluster.hint(nodes)) ?? {};
   if (seen.length === 0) return skip('No node shows whether this is EKS Auto Mode.');
   if (seen.every(({ labels }) => labels[computeType] !== 'auto'))

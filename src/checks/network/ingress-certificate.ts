@@ -3,7 +3,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { findMaker, issuerAnnotation } from '../../facts/own-objects.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
@@ -41,7 +41,7 @@ export const ingressCertificateCheck: Check = {
 async function judgeIngress(
   ingress: ManifestObject,
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult[]> {
   const controller = await controllerOf(ingress, cluster);
   const served = hostsOf(ingress).map((host) => ({
@@ -107,7 +107,7 @@ interface UsedSecret {
 async function judgeSecret(
   { name, hosts, ingress }: UsedSecret,
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const issuer = issuerAnnotation(ingress.metadata.annotations);
   const maker = findMaker(input, { kind: 'Secret', name });
@@ -152,7 +152,7 @@ async function judgeSecret(
   );
 }
 
-const lacksCertManager = (cluster: Cluster): Promise<boolean> =>
+const lacksCertManager = (cluster: ClusterReader): Promise<boolean> =>
   cluster
     .ask('cert-manager', async (api) => !(await servedVersion(api, 'cert-manager.io')))
     .catch(() => false);

@@ -2,7 +2,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { orElse, pass, warn } from '../results.ts';
 import type { Check, Remedy } from '../types.ts';
 import { judgeAlb, judgeGkeIngress } from './cloud-load-balancers.ts';
@@ -51,7 +51,7 @@ export function findClass(classes: ValueOf<typeof ingressClasses>, wanted: strin
 /** The controller of a rendered Ingress, if its class can be read. */
 export async function controllerOf(
   ingress: ManifestObject,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<string | undefined> {
   return findClass((await cluster.hint(ingressClasses)) ?? [], ingressClassOf(ingress))?.controller;
 }

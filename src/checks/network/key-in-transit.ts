@@ -1,6 +1,6 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
@@ -45,7 +45,7 @@ const balancerCertificate =
 async function hasTls(
   { kind, object }: Exposure,
   { target }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<boolean | undefined> {
   const { annotations } = object.metadata;
   switch (kind) {

@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { server } from '../../facts/reads/server.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { warn } from '../results.ts';
 import { textsAt } from '../shared/rendered.ts';
@@ -34,7 +34,7 @@ const path = ['networkPolicy', 'ingressController', 'namespaces'];
 /** Warns if the chart guesses a namespace for the ingress controller that is missing or unlikely. */
 export async function judgeGuessedController(
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult[]> {
   const { values } = input;
   const { ingress, networkPolicy, service } = values;
@@ -65,7 +65,7 @@ export async function judgeGuessedController(
 /** Offers the namespace in which the ingress controller most likely runs. */
 export async function admitController(
   { values, objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<Remedy> {
   const likely = await findLikelyNamespace(values, cluster);
   const flags = `--set '${path.join('.')}={NAMESPACE}'`;
@@ -83,7 +83,10 @@ export async function admitController(
   };
 }
 
-async function findLikelyNamespace(values: Values, cluster: Cluster): Promise<string | undefined> {
+async function findLikelyNamespace(
+  values: Values,
+  cluster: ClusterReader,
+): Promise<string | undefined> {
   const [all, classes = [], api] = await awaitAll([
     cluster.read(namespaces),
     cluster.hint(ingressClasses),

@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { getNode, type TreeNode } from '../../values/tree.ts';
 import { warn } from '../results.ts';
 import type { CheckResult, Remedy } from '../types.ts';
@@ -46,7 +46,7 @@ const loadBalancers: ReadonlyMap<string, LoadBalancer> = new Map([
 /** The chart's policy admits namespaces, and a cloud's load balancer is in none. */
 export async function judgeLoadBalancers(
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult[]> {
   const { values, objects } = input;
   // For the other types of Service, the chart admits every address.
@@ -67,7 +67,10 @@ export async function judgeLoadBalancers(
   );
 }
 
-export async function findForIngress(values: Values, cluster: Cluster): Promise<LoadBalancer[]> {
+export async function findForIngress(
+  values: Values,
+  cluster: ClusterReader,
+): Promise<LoadBalancer[]> {
   const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
   const name = classNameOf(values);
   if (isServedByGke(api?.distribution ?? '', values))
@@ -76,7 +79,7 @@ export async function findForIngress(values: Values, cluster: Cluster): Promise<
   return found ? [found] : [];
 }
 
-async function findForRoute({ values, target }: CheckInput, cluster: Cluster) {
+async function findForRoute({ values, target }: CheckInput, cluster: ClusterReader) {
   const found = await cluster.read(gateways);
   const parents = parentsOf(values, target.namespace).map(({ gateway }) => gateway);
   return found.gateways

@@ -5,7 +5,7 @@ import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { networkPlugins } from '../../facts/reads/network-plugins.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
 import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
@@ -163,14 +163,14 @@ const namespacesOf = (objects: readonly { readonly namespace: string }[]) => [
   ...new Set(objects.map(({ namespace }) => namespace)),
 ];
 
-async function judgePrometheus(values: CheckInput['values'], cluster: Cluster) {
+async function judgePrometheus(values: CheckInput['values'], cluster: ClusterReader) {
   if (!values.metrics.enabled) return [];
   const { prometheuses } = await cluster.read(prometheusOperator, 'Prometheus');
   return judgeClient('Prometheus', 'prometheus', values, prometheuses);
 }
 
 /** KEDA connects to XERV only for its metrics-api triggers. The chart decides it the same way. */
-async function judgeKeda(values: CheckInput['values'], cluster: Cluster) {
+async function judgeKeda(values: CheckInput['values'], cluster: ClusterReader) {
   const { enabled, extraTriggers } = values.keda;
   if (!enabled || !extraTriggers.some(({ type }) => type === 'metrics-api')) return [];
   const { controllers } = await cluster.read(keda);
@@ -201,7 +201,10 @@ function judgeClient(
 }
 
 /** Finds namespaces that do not exist: those in the user's values, and the chart's guess. */
-async function judgeNames(input: CheckInput, cluster: Cluster): Promise<readonly CheckResult[]> {
+async function judgeNames(
+  input: CheckInput,
+  cluster: ClusterReader,
+): Promise<readonly CheckResult[]> {
   const { networkPolicy, ingress } = input.values;
   const all = await cluster.read(namespaces);
   const guessed = await judgeGuessedController(input, cluster).catch((error) => [unread(error)]);

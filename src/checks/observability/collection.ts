@@ -4,7 +4,7 @@ import { monitors } from '../../facts/reads/monitors.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { selects } from '../../facts/reads/selectors.ts';
 import { services } from '../../facts/reads/services.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
@@ -39,7 +39,7 @@ export const collectionChecks: readonly Check[] = [
   },
 ];
 
-async function judgeCollection(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
   const { values } = input;
   const scalers = scalersOnMetrics(values);
   if (!values.metrics.enabled)
@@ -87,7 +87,7 @@ async function judgeCollection(input: CheckInput, cluster: Cluster): Promise<Che
 /** A monitor outside this release that selects its Services or pods. */
 async function findOtherMonitor(
   { objects: all, target }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<Monitor | undefined> {
   const objects = all.filter((object) => !bundledServerOf(object));
   const found = await cluster.ifKnown(monitors);
@@ -114,7 +114,7 @@ async function findOtherMonitor(
  * The Prometheus that KEDA queries, if it certainly does not scrape XERV: the operator manages it,
  * and no monitor selects XERV.
  */
-async function findIdlePrometheus({ objects, values, target }: CheckInput, cluster: Cluster) {
+async function findIdlePrometheus({ objects, values, target }: CheckInput, cluster: ClusterReader) {
   // Without rendered objects it is unknown which monitors select XERV.
   if (objects.length === 0) return undefined;
   const [all, operator, seen] = await Promise.all([
@@ -147,7 +147,10 @@ async function findIdlePrometheus({ objects, values, target }: CheckInput, clust
 const monitorKind = 'monitoring.coreos.com/v1/ServiceMonitor';
 
 /** Turns on scraping in the way that this cluster supports. */
-async function collectRemedy({ values, target }: CheckInput, cluster: Cluster): Promise<Remedy> {
+async function collectRemedy(
+  { values, target }: CheckInput,
+  cluster: ClusterReader,
+): Promise<Remedy> {
   const on = values.metrics.enabled ? [] : [{ path: ['metrics', 'enabled'], value: true }];
   const kinds = await cluster.hint(apis);
   if (kinds && !kinds.includes(monitorKind))

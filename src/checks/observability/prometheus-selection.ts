@@ -5,7 +5,7 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { selectorText, selects } from '../../facts/reads/selectors.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import type { Path } from '../../values/tree.ts';
 import { pass, skip, unknown, warn } from '../results.ts';
@@ -45,7 +45,7 @@ const isOurs = ({ metadata }: ManifestObject) => 'helm.sh/chart' in metadata.lab
 /** XV-603: whether a Prometheus selects each monitor and rule. */
 export async function judgeSelection(
   { objects, target }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult | readonly CheckResult[]> {
   const [{ served, prometheuses, controllers }, ours] = await awaitAll([
     cluster.read(prometheusOperator, 'the Prometheus objects'),
@@ -78,7 +78,7 @@ interface Home {
 async function readHome(
   { metadata }: ManifestObject,
   target: CheckInput['target'],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<Home> {
   const name = metadata.namespace ?? target.namespace;
   // The API server sets this label on every namespace.

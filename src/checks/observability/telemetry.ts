@@ -5,7 +5,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { grafana } from '../../facts/reads/grafana.ts';
 import { knownServices } from '../../facts/reads/known-services.ts';
 import { services } from '../../facts/reads/services.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { isInCluster, judgeService, withFound } from '../network/service-address.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
@@ -100,7 +100,7 @@ export const telemetryChecks: readonly Check[] = [
   },
 ];
 
-async function nameCollector(cluster: Cluster): Promise<Remedy> {
+async function nameCollector(cluster: ClusterReader): Promise<Remedy> {
   const found = ((await cluster.hint(knownServices)) ?? [])
     .filter(({ kind }) => kind === 'otlp')
     .map(({ name, namespace, port }) => `http://${name}.${namespace}.svc:${port}`);

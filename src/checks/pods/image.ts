@@ -2,7 +2,7 @@ import { counted } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { mayRunOn, type NodeFact } from '../../facts/scheduling/nodes.ts';
 import type { PodSpec } from '../../facts/scheduling/pods.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -116,7 +116,7 @@ const podSpecsOf = (object: CheckInput['objects'][number]): readonly unknown[] =
 const osLabel = 'kubernetes.io/os';
 
 /** XERV runs on Linux only. Windows nodes often have no taint that keeps pods away. */
-async function judgeWindows({ objects }: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeWindows({ objects }: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
   const [main] = scheduledWorkloads(objects);
   const { seen, total } = await cluster.read(nodes);
   if (seen.length === 0) return skip('There are no nodes to check yet.');
@@ -152,7 +152,7 @@ function avoidsWindows(pod: PodSpec, seen: readonly NodeFact[]): boolean {
 
 async function judgePullSecrets(
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult | CheckResult[]> {
   const { values, target } = input;
   const found = await cluster.read(secrets, 'the pull secrets');

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
-import { awaitAll, type Cluster, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
@@ -308,7 +308,7 @@ interface ForbiddenClaim {
 async function findForbiddenClaims(
   input: CheckInput,
   ranges: LimitRanges,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly ForbiddenClaim[]> {
   const { objects, values } = input;
   const path = storageClassPath(values)?.slice(0, -1);

@@ -1,6 +1,6 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { mayRunOn } from '../../facts/scheduling/nodes.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, orElse, pass, unknown, unread, warn } from '../results.ts';
@@ -127,7 +127,7 @@ function allowsLowPorts(runtime: string): boolean | null {
 async function judgeRuntimes(
   input: CheckInput,
   evidence: readonly string[],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const { seen, total } = await cluster.read(nodes, 'the container runtime of the nodes');
   const [main] = scheduledWorkloads(input.objects);

@@ -3,7 +3,7 @@ import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import type { Container } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
@@ -55,7 +55,7 @@ export const raiseQuota: Remedy = { text: 'Or ask the namespace’s owner to rai
 async function checkPodQuota(
   input: CheckInput,
   quotas: readonly Quota[],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const [workloads, rollouts] = await Promise.all([
     workloadsWithDefaults(input.objects, cluster),
@@ -118,7 +118,7 @@ async function runningPods(
   { live }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   rollouts: Rollouts,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ) {
   const [main, found] = live
     ? await Promise.all([cluster.hint(currentWorkload), cluster.hint(nodes)])

@@ -3,7 +3,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass } from '../results.ts';
@@ -26,7 +26,7 @@ export interface Restarting {
  */
 export async function judgeRestartQuota(
   restarting: readonly Restarting[],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const found = await cluster.read(quotas);
   if (found.length === 0) return pass('The namespace has no quota.');
@@ -65,7 +65,7 @@ interface PodSizes {
   readonly running: readonly ScheduledWorkload[];
 }
 
-async function readPods({ object, pods }: Restarting, cluster: Cluster): Promise<PodSizes[]> {
+async function readPods({ object, pods }: Restarting, cluster: ClusterReader): Promise<PodSizes[]> {
   const [own] = scheduledWorkloads([object]);
   const [estimated] = await workloadsWithDefaults([object], cluster);
   if (!own || !estimated) return [];

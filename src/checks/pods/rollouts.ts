@@ -1,6 +1,6 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { DryRunResult } from '../cluster/refusals.ts';
@@ -11,7 +11,7 @@ export type Rollouts = ValueOf<typeof rollouts>;
 /** What an upgrade does to each workload; empty for an install, or if it was not determined. */
 export async function rolloutsOf(
   { live, replacesPods }: Pick<CheckInput, 'live' | 'replacesPods'>,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<Rollouts> {
   const found = (live && (await cluster.hint(rollouts))) ?? {};
   if (!replacesPods) return found;

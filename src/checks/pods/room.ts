@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { claims, placesByClaim } from '../../facts/reads/claims.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import {
   canUse,
   type PlaceOptions,
@@ -29,7 +29,7 @@ export interface Room {
 }
 
 /** @throws ReadError if the nodes cannot be read */
-export async function findRoom(input: CheckInput, cluster: Cluster): Promise<Room> {
+export async function findRoom(input: CheckInput, cluster: ClusterReader): Promise<Room> {
   const { objects } = input;
   const [found, existing, classes, changes] = await Promise.all([
     cluster.read(nodes),

@@ -3,7 +3,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { mayRunOn } from '../../facts/scheduling/nodes.ts';
 import { amountsOf } from '../../facts/scheduling/pods.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -33,7 +33,7 @@ const resources = ['cpu', 'memory'] as const;
 
 async function checkVerticalMaximum(
   { values, objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const { bounds, mayLackNode } = await findBounds(objects, cluster);
   const policies = values.vpa.containerPolicies;
@@ -79,7 +79,7 @@ async function checkVerticalMaximum(
 }
 
 /** The maximum that nodes, quotas and LimitRanges allow for one pod. */
-async function findBounds(objects: CheckInput['objects'], cluster: Cluster) {
+async function findBounds(objects: CheckInput['objects'], cluster: ClusterReader) {
   const [{ seen, total }, found = [], ranges = []] = await awaitAll([
     cluster.read(nodes),
     cluster.ifKnown(quotas),

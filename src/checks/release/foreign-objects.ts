@@ -7,7 +7,7 @@ import { mayTakeOver, type Unrecorded } from '../../cluster/objects/owner.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { runningXerv } from '../../facts/reads/change.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { unanswered } from '../results.ts';
 import type { CheckResult } from '../types.ts';
@@ -35,7 +35,7 @@ const sameNames = 'existing objects of the same names';
  */
 export async function findForeignObjects(
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<ForeignObjects> {
   const { target, record } = input;
   const live = record?.status === 'uninstalled' ? undefined : record;

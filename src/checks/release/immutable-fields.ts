@@ -15,7 +15,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
@@ -43,7 +43,7 @@ import {
 async function findProblems(
   input: CheckInput,
   api: ReadApi,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult[]> {
   const { target, objects, isRollback } = input;
   const { namespace } = target;
@@ -158,7 +158,7 @@ function remedy(
 async function fix(
   { kind, name, field }: ImmutableDifference,
   { live, values, isRollback }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly Remedy[]> {
   // A kept PVC limits an install, too. A rollback takes no values.
   if (isRollback || (!live && kind !== 'PersistentVolumeClaim')) return [];

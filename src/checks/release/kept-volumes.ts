@@ -6,7 +6,7 @@ import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import type { Path } from '../../values/tree.ts';
 import { warn } from '../results.ts';
 import type { CheckResult, Finding } from '../types.ts';
@@ -31,7 +31,7 @@ export interface KeptSetting {
 
 export async function findKeptSettings(
   objects: readonly ManifestObject[],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly KeptSetting[]> {
   const templates = workloadsOf(objects).flatMap(({ name, object: { spec } }) =>
     (spec.volumeClaimTemplates ?? []).map((template) => ({

@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apiServices } from '../../facts/reads/api-services.ts';
 import { apis } from '../../facts/reads/apis.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
@@ -25,7 +25,10 @@ export type MetricsGroup = 'metrics.k8s.io' | 'custom.metrics.k8s.io' | 'externa
  * Finds an aggregated metrics API. Users who may not list APIServices still see which groups exist,
  * but not whether they work: the state is then `unseen`.
  */
-export async function findMetricsApi(group: MetricsGroup, cluster: Cluster): Promise<MetricsApi> {
+export async function findMetricsApi(
+  group: MetricsGroup,
+  cluster: ClusterReader,
+): Promise<MetricsApi> {
   const [services = [], served] = await Promise.all([
     cluster.hint(apiServices),
     cluster.hint(apis),

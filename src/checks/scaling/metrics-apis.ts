@@ -2,7 +2,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { servedMetrics } from '../../facts/reads/served-metrics.ts';
 import { server } from '../../facts/reads/server.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
@@ -20,7 +20,10 @@ import { resourcesScaledOn, scaledResources } from './scaled-resources.ts';
 const isHpa = ({ values }: CheckInput) => scalerOf(values) === 'hpa';
 
 /** The kubelets of kind sign their own certificates, which metrics-server refuses by default. */
-async function installMetricsServer({ target }: CheckInput, cluster: Cluster): Promise<Remedy> {
+async function installMetricsServer(
+  { target }: CheckInput,
+  cluster: ClusterReader,
+): Promise<Remedy> {
   const distribution = (await cluster.hint(server))?.distribution;
   const isKind = distribution ? distribution === 'kind' : target.context.startsWith('kind-');
   const flags = ['--set', 'args={--kubelet-insecure-tls}'];
@@ -160,7 +163,7 @@ function adapterUsers({ values: { autoscaling } }: CheckInput) {
 async function judgeAdapter(
   group: MetricsGroup,
   input: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly CheckResult[]> {
   const [api, served, operator] = await Promise.all([
     findMetricsApi(group, cluster),

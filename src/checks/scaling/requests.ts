@@ -1,7 +1,7 @@
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { scalerOf } from '../../values/scale.ts';
@@ -50,7 +50,7 @@ export const requestChecks: readonly Check[] = [
 /** The pod's long-running containers; if helm has not rendered, XERV's own from the values. */
 async function containersOfPod(
   { values, effective, objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly Container[]> {
   const [[main], mesh] = await Promise.all([
     workloadsWithDefaults(objects, cluster),

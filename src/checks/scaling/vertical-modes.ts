@@ -2,7 +2,7 @@ import { isInRange } from '../../base/versions.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
@@ -80,7 +80,7 @@ export function judgeComponents(
 }
 
 /** Whether this cluster can resize pods in place; false if unknown. */
-async function canResize(cluster: Cluster): Promise<boolean> {
+async function canResize(cluster: ClusterReader): Promise<boolean> {
   const [api, found] = await Promise.all([cluster.ifKnown(server), cluster.ifKnown(vpa)]);
   if (!api || api.minor < inPlaceMinor) return false;
   return (
@@ -91,7 +91,7 @@ async function canResize(cluster: Cluster): Promise<boolean> {
 /** Checks that the cluster and the autoscaler support the mode. */
 export async function judgeMode(
   { values, given }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const mode = values.vpa.updateMode;
   const evidence = [`vpa.updateMode: ${mode}`];
@@ -136,7 +136,7 @@ export async function judgeMode(
 }
 
 /** A mode that does not recreate pods. */
-export async function lessDisruptiveMode(cluster: Cluster): Promise<Remedy> {
+export async function lessDisruptiveMode(cluster: ClusterReader): Promise<Remedy> {
   return (await canResize(cluster))
     ? use('InPlaceOrRecreate', 'Resize the pod in place where possible.')
     : use('Initial', 'Change pods only when they restart anyway.');

@@ -2,7 +2,7 @@ import { xervFeatures } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
-import { awaitAll, type Cluster } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
@@ -112,7 +112,7 @@ export const verticalScalingChecks: readonly Check[] = [
 
 async function judgeVolumes(
   { values, objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<CheckResult> {
   const evidence = [`vpa.updateMode: ${values.vpa.updateMode}`];
   if (values.dispatch.backend === 'raft') {

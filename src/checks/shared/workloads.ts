@@ -3,7 +3,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { sidecars } from '../../facts/reads/controllers.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
-import type { Cluster, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { resourcesPath } from '../../values/bundled-server.ts';
@@ -20,7 +20,7 @@ export const hasPods = (objects: CheckInput['objects']): boolean =>
 /** The rendered workloads, including the proxies that a mesh will inject. */
 export async function workloadsIn(
   objects: CheckInput['objects'],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly ScheduledWorkload[]> {
   // Without the namespace's labels, no check that counts the proxies may pass.
   const [defaults] = await Promise.all([meshDefaults(cluster), cluster.ifKnown(namespace)]);
@@ -34,7 +34,7 @@ export async function workloadsIn(
 /** The same, with the defaults that LimitRanges set for containers without resources. */
 export async function workloadsWithDefaults(
   objects: CheckInput['objects'],
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<readonly ScheduledWorkload[]> {
   const [workloads, ranges = []] = await Promise.all([
     workloadsIn(objects, cluster),

@@ -4,7 +4,7 @@ import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { shortagesOf, withoutScopes } from '../shared/quotas.ts';
@@ -23,7 +23,10 @@ function dataClaims({ objects }: Pick<CheckInput, 'objects'>): readonly NewClaim
  * The live claim template or PVC of /data; undefined if there is none. XV-903 refuses another
  * class, another access mode and a smaller size, so no fix may ask for them.
  */
-export async function liveVolume(input: Pick<CheckInput, 'objects' | 'values'>, cluster: Cluster) {
+export async function liveVolume(
+  input: Pick<CheckInput, 'objects' | 'values'>,
+  cluster: ClusterReader,
+) {
   if (input.values.dispatch.backend === 'raft')
     return (await cluster.hint(currentWorkload))?.claimTemplates.at(0);
   const [wanted] = dataClaims(input);
@@ -37,7 +40,7 @@ export interface SizeRange {
 }
 
 /** The sizes that a fix may give the volumes of /data: those that no check refuses. */
-export async function possibleSizes(input: CheckInput, cluster: Cluster): Promise<SizeRange> {
+export async function possibleSizes(input: CheckInput, cluster: ClusterReader): Promise<SizeRange> {
   const [live, found = [], classes, ranges = [], limits = []] = await Promise.all([
     liveVolume(input, cluster),
     cluster.hint(claims),

@@ -2,14 +2,14 @@ import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { textAt } from '../shared/rendered.ts';
 
 /** Whether the change is known to stop a ready pod of XERV, even if no new pod ever starts. */
 export async function stopsReadyPod(
   { current, objects }: CheckInput,
-  cluster: Cluster,
+  cluster: ClusterReader,
 ): Promise<boolean> {
   const changes = await cluster.hint(rollouts);
   return workloadsOf(current?.running ?? []).some(({ kind, name, object }) => {

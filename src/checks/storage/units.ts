@@ -1,5 +1,5 @@
 import type { CheckInput } from '../../facts/check-input.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { printPath } from '../../values/path.ts';
 import { findMissingUnit, parseQuantity } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
@@ -37,7 +37,11 @@ export const unitChecks: readonly Check[] = [
 ];
 
 /** With the unit, the size may be one that the volumes cannot have. */
-async function judgeSize(input: CheckInput, path: Path, cluster: Cluster): Promise<CheckResult[]> {
+async function judgeSize(
+  input: CheckInput,
+  path: Path,
+  cluster: ClusterReader,
+): Promise<CheckResult[]> {
   const [found] = judgeAmount(input, path, 'storage');
   if (!found) return [];
   const live = await liveVolume(input, cluster);

@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { replicaRange } from '../../values/scale.ts';
@@ -102,7 +102,7 @@ function existingClaimOf(values: CheckInput['values']): string {
     : '';
 }
 
-async function judgeTraces(input: CheckInput, cluster: Cluster): Promise<CheckResult> {
+async function judgeTraces(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
   const { values, effective } = input;
   const traces = values.executor.maxConcurrentTraces;
   const needed = traces * bytesOfTrace;

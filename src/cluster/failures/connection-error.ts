@@ -15,7 +15,7 @@ export class ConnectionError extends DeployError {
   readonly failure: ApiFailure;
 
   constructor(failure: ApiFailure, context: FailureContext, problem?: Problem) {
-    super(exitCodes.unfit, problem ?? describeApiFailure(failure, context));
+    super(exitCodes.notReady, problem ?? describeApiFailure(failure, context));
     this.name = 'ConnectionError';
     this.failure = failure;
   }

@@ -83,7 +83,7 @@ export async function resolveAccess(
   if (problems.length === 0 && configs.length === 0) {
     if (files.named) refuse(exitCodes.usage, missingFile(files.paths.join(delimiter)));
     if (!request.context || request.context === inClusterName) return inCluster(request, location);
-    refuse(exitCodes.unfit, noKubeconfig(request, location));
+    refuse(exitCodes.notReady, noKubeconfig(request, location));
   }
   const config = mergeKubeconfigs(configs);
   const context = request.context || config.currentContext;
@@ -190,7 +190,7 @@ async function inCluster(
   const directory = join(root, 'var/run/secrets/kubernetes.io/serviceaccount');
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   if (!host || !port || !existsSync(join(directory, 'token')))
-    refuse(exitCodes.unfit, noKubeconfig(request, location));
+    refuse(exitCodes.notReady, noKubeconfig(request, location));
   const namespace = await readFile(join(directory, 'namespace'), 'utf8').catch(() => '');
   return {
     ...(findKubeconfigFiles(request, location).content && { notice: contentWarning('KUBECONFIG') }),

@@ -22,7 +22,7 @@ export function createStreamKubectl(
   onMessage: (line: string) => void,
 ): StreamKubectl {
   const kubectl = findProgram('kubectl', env);
-  if (!kubectl.found) throw new DeployError(exitCodes.unfit, kubectl.problem);
+  if (!kubectl.found) throw new DeployError(exitCodes.notReady, kubectl.problem);
   return async (args, onLine, signal) => {
     const stderr = createStderrFilter(onMessage);
     const succeeded = await streamLines(

@@ -2,7 +2,7 @@ import { defaultPort, type ServerName } from '../../base/backends.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
-import { type Cluster, ReadError } from '../reads.ts';
+import { type ClusterReader, ReadError } from '../reads.ts';
 import { knownServices } from './known-services.ts';
 
 /**
@@ -11,7 +11,7 @@ import { knownServices } from './known-services.ts';
  * @param missing Services that an address names in vain; either their name or their namespace may be right
  */
 export async function findServerHosts(
-  cluster: Cluster,
+  cluster: ClusterReader,
   server: ServerName,
   namespace: string,
   missing: readonly ServiceAddress[] = [],

@@ -6,7 +6,7 @@ import {
 } from '../../apply/hand-over.ts';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { readReleaseDriver } from '../../cluster/helm/storage/releases.ts';
@@ -39,7 +39,7 @@ export async function planHandOver(
   const { target, access } = session;
   const { api, history, workloads, owner } = await readRelease(session, signal);
   const tool = gitOpsToolOf(owner);
-  if (!owner || !tool) throw new DeployError(exitCodes.unfit, noToolProblem(target, owner));
+  if (!owner || !tool) throw new DeployError(exitCodes.notReady, noToolProblem(target, owner));
 
   const live = isInstalled(history) ? history.newest : undefined;
   const known = [...workloads, ...(live?.manifest.objects ?? [])];
@@ -47,7 +47,7 @@ export async function planHandOver(
   signal.throwIfAborted();
   const unapplied = found.objects.filter(({ metadata }) => !isAppliedBy(tool, metadata));
   const waiting = unapplied.filter(isWorkload);
-  refuseProblems(exitCodes.unfit, [
+  throwIfProblems(exitCodes.notReady, [
     ...(waiting.length > 0 ? [unappliedProblem(target, owner, waiting)] : []),
     ...found.problems,
   ]);
@@ -83,7 +83,7 @@ export async function planHandOver(
     gaps: describeGaps(found, record, live !== undefined),
     warnings,
   };
-  refuseProblems(exitCodes.unfit, await findRefusedWrites(session, plan, driver, signal));
+  throwIfProblems(exitCodes.notReady, await findRefusedWrites(session, plan, driver, signal));
   signal.throwIfAborted();
   return plan;
 }
@@ -103,23 +103,23 @@ async function readRelease(session: Session, signal: AbortSignal) {
   const { target, access } = session;
   const { api, state } = await readLiveState(session, signal);
   const { history, workloads, owner, problems } = state;
-  refuseProblems(exitCodes.unfit, problems);
+  throwIfProblems(exitCodes.notReady, problems);
   const action = 'hand-over';
-  refuseProblems(
-    exitCodes.unfit,
+  throwIfProblems(
+    exitCodes.notReady,
     releaseStateProblems({ target, action, chartName: 'xerv', history, now: session.now() }),
   );
   if (!workloads.ok)
     throw new DeployError(
-      exitCodes.unfit,
+      exitCodes.notReady,
       describeApiFailure(workloads.failure, { doing: 'read the workloads', access, target }),
     );
   if (state.kind === 'nothing') {
     const elsewhere = await findOtherReleases(session, target, signal);
-    throw new DeployError(exitCodes.unfit, nothingInstalled(target, action, elsewhere));
+    throw new DeployError(exitCodes.notReady, nothingInstalled(target, action, elsewhere));
   }
   if (workloads.value.length === 0)
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       message: `Release ${target.release} has no workload, so there is nothing to hand over.`,
       next: `See the state: ${ownCommand(target, 'status')}`,
     });

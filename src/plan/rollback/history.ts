@@ -1,7 +1,7 @@
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { maskMessage } from '../../base/suspected-passwords.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -73,8 +73,8 @@ export async function findHistory({ signal, showOnStderr }: CommandContext, sess
   const { target, state, notice } = found;
   if (notice) showOnStderr(`${notice}\n`);
   if (state.unrecorded && !state.history)
-    throw new DeployError(exitCodes.unfit, noRecordProblem(state, target));
-  refuseProblems(exitCodes.unfit, state.problems);
+    throw new DeployError(exitCodes.notReady, noRecordProblem(state, target));
+  throwIfProblems(exitCodes.notReady, state.problems);
   if (state.history?.newest.chartName !== 'xerv') throw notFoundError(target, 'XERV revisions');
   return { target, history: state.history, fitAdvice: adviceFor(found) };
 }

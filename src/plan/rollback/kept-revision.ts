@@ -45,7 +45,7 @@ export async function keepInRevision(
   if (!read.ok) {
     const doing = `read the chart of revision ${revision.revision}`;
     const problem = describeApiFailure(read.failure, { doing, access: session.access });
-    throw new DeployError(exitCodes.unfit, problem);
+    throw new DeployError(exitCodes.notReady, problem);
   }
   const reference = await writeChart(read.value, context.cleanup);
   const chart = { reference, bundled: false };

@@ -58,7 +58,7 @@ export async function readRollbackRevision(
 }
 
 function refuse(problem: Problem): DeployError {
-  return new DeployError(exitCodes.unfit, problem);
+  return new DeployError(exitCodes.notReady, problem);
 }
 
 function noneRan(target: Target, history: ReleaseHistory): Problem {

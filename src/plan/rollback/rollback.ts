@@ -3,7 +3,7 @@ import { isHelm } from '../../apply/steps/step-kind.ts';
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { backupGuide } from '../../base/repository.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
@@ -92,10 +92,10 @@ export async function makeRollbackPlan(
   const { signal } = context;
   const { target } = session;
   const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
-  refuseProblems(exitCodes.unfit, state.problems);
+  throwIfProblems(exitCodes.notReady, state.problems);
   if (!isInstalled(state.history)) {
     const problem = await notInstalledProblem(session, target, state, 'rollback', signal);
-    throw new DeployError(exitCodes.unfit, problem);
+    throw new DeployError(exitCodes.notReady, problem);
   }
   const history = await readRevisions(session, state.history, signal);
   const live = history.newest;
@@ -136,7 +136,7 @@ export async function makeRollbackPlan(
   const written = failed
     ? restoreValuesFile(failed.valuesFile, plannedFile, live.revision)
     : plannedFile;
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
   const { filesNote, leftBehind } = failed
     ? { filesNote: failed.live?.filesNote, leftBehind: [] }
@@ -181,7 +181,7 @@ export async function makeRollbackPlan(
     signal,
   );
   signal.throwIfAborted();
-  refuseProblems(exitCodes.unfit, ownedProblems(draft, compared.steps));
+  throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
   const ranLive =
     stateOf(history, live.revision) === 'ran' ||
     (history.isUnfinished === false && history.serving === undefined);

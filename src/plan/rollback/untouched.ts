@@ -54,7 +54,7 @@ export async function findUntouchedRevision(
       : [`To undo revision ${revision} itself: ${ownCommand(target, 'rollback', `${previous}`)}`];
   const state = 'The last upgrade failed before it touched XERV, and made no revision.';
   if (fault)
-    throw new DeployError(exitCodes.unfit, {
+    throw new DeployError(exitCodes.notReady, {
       message: `Nothing was rolled back. ${state} ${fault.message}`,
       why: fault.why,
       next: [`See the state: ${ownCommand(target, 'status')}`, ...undo].join('\n'),

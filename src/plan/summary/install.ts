@@ -1,6 +1,6 @@
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
-import type { Cluster } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { bundledLimit } from '../../questions/connection.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
@@ -18,7 +18,7 @@ export async function describeInstall(
   draft: Draft,
   { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
   { data }: Pick<Preview, 'data'>,
-  cluster: Cluster,
+  cluster: ClusterReader,
   signal: AbortSignal,
   hasImage = false,
 ): Promise<ReturnType<typeof reviewRows>> {
@@ -48,7 +48,7 @@ function namesNoClass(objects: readonly ManifestObject[]): boolean {
   return [...claimsOf(objects), ...templates].every(({ spec }) => spec.storageClassName == null);
 }
 
-async function describeDefaultClass(cluster: Cluster): Promise<string> {
+async function describeDefaultClass(cluster: ClusterReader): Promise<string> {
   const classes = (await cluster.hint(storageClasses)) ?? [];
   const [defaultClass, ...moreDefaults] = classes.filter(({ isDefault }) => isDefault);
   return defaultClass && moreDefaults.length === 0

@@ -37,13 +37,13 @@ export async function planGeneratedSecrets(
     // XV-202 reports a Secret that cannot be read.
     if (!newApiKey || generated.backend !== 'api-key') return [];
     if (!found.ok)
-      throw new DeployError(exitCodes.unfit, {
+      throw new DeployError(exitCodes.notReady, {
         message: `Could not read Secret ${name} to replace the API key.`,
         why: found.failure.message,
         next: 'Run the command again when you can read that Secret.',
       });
     if (!isOurs(found.value.metadata, target.release))
-      throw new DeployError(exitCodes.unfit, notOurKey(target, name));
+      throw new DeployError(exitCodes.notReady, notOurKey(target, name));
     return [{ ...generate(generated), exists: true, isReplaced: true } as const];
   });
   return (await Promise.all(planned)).flat();

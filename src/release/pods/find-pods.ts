@@ -1,5 +1,5 @@
 import { exitCodes } from '../../base/exit-codes.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
@@ -32,7 +32,7 @@ export async function findPods(
   const { api, access, sleep } = session;
   const { target, state, notice } = await locateRelease(session, session.target, signal);
   if (notice) notify(notice);
-  if (state.kind === 'flux-record') refuseProblems(exitCodes.unfit, state.problems);
+  if (state.kind === 'flux-record') throwIfProblems(exitCodes.notReady, state.problems);
   const doing = `read the pods of release ${target.release}`;
   if (!state.workloads.ok) throw readError({ access, target }, doing, state.workloads.failure);
   const selectors = allWorkloadsOf(state.workloads.value).map(({ object }) =>

@@ -161,7 +161,7 @@ async function waitForPod(
 }
 
 function portError({ target }: ReleasePods, port: number, { message }: ApiFailure): DeployError {
-  return new DeployError(exitCodes.unfit, {
+  return new DeployError(exitCodes.notReady, {
     message: `Could not listen on port ${port} of this machine.`,
     why: /bind: ([^\]\n]+)/.exec(message)?.[1] ?? message,
     next: `Take any free port: ${ownCommand(target, 'port-forward', String(anyPort))}`,

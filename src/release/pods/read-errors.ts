@@ -14,12 +14,12 @@ export function readError(
   advice: Pick<Problem, 'next'> = {},
 ): DeployError {
   const problem = describeApiFailure(failure, { doing, access, target });
-  return new DeployError(exitCodes.unfit, { ...problem, ...advice });
+  return new DeployError(exitCodes.notReady, { ...problem, ...advice });
 }
 
 /** Ends a command that finds nothing to read, and points to `list`. */
 export function notFoundError(target: CommandTarget, what: string): DeployError {
-  return new DeployError(exitCodes.unfit, {
+  return new DeployError(exitCodes.notReady, {
     message: `Found no ${what} of release ${target.release} in namespace ${target.namespace}.`,
     next: `See where XERV is installed: ${ownCommand({ ...target, namespace: '', release: defaultRelease }, 'list', '-A')}`,
   });

@@ -1,5 +1,5 @@
 import { exitCodes } from '../../base/exit-codes.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { formatHistory } from '../../plain/history-lines.ts';
@@ -25,7 +25,7 @@ const tail = 50;
 export function showHistory(state: WizardState): Promise<undefined> {
   return show(state, 'History', async (session, signal) => {
     const { history, problems } = await readTargetState(session, session.target, signal);
-    refuseProblems(exitCodes.unfit, problems);
+    throwIfProblems(exitCodes.notReady, problems);
     if (!history) throw notFoundError(session.target, 'XERV revisions');
     return formatHistory(await readHistory(session, history, signal), palette);
   });

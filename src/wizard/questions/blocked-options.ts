@@ -1,7 +1,7 @@
 import { catalogue } from '../../checks/catalogue.ts';
 import { runChecks } from '../../checks/run.ts';
 import type { Finding } from '../../checks/types.ts';
-import { savedCluster } from '../../facts/reads.ts';
+import { savedClusterReader } from '../../facts/reads.ts';
 import { questions } from '../../questions/catalogue.ts';
 import type { Question } from '../../questions/question.ts';
 import {
@@ -69,7 +69,7 @@ export async function findingsOf(
       helm: '',
       objects: [],
     },
-    state.cluster?.reads ?? savedCluster({}),
+    state.cluster?.reads ?? savedClusterReader({}),
   );
 }
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { serverNames, serverOf } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
-import { refuseProblems } from '../../base/refuse.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { readSessions, type SessionFile } from '../../files/session-files.ts';
 import { answeredBy, type Choices, pick } from '../choices.ts';
 import { addEdits } from '../edits.ts';
@@ -55,7 +55,7 @@ export async function resumeAsFlagged(start: Start): Promise<Start> {
     skips: { ...saved.skips, ...given.skips },
   };
   const { problems, ...read } = await readSavedFiles(start, session, choices);
-  refuseProblems(exitCodes.usage, problems);
+  throwIfProblems(exitCodes.usage, problems);
   return enterFolder(resumed(withFlagsOf(start, { ...start, choices, ...read }), session));
 }
 

@@ -3,7 +3,7 @@ import { pass, warn } from '../../../src/checks/results.ts';
 import { runChecks } from '../../../src/checks/run.ts';
 import type { Check } from '../../../src/checks/types.ts';
 import { server } from '../../../src/facts/reads/server.ts';
-import type { Cluster } from '../../../src/facts/reads.ts';
+import type { ClusterReader } from '../../../src/facts/reads.ts';
 import { cmd } from '../../../src/shell/command.ts';
 import { type CheckSituation, checkInput, clusterOf } from '../../support/check-input.ts';
 import { printed } from '../../support/printed.ts';
@@ -42,7 +42,7 @@ describe('running checks', () => {
   test('reads only what applicable checks need', async () => {
     const asked: string[] = [];
     const cluster = clusterOf({});
-    const read: Cluster['read'] = (what, words) => {
+    const read: ClusterReader['read'] = (what, words) => {
       asked.push(what.name);
       return cluster.read(what, words);
     };

@@ -5,7 +5,7 @@ import { finalExitCode, listenForSignals } from '../../../src/cli/signals.ts';
 
 test.each([
   // returned, signal, message printed, exit code
-  ['no signal', exitCodes.unfit, undefined, undefined, 3],
+  ['no signal', exitCodes.notReady, undefined, undefined, 3],
   ['interrupted before any output', exitCodes.done, exitCodes.terminated, undefined, 143],
   ['done in spite of it', exitCodes.done, exitCodes.terminated, exitCodes.done, 0],
   ['failed before it came', exitCodes.applyFailed, exitCodes.cancelled, exitCodes.applyFailed, 4],

@@ -38,7 +38,10 @@ describe('after a signal', () => {
   test.each([
     ['a question that nobody answers', new AskCancelled()],
     ['what waited', aborted()],
-    ['what could not be asked any more', new DeployError(exitCodes.unfit, { message: 'cut off' })],
+    [
+      'what could not be asked any more',
+      new DeployError(exitCodes.notReady, { message: 'cut off' }),
+    ],
   ])('%s ends as cancelled, and nothing was changed', (_, error) => {
     expect(tell(error, 143)).toMatchObject({
       code: 143,

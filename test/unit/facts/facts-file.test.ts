@@ -12,7 +12,12 @@ import {
 } from '../../../src/facts/facts-file.ts';
 import { apis } from '../../../src/facts/reads/apis.ts';
 import { secrets } from '../../../src/facts/reads/secrets.ts';
-import { known, openCluster, type Read, savedCluster } from '../../../src/facts/reads.ts';
+import {
+  known,
+  openClusterReader,
+  type Read,
+  savedClusterReader,
+} from '../../../src/facts/reads.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { makeSubject } from '../../support/facts.ts';
 
@@ -46,7 +51,7 @@ test('a file of release 0.1.0 still opens', async () => {
 test('never writes unknown fields', async () => {
   const leaking = { redis: { exists: true, type: 'Opaque', keys: ['url'], data: { url: 'x' } } };
   const { signal } = new AbortController();
-  const cluster = openCluster(
+  const cluster = openClusterReader(
     { api: {} as never, subject: makeSubject(), signal },
     { secrets: async () => leaking },
   );
@@ -54,7 +59,7 @@ test('never writes unknown fields', async () => {
 });
 
 test('a malformed entry is unknown, and the error says where', async () => {
-  const cluster = savedCluster({ apis: known('v1') });
+  const cluster = savedClusterReader({ apis: known('v1') });
   expect(await cluster.fact(apis)).toMatchObject({
     state: 'unknown',
     detail: expect.stringContaining('facts.apis'),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createApi } from '../../../src/cluster/api/api.ts';
-import { openCluster } from '../../../src/facts/reads.ts';
+import { openClusterReader } from '../../../src/facts/reads.ts';
 import { makeSubject } from '../../support/facts.ts';
 import { readFacts } from '../../support/reads.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
@@ -12,7 +12,7 @@ async function gather(name: 'secretNames' | 'knownServices', reply: Reply) {
   const api = createApi(transport, 1000);
   const { signal } = new AbortController();
   const facts = await readFacts(
-    openCluster({
+    openClusterReader({
       api,
       subject: makeSubject(),
       signal,

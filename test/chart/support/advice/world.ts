@@ -10,7 +10,7 @@ import {
   type ManifestObject,
   parseManifest,
 } from '../../../../src/cluster/objects/manifest.ts';
-import { known, savedCluster } from '../../../../src/facts/reads.ts';
+import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
 import { sumOf } from '../../../../src/facts/scheduling/pods.ts';
 import { scheduledWorkloads } from '../../../../src/facts/scheduling/workloads.ts';
 import { getNode, type Tree } from '../../../../src/values/tree.ts';
@@ -77,7 +77,7 @@ export async function judge(world: World, values: Tree): Promise<readonly Findin
     ...world.answers,
   };
   const situation = { values, objects, target: { namespace, ...target }, ...(live && { live }) };
-  const saved = savedCluster(
+  const saved = savedClusterReader(
     Object.fromEntries(Object.entries(facts).map(([name, fact]) => [name, known(fact)])),
   );
   const { ask } = clusterOf({ ...situation, answers });

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { addressFamilyCheck } from '../../../../src/checks/network/address-family.ts';
 import { runCheck } from '../../../../src/checks/run.ts';
-import { known, savedCluster } from '../../../../src/facts/reads.ts';
+import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
 import { checkInput, fix } from '../../../support/check-input.ts';
 
 test('XV-718: a cluster with IPv6 addresses only needs a server that listens on them', async () => {
   const look = async (address: string, values = {}) => {
-    const cluster = savedCluster({ clusterAddress: known(address) });
+    const cluster = savedClusterReader({ clusterAddress: known(address) });
     return (await runCheck(addressFamilyCheck, checkInput({ values }), cluster))[0];
   };
   expect(await look('10.96.0.1')).toMatchObject({ status: 'pass' });

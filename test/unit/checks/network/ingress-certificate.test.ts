@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { readScopeOf } from '../../../../src/facts/read-scope.ts';
 import { secrets } from '../../../../src/facts/reads/secrets.ts';
-import { openCluster } from '../../../../src/facts/reads.ts';
+import { openClusterReader } from '../../../../src/facts/reads.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, checkInput } from '../../../support/check-input.ts';
 import { expectResults } from '../../../support/check-table.ts';
@@ -78,7 +78,7 @@ N34xsb/JFX3XJ/1N45Hmb/sO
 
 test('the facts hold the hosts and the expiry date of a certificate, and nothing of its key', async () => {
   const data = { 'tls.crt': btoa(pem), 'tls.key': btoa('private') };
-  const cluster = openCluster({
+  const cluster = openClusterReader({
     api: createApi(
       fakeTransport(() => ({ json: { type: 'kubernetes.io/tls', data } })),
       1_000,

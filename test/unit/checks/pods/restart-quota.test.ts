@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { judgeRestartQuota } from '../../../../src/checks/pods/restart-quota.ts';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
-import { known, savedCluster } from '../../../../src/facts/reads.ts';
+import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
 import { half, quota } from '../../../support/limit-situations.ts';
 import {
   makeNamespaceFact,
@@ -31,7 +31,7 @@ test.each<[string, WorkloadOptions, Pod[], hard: string, used: string, string]>(
   ['a quota below its use', half, [one], '512Mi', '1Gi', 'even after the old ones'],
   ['a limit that the pod lacks', { limits: {} }, [one], '9Gi', '0', 'to set resources'],
 ])('XV-802 before a restart: %s', async (_, workload, pods, hard, used, said) => {
-  const cluster = savedCluster({
+  const cluster = savedClusterReader({
     quotas: known([quota({ 'limits.memory': hard }, { 'limits.memory': used })]),
     limitRanges: known([]),
     namespace: known(makeNamespaceFact()),

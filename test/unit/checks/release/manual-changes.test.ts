@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { manualChangesCheck } from '../../../../src/checks/release/manual-changes.ts';
 import { runCheck } from '../../../../src/checks/run.ts';
-import { known, savedCluster } from '../../../../src/facts/reads.ts';
+import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
 import { checkInput } from '../../../support/check-input.ts';
 import { printed } from '../../../support/printed.ts';
 
@@ -21,7 +21,7 @@ const judge = (manualChanges: readonly object[]) =>
   runCheck(
     manualChangesCheck,
     checkInput({ live: {} }),
-    savedCluster({ manualChanges: known(manualChanges) }),
+    savedClusterReader({ manualChanges: known(manualChanges) }),
   );
 
 test('manual changes are listed without passwords, with a command for each choice', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReadApi } from '../../../../src/cluster/types.ts';
 import { grafana as part } from '../../../../src/facts/reads/grafana.ts';
-import { openCluster } from '../../../../src/facts/reads.ts';
+import { openClusterReader } from '../../../../src/facts/reads.ts';
 
 const sidecar = {
   name: 'grafana-sc-dashboard',
@@ -24,7 +24,7 @@ test('finds the sidecar for dashboards among the init containers', async () => {
   } as unknown as ReadApi;
   const { signal } = new AbortController();
   const subject = { namespace: 'xerv', release: 'xerv' } as never;
-  expect(await openCluster({ api, subject, signal }).read(part)).toMatchObject([
+  expect(await openClusterReader({ api, subject, signal }).read(part)).toMatchObject([
     { name: 'grafana', label: 'grafana_dashboard', searchNamespaces: ['ALL'] },
   ]);
 });

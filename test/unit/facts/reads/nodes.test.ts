@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
-import { openCluster } from '../../../../src/facts/reads.ts';
+import { openClusterReader } from '../../../../src/facts/reads.ts';
 import { makeSubject, makeWorkloads } from '../../../support/facts.ts';
 import { readFacts } from '../../../support/reads.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
@@ -53,7 +53,7 @@ async function look(cluster: Cluster, replicas = 3) {
   const transport = serve(cluster);
   const workloads = makeWorkloads({ replicas, requests: { cpu: '1' } });
   const { nodes } = await readFacts(
-    openCluster({
+    openClusterReader({
       api: createApi(transport, 5_000),
       subject: makeSubject({ workloads, selector: {} }),
       signal: new AbortController().signal,
@@ -114,7 +114,7 @@ async function lookAt(answers: Readonly<Record<string, unknown>>, subject = make
       : { status: 404, json: { kind: 'Status', code: 404, reason: 'NotFound' } };
   });
   const { nodes } = await readFacts(
-    openCluster({
+    openClusterReader({
       api: createApi(transport, 5_000),
       subject,
       signal: new AbortController().signal,

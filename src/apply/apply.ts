@@ -34,7 +34,7 @@ export async function* applyRelease(
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const [conflict, clearing, earlierPods] = await Promise.all([
+  const [conflict, depsClearingMark, earlierPods] = await Promise.all([
     findConflictWithSteps(deps, plan, plan.steps),
     clearingMark(deps, plan),
     readEarlierPods(deps, plan),
@@ -46,6 +46,7 @@ export async function* applyRelease(
       conflict,
       'Nothing was changed on disk or in the cluster.',
     );
+
   const change: StepContext = {
     deps,
     plan,
@@ -53,7 +54,8 @@ export async function* applyRelease(
     reservation: newReservation(),
     progress: { ...newProgress(), earlierPods },
   };
-  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps, clearing));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps, depsClearingMark));
+
   const ended = await markUntouched(change, outcomeOfSteps);
   await endReservations(change);
   const { event, exitCode } = afterSteps ? yield* afterSteps(change, ended) : ended;
@@ -61,11 +63,11 @@ export async function* applyRelease(
   return { outcome: event.outcome, exitCode };
 }
 
-/** @param clearing the access for the steps that make the change itself: see {@link clearingMark} */
+/** @param depsClearingMark is for all steps but the trial, which leaves the release as it is: see {@link clearingMark} */
 async function* runSteps(
   change: StepContext,
   steps: readonly Step[],
-  clearing: ReleaseWriter,
+  depsClearingMark: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
     await change.progress.marking;
@@ -74,7 +76,7 @@ async function* runSteps(
     if (cancellation) return yield* endEarly(change, cancellation);
 
     const isTrial = step.kind === 'trial';
-    const end = yield* runStep(change, step, isTrial ? change.deps : clearing);
+    const end = yield* runStep(change, step, isTrial ? change.deps : depsClearingMark);
     if (end) return yield* endEarly(change, end);
 
     // A trial takes time, in which someone else may have changed the release.
@@ -104,11 +106,12 @@ async function* runStep(
   const problem = await reserveSecrets(change, step.reserves ?? []);
   if (problem) return { kind: 'secret-missing', problem };
 
-  yield stepEvent(step.step, 'started');
+  yield stepEvent(step.name, 'started');
   if (reachesPods(step)) change.progress.reachedPods = true;
   const running = step.run({ ...change, deps });
-  const end = running instanceof Promise ? await running : yield* running;
-  if (end && end.kind !== 'unfinished') return end;
-  yield end ? stepEvent(step.step, 'unfinished') : stepEvent(step.step, 'done', step.result);
+  const result = running instanceof Promise ? await running : yield* running;
+  if (result === undefined) yield stepEvent(step.name, 'done', step.doneText);
+  else if (result.kind === 'unfinished') yield stepEvent(step.name, 'unfinished');
+  else return result;
   return undefined;
 }

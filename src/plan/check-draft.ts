@@ -66,41 +66,39 @@ export async function checkDraft(
   context: CommandContext,
   draft: Draft,
   action: ChangePlan['action'],
-  { dryRun = true, checks: chosen, revision }: CheckDraftOptions = {},
+  { dryRun = true, checks, revision }: CheckDraftOptions = {},
 ): Promise<CheckReport> {
   const { signal } = context;
-  const problems: Problem[] = [];
+  const { session, api, live } = draft;
+
   // The checks read the nodes and then their pods. Prefetching the nodes while helm renders saves time.
-  if (!chosen) void readNodePage(endingWith(signal, draft.api), node);
+  if (!checks) void readNodePage(endingWith(signal, api), node);
+  const problems: Problem[] = [];
   const manifest =
     revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
   const objects = manifest?.objects ?? [];
-  const serverSide = usesServerSideApply(draft.session.helmVersion, revision ?? draft.live);
+
+  // Nothing is read or sent yet: each check asks the reader for the facts that it needs.
+  const serverSide = usesServerSideApply(session.helmVersion, revision ?? live);
   const hasFiles = draft.layers.some(({ origin }) => origin.kind === 'file');
   const inherited = hasFiles && !revision ? findInherited(draft) : [];
   const input = { ...toCheckInput(draft, objects, action), serverSide, inherited };
-  const getDryRuns =
-    manifest && dryRun ? dryRunOnce(draft, objects, serverSide, signal) : undefined;
+  const lazyDryRun =
+    manifest && dryRun ? prepareDryRun(draft, objects, serverSide, signal) : undefined;
   const cluster = openClusterReader(
-    {
-      api: draft.api,
-      subject: readScopeOf(input),
-      signal,
-    },
-    {
-      ...releaseReaders(draft, action, objects, signal),
-      ...(getDryRuns && dryRunReaders(draft, { objects, getDryRuns, serverSide, signal })),
-    },
+    { api, subject: readScopeOf(input), signal },
+    { ...releaseReaders(draft, action, objects, signal), ...lazyDryRun?.readers },
   );
-  const results = await runChecks(chosen ?? checksFor(draft.chart), input, cluster);
+
+  const results = await runChecks(checks ?? checksFor(draft.chart), input, cluster);
   signal.throwIfAborted();
   const findings = results.map((finding) => withInherited(finding, inherited, draft.values));
   return {
-    findings: draft.live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
+    findings: live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
     cluster,
     manifest,
     problems,
-    dryRuns: (await getDryRuns?.()) ?? [],
+    dryRuns: (await lazyDryRun?.send()) ?? [],
     serverSide,
   };
 }
@@ -161,74 +159,52 @@ export function releaseReaders(
 
 export function dryRunInputOf(
   { namespace, release }: ReleaseName,
-  draft: Pick<Draft, 'state' | 'recorded' | 'skips'>,
+  draft: Pick<Draft, 'state' | 'current' | 'skips'>,
   objects: readonly ManifestObject[],
   serverSide: boolean,
 ): DryRunInput {
-  const { state, recorded } = draft;
+  const { state, current } = draft;
   return {
     namespace,
     release,
     objects,
     state: state.namespace,
     serverSide,
-    former: recorded,
+    recorded: current.recorded,
     isUnrecorded: state.unrecorded !== undefined,
     isOwnerPaused: isOwnerPaused(draft),
   };
 }
 
-type GetDryRuns = () => Promise<readonly ObjectDryRun[]>;
-
-/** Returns a function that sends the dry run on its first call, and then reuses the answers. */
-function dryRunOnce(
+/** Returns `send`, which sends the dry run only once, and the readers of the facts that need its answers. */
+function prepareDryRun(
   draft: Draft,
   objects: readonly ManifestObject[],
   serverSide: boolean,
   signal: AbortSignal,
-): GetDryRuns {
-  const input = dryRunInputOf(draft.session.target, draft, objects, serverSide);
-  let answers: ReturnType<GetDryRuns> | undefined;
-  return () => {
-    answers ??= dryRunObjects(draft.api, input, signal);
+) {
+  const { session, api, live, current } = draft;
+  const { namespace } = session.target;
+  let answers: Promise<readonly ObjectDryRun[]> | undefined;
+  const send = () => {
+    answers ??= dryRunObjects(
+      api,
+      dryRunInputOf(session.target, draft, objects, serverSide),
+      signal,
+    );
     return answers;
   };
-}
-
-interface DryRunOptions {
-  readonly objects: readonly ManifestObject[];
-  readonly getDryRuns: GetDryRuns;
-  readonly serverSide: boolean;
-  readonly signal: AbortSignal;
-}
-
-/** Returns the readers of the facts that come from a dry run of the objects. */
-function dryRunReaders(
-  draft: Draft,
-  { objects, getDryRuns, serverSide, signal }: DryRunOptions,
-): FactReaders {
-  const { session, api, live, recorded: former } = draft;
-  const { namespace } = session.target;
-  return {
-    dryRun: async () => (await getDryRuns()).map(({ entry }) => entry),
-    rollouts: async () => {
-      const input = { namespace, wanted: objects, former, serverSide, dryRuns: getDryRuns() };
-      return findRollouts(api, input, signal);
-    },
+  const compared = { namespace, wanted: objects, recorded: current.recorded, serverSide };
+  const readers: FactReaders = {
+    dryRun: async () => (await send()).map(({ entry }) => entry),
+    rollouts: () => findRollouts(api, { ...compared, dryRuns: send() }, signal),
     manualChanges: async () => {
-      const isDeployed = live?.status === 'deployed';
-      const input = {
-        namespace,
-        wanted: objects,
-        former,
-        serverSide,
-        isDeployed,
-        dryRuns: getDryRuns(),
-      };
-      const found = await findManualChanges(api, input, signal);
-      return found.filter((change) => !isOverriddenByFlag(change, draft));
+      const input = { ...compared, dryRuns: send(), isDeployed: live?.status === 'deployed' };
+      const changes = await findManualChanges(api, input, signal);
+      return changes.filter((change) => !isOverriddenByFlag(change, draft));
     },
   };
+  return { send, readers };
 }
 
 /**
@@ -248,43 +224,28 @@ export function checksFor({ bundled }: Chart): readonly Check[] {
 }
 
 function toCheckInput(
-  {
-    session,
-    state,
-    secrets,
-    effective,
-    values,
-    live,
-    chart,
-    manualChanges,
-    skips,
-    ...draft
-  }: Draft,
+  draft: Draft,
   objects: readonly ManifestObject[],
   action: ChangePlan['action'],
 ): CheckInput {
+  const { session, state, effective, live, chart } = draft;
   return {
     target: session.target,
     action: live ? 'upgrade' : 'install',
     isRollback: action === 'rollback',
     values: typedValuesFor(chart, effective),
     effective,
-    given: values,
+    given: draft.values,
     layers: chart.bundled ? draft.layers : undefined,
     live: live?.values as Tree | undefined,
     helm: session.helmVersion.version,
-    manualChanges,
-    skipped: [...(skips?.keys() ?? [])],
+    manualChanges: draft.manualChanges,
+    skipped: [...(draft.skips?.keys() ?? [])],
     objects,
     namespaceState: state.namespace,
     contextNamespace: session.contextNamespace,
     record: state.history?.newest,
-    current: {
-      running: draft.running,
-      recorded: draft.recorded,
-      foreign: draft.foreign,
-      unlisted: draft.unlisted,
-    },
-    plannedSecrets: secrets,
+    current: draft.current,
+    plannedSecrets: draft.secrets,
   };
 }

@@ -45,7 +45,7 @@ function* openingSteps({ trials, plan: { valuesFile } }: StepsInput): Iterable<S
   if (valuesFile !== undefined)
     yield {
       kind: 'write-values',
-      step: `write the values to ${valuesFile.shown}`,
+      name: `write the values to ${valuesFile.shown}`,
       why: 'early, so that the install can be repeated whatever happens next',
       writes: false,
       run: writeValues,
@@ -58,7 +58,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   if (plan.createNamespace)
     yield {
       kind: 'supporting',
-      step: `create namespace ${plan.target.namespace}`,
+      name: `create namespace ${plan.target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
       writes: true,
       run: createNamespace,
@@ -66,7 +66,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   if (plan.takesOver)
     yield {
       kind: 'supporting',
-      step: 'take over the objects that no helm release manages',
+      name: 'take over the objects that no helm release manages',
       why: 'before helm, which refuses objects that are not its own',
       writes: true,
       run: takeOverObjects,
@@ -74,7 +74,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   if (plan.claimsToKeep.length > 0)
     yield {
       kind: 'supporting',
-      step: `mark ${plan.claimsToKeep.join(', ')} to be kept`,
+      name: `mark ${plan.claimsToKeep.join(', ')} to be kept`,
       why: 'before helm, which would delete the PVCs and their data',
       writes: true,
       run: keepClaims,
@@ -82,7 +82,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   if (switchesToRecreate(input.objects))
     yield {
       kind: 'supporting',
-      step: 'set the live Deployment to Recreate',
+      name: 'set the live Deployment to Recreate',
       why: 'before helm 4, whose apply leaves rolling-update settings that conflict with it',
       writes: true,
       run: allowRecreate,
@@ -101,7 +101,7 @@ function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
   if (kept.length > 0)
     yield {
       kind: 'supporting',
-      step: `add ${kept.join(', ')} to helm’s record`,
+      name: `add ${kept.join(', ')} to helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
       writes: true,
       run: (change) => recordKeptObjects(change, kept),
@@ -109,7 +109,7 @@ function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
   if (plan.lacksReplicas)
     yield {
       kind: 'supporting',
-      step: `add the number of pods to helm’s record of revision ${plan.revision}`,
+      name: `add the number of pods to helm’s record of revision ${plan.revision}`,
       why: 'a later change left it to an autoscaler and took it out',
       writes: true,
       run: recordReplicas,
@@ -121,7 +121,7 @@ function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
   return [
     {
       kind: 'supporting',
-      step: `delete Secret ${superseded.join(', ')}, if no revision uses ${superseded.length === 1 ? 'it' : 'them'} afterwards`,
+      name: `delete Secret ${superseded.join(', ')}, if no revision uses ${superseded.length === 1 ? 'it' : 'them'} afterwards`,
       why: 'last, so that a rollback still has what it needs',
       writes: true,
       run: (change) => removeSupersededSecrets(change, superseded),
@@ -141,11 +141,10 @@ function withReservations(steps: readonly Step[], reserves: readonly string[]): 
 /** Returns the step that creates these Secrets, if there are any. */
 export function secretSteps(secrets: readonly PlannedSecret[]): Step[] {
   if (secrets.length === 0) return [];
-  const step = `create ${secrets.map(describeSecret).join(', ')}`;
   return [
     {
       kind: 'create-secrets',
-      step,
+      name: `create ${secrets.map(describeSecret).join(', ')}`,
       why: 'before the pods that read it',
       writes: true,
       run: makeSecrets,

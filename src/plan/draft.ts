@@ -1,6 +1,6 @@
 import { planSecrets } from '../apply/secrets.ts';
 import { bundledChartVersion, bundledServerVersion } from '../base/bundled-chart.ts';
-import { DeployError, type Problem } from '../base/errors.ts';
+import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { isNewer } from '../base/versions.ts';
@@ -24,7 +24,7 @@ import { chartDefaults as bundledDefaults } from '../values/chart-values.ts';
 import { findMaskedValues } from '../values/credentials.ts';
 import { withDroppingNulls } from '../values/dropping-nulls.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
-import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { type Layers, userValues } from '../values/layers.ts';
 import { withLiveLineEnds } from '../values/live-line-ends.ts';
 import { coalesce } from '../values/merge.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
@@ -42,7 +42,7 @@ import { giveKedaAccess } from './values/keda-access.ts';
 import { type LiveValueOverrides, readLiveValueOverrides } from './values/live-values.ts';
 
 /** The values for this cluster before rendering, and the release that they would change. */
-export interface Draft extends CurrentObjects {
+export interface Draft {
   readonly session: Session;
   /** Reads the cluster as it was when the draft was made. */
   readonly api: ReadApi;
@@ -59,6 +59,7 @@ export interface Draft extends CurrentObjects {
   readonly live: StoredRelease | undefined;
   /** A record copied from another namespace, which the user agreed to replace: see `TargetState`. */
   readonly copy?: StoredRelease | undefined;
+  readonly current: CurrentObjects;
   readonly layers: Layers;
   /** The values for helm: all layers, without secrets. */
   readonly values: Tree;
@@ -66,13 +67,14 @@ export interface Draft extends CurrentObjects {
   /** The values with the chart's defaults, as the templates see them. */
   readonly effective: Tree;
   readonly secrets: readonly PlannedSecret[];
-  readonly taken: ExtractedSecrets['taken'];
+  readonly movedPasswords: ExtractedSecrets['movedPasswords'];
   readonly overrides: LiveValueOverrides;
   /** The values that keep manual changes. */
   readonly kept?: Tree;
 }
 
-export interface DraftInput {
+/** What the user asks for, by flags or in the wizard. */
+export interface DraftRequest {
   readonly chart: Chart;
   readonly input: Pick<ValuesInput, 'chosen'>;
   /** The user's choice for manual changes that this would overwrite. Without it, the change is refused. */
@@ -100,98 +102,119 @@ export interface DraftInput {
 export async function makeDraft(
   context: CommandContext,
   session: Session,
-  given: DraftInput,
+  request: DraftRequest,
 ): Promise<Draft> {
-  const { chart, input, kept = {}, secrets: pending = [], startsFromLive } = given;
-  const { signal } = context;
-  const [liveState, described] = await Promise.all([
-    given.liveState ?? readLiveState(session, signal),
+  const { signal, invocation } = context;
+  const { target } = session;
+  const { chart, startsFromLive } = request;
+
+  // Read the chart and the release.
+  const [liveState, metadata] = await Promise.all([
+    request.liveState ?? readLiveState(session, signal),
     describeChart(session.helm, chart, signal),
   ]);
-  const { state: read, served, api: liveApi } = liveState;
-  const { chart: operand } = context.invocation;
-  if (operand && operand.source !== 'bundled' && described.name !== 'xerv')
-    throwIfProblems(exitCodes.usage, [notXervChart(operand)]);
-  const isAgreed = context.flags.text('confirm') === session.target.release;
-  const copy = isAgreed && read.copy?.chartName === described.name ? read.copy : undefined;
-  const state = copy ? { ...read, problems: [] } : read;
-  if (!given.withoutRecord) throwIfProblems(exitCodes.notReady, state.problems);
+  if (invocation.chart && invocation.chart.source !== 'bundled' && metadata.name !== 'xerv')
+    throw new DeployError(exitCodes.usage, notXervChart(invocation.chart));
+  const { state, copy } = acceptCopiedRecord(context, target, liveState.state, metadata.name);
+  if (!request.withoutRecord) throwIfProblems(exitCodes.notReady, state.problems);
   const live = liveRelease(state.history?.newest);
   const current = await readCurrentObjects(session, liveState, signal);
-  const base = live ?? copy;
   const api =
-    state.namespace === 'absent' ? withoutNamespace(liveApi, session.target.namespace) : liveApi;
+    state.namespace === 'absent'
+      ? withoutNamespace(liveState.api, target.namespace)
+      : liveState.api;
 
-  const baseValues = (base?.values ?? {}) as Tree;
-  const start =
-    base && startsFromLive ? { revision: base.revision, values: baseValues } : undefined;
-  const chosen = stackLayers(input.chosen, start);
-  const problems = [...chosen.problems];
-  const stacked = withLive(
-    withLiveLineEnds(chosen.layers, baseValues, input.chosen.setFiles),
-    kept,
-    live,
-  );
-  const chartDefaults = described.defaults;
-  const known = chart.bundled ? removeUnknownNulls(stacked).layers : stacked;
-  const wanted = withDroppingNulls(known, chartDefaults, startsFromLive);
-  problems.push(...findMaskedValues(wanted));
-  problems.push(...findUnusedPipeline(wanted, chartDefaults));
-  const request = { given: userValues(wanted.filter(isGivenNow)), startsFromLive };
-  const overrides = await readLiveValueOverrides(api, live, request, signal);
-  const layers = chart.bundled ? withLive(wanted, overrides.values, live) : wanted;
-  const { taken, secrets: moved } = await moveSecrets(api, session, layers, state, signal);
-  const drafted = { layers: taken.layers, secrets: moved };
-  const { layers: complete, secrets } = chart.bundled
-    ? await giveKedaAccess(api, session.target, drafted, chartDefaults, signal)
-    : drafted;
-  const values = userValues(complete);
-  if (chart.bundled && problems.length === 0) {
-    const invalid = validateLayers(complete, isReuseImplied(context.invocation));
-    if (invalid.length > 0 && live && isNewer(live.chartVersion, described.version))
-      throwIfProblems(exitCodes.notReady, [tooOldFor(live, described.version, invalid)]);
-    problems.push(...invalid);
-  }
-  throwIfProblems(exitCodes.usage, problems);
+  // Stack the user's values. Only the bundled chart gets more layers, because we know its values.
+  const chartDefaults = metadata.defaults;
+  const { chosen, wanted } = stackOnRelease(request, chartDefaults, live, copy);
+  const given = userValues(wanted.filter(({ origin }) => origin.kind !== 'live'));
+  const overrides = await readLiveValueOverrides(api, live, { given, startsFromLive }, signal);
+  const withOverrides = chart.bundled ? withLive(wanted, overrides.values, live) : wanted;
+  const withSecrets = await moveSecrets(api, target, withOverrides, state, signal);
+  const { layers, secrets } = chart.bundled
+    ? await giveKedaAccess(api, target, withSecrets, chartDefaults, signal)
+    : withSecrets;
+
+  // Validate and merge them.
+  throwIfProblems(exitCodes.usage, [
+    ...chosen.problems,
+    ...findMaskedValues(wanted),
+    ...findUnusedPipeline(wanted, chartDefaults),
+  ]);
+  if (chart.bundled) refuseInvalidValues(context, layers, live, metadata.version);
+  const values = userValues(layers);
   const effective = coalesce(chartDefaults, values);
   // An older chart ignores `auth`, so a key would protect nothing.
   const used = 'auth' in chartDefaults ? effective : deleteNode(effective, ['auth']);
-  const generated = await planGeneratedSecrets(api, session.target, used, signal, given.newApiKey);
+  const generated = await planGeneratedSecrets(api, target, used, signal, request.newApiKey);
   return {
-    session: { ...session, target: { ...session.target, values: () => userValues(chosen.layers) } },
+    session: { ...session, target: { ...target, values: () => userValues(chosen.layers) } },
     api,
-    manualChanges: given.manualChanges,
-    skips: given.skips,
+    manualChanges: request.manualChanges,
+    skips: request.skips,
     chart,
-    chartName: described.name,
-    chartVersion: described.version,
-    appVersion: described.appVersion,
+    chartName: metadata.name,
+    chartVersion: metadata.version,
+    appVersion: metadata.appVersion,
     state,
-    served,
+    served: liveState.served,
     live,
     copy,
-    ...current,
-    layers: complete,
+    current,
+    layers,
     values,
     chartDefaults,
     effective,
-    secrets: [...secrets, ...pending, ...generated],
-    taken: taken.taken,
+    secrets: [...secrets, ...(request.secrets ?? []), ...generated],
+    movedPasswords: withSecrets.movedPasswords,
     overrides,
   };
 }
 
-/** Blames this program's age, because the values of a newer chart are not the user's mistake. */
-function tooOldFor(live: Release, version: string, invalid: readonly Problem[]): Problem {
-  const paths = invalid.flatMap(({ where }) => where ?? []);
-  return {
-    message: `Release ${live.name} has chart ${live.chartVersion}, which is newer than chart ${version} of this program.`,
-    why: `This program cannot use all of its values: ${paths.join(', ')}.`,
-    next: 'Use the newest version: npx create-xerv-deploy@latest',
-  };
+/** A record that was copied from another namespace stops a change, unless `--confirm` names the release. */
+function acceptCopiedRecord(
+  { flags }: CommandContext,
+  { release }: Session['target'],
+  state: TargetState,
+  chartName: string,
+): Pick<Draft, 'state' | 'copy'> {
+  if (flags.text('confirm') !== release || state.copy?.chartName !== chartName) return { state };
+  return { state: { ...state, problems: [] }, copy: state.copy };
 }
 
-const isGivenNow = ({ origin }: Layer) => origin.kind !== 'live';
+/** @returns the layers as the user has `chosen` them, and as they are `wanted` for this release and chart */
+function stackOnRelease(
+  { chart, input, kept = {}, startsFromLive }: DraftRequest,
+  chartDefaults: Tree,
+  live: Release | undefined,
+  copy: Release | undefined,
+) {
+  const base = live ?? copy;
+  const values = (base?.values ?? {}) as Tree;
+  const start = base && startsFromLive ? { revision: base.revision, values } : undefined;
+  const chosen = stackLayers(input.chosen, start);
+  let layers = withLiveLineEnds(chosen.layers, values, input.chosen.setFiles);
+  layers = withLive(layers, kept, live);
+  if (chart.bundled) layers = removeUnknownNulls(layers).layers;
+  return { chosen, wanted: withDroppingNulls(layers, chartDefaults, startsFromLive) };
+}
+
+/** @throws DeployError: 2, or 3 if the release has a newer chart, whose values are not the user's mistake */
+function refuseInvalidValues(
+  { invocation }: CommandContext,
+  layers: Layers,
+  live: Release | undefined,
+  chartVersion: string,
+): void {
+  const problems = validateLayers(layers, isReuseImplied(invocation));
+  if (problems.length > 0 && live && isNewer(live.chartVersion, chartVersion))
+    throw new DeployError(exitCodes.notReady, {
+      message: `Release ${live.name} has chart ${live.chartVersion}, which is newer than chart ${chartVersion} of this program.`,
+      why: `This program cannot use all of its values: ${problems.flatMap(({ where }) => where ?? []).join(', ')}.`,
+      next: 'Use the newest version: npx create-xerv-deploy@latest',
+    });
+  throwIfProblems(exitCodes.usage, problems);
+}
 
 /** With `helm uninstall --keep-history`, the record stays but nothing is installed. */
 function liveRelease<R extends Release>(newest: R | undefined): R | undefined {
@@ -207,7 +230,7 @@ function withLive(layers: Layers, values: Tree, live: Release | undefined): Laye
 /** Moves passwords and the pipeline to Secrets, whose names depend on those in the cluster. */
 async function moveSecrets(
   api: ReadApi,
-  { target }: Session,
+  target: Session['target'],
   layers: Layers,
   { history, unrecorded }: TargetState,
   signal: AbortSignal,
@@ -218,11 +241,11 @@ async function moveSecrets(
     secrets: usedSecrets(unrecorded?.workloads ?? [], target.namespace).map(({ name }) => name),
   };
   const secrets = await planSecrets(api, target, unnamed.pending, running, signal);
-  const taken = extractSecrets(
+  const named = extractSecrets(
     layers,
     (backend) => secrets.find(({ pending }) => pending.backend === backend)?.name ?? backend,
   );
-  return { taken, secrets };
+  return { layers: named.layers, movedPasswords: named.movedPasswords, secrets };
 }
 
 /**

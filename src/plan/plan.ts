@@ -28,7 +28,7 @@ import type { Layers } from '../values/layers.ts';
 import { type CheckReport, checkDraft } from './check-draft.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
-import type { Draft, DraftInput } from './draft.ts';
+import type { Draft, DraftRequest } from './draft.ts';
 import { recordSkips } from './finding-problems.ts';
 import { readDescription } from './input/description.ts';
 import { type Skips, skipArguments, skipFindings } from './input/skips.ts';
@@ -52,7 +52,7 @@ import { planValuesFile } from './values-file/values-file.ts';
 import { wantsNoFile } from './values-file/values-path.ts';
 
 /** The values to plan, and the options of the plan. */
-export interface PlanInput extends Omit<DraftInput, 'withoutRecord' | 'liveState'> {
+export interface PlanInput extends Omit<DraftRequest, 'withoutRecord' | 'liveState'> {
   readonly input: ValuesInput;
   /** The layers with what the user typed, for the warnings of choices without effect. */
   readonly layers?: Layers;
@@ -251,20 +251,7 @@ export function isTargetTyped({ invocation }: Pick<CommandContext, 'invocation'>
 }
 
 function toInstallPlan(
-  {
-    session,
-    chart,
-    layers,
-    values,
-    secrets,
-    live,
-    copy,
-    state,
-    running,
-    recorded,
-    foreign,
-    unlisted,
-  }: Draft,
+  { session, chart, layers, values, secrets, live, copy, state, current }: Draft,
   { manifest = new Manifest(''), dryRuns }: CheckReport,
   findings: readonly Finding[],
   valuesFile: InstallPlan['valuesFile'],
@@ -281,11 +268,8 @@ function toInstallPlan(
     live,
     copy,
     manifest,
-    running,
-    recorded,
-    foreign,
-    unlisted,
-    claimsToKeep: claimsToProtect(recorded, objects),
+    ...current,
+    claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     unrecorded: state.unrecorded,
     takesOver:

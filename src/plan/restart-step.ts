@@ -13,9 +13,9 @@ export function restartStep(
   const stopping = rollsByItself(workload) ? pods : inEvictionOrder(pods);
   return {
     kind: 'restart-pods',
-    step: `restart the pods of ${kind} ${name}`,
+    name: `restart the pods of ${kind} ${name}`,
     why: 'pods read Secrets and ConfigMaps only when they start',
-    ...(rollsByItself(workload) && { result: `${kind} ${name} is told to restart its pods` }),
+    ...(rollsByItself(workload) && { doneText: `${kind} ${name} is told to restart its pods` }),
     writes: true,
     stops: stopping.map(({ metadata }) => metadata.name),
     members: effectOf(workload),

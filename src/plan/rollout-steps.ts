@@ -47,7 +47,7 @@ function* oneRevisionSteps(input: RolloutInput, scaling: readonly Step[]): Itera
   yield* scaling;
   yield* stepsJustBeforeHelm(input);
   yield* finalHelmSteps(input, {
-    step: `${helmCommand(plan)} (${tally(objects)})`,
+    name: `${helmCommand(plan)} (${tally(objects)})`,
     why: `creates revision ${(plan.live?.revision ?? 0) + 1}`,
     stops: podNames(scaling.length > 0 ? stops.outdated : [...stops.outdated, ...stops.surplus]),
   });
@@ -67,7 +67,7 @@ function* twoRevisionSteps(
   yield* stepsJustBeforeHelm(input);
   yield {
     kind: 'guided',
-    step: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
+    name: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
     why: 'new pods join by the new rules only when the running ones have them, too',
     writes: true,
     stops: podNames(stops.outdated),
@@ -77,16 +77,16 @@ function* twoRevisionSteps(
   yield* replacePodsSteps(input);
   yield {
     kind: 'watch',
-    step: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
+    name: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
     why: 'others join only when all are ready',
-    result: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
+    doneText: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
     writes: false,
     members: { kind: 'wait' },
     run: (change) => watchPods(change, { isLast: false }),
   };
   yield* scaling;
   yield* finalHelmSteps(input, {
-    step: `${helmCommand(plan)} with all replicas`,
+    name: `${helmCommand(plan)} with all replicas`,
     why: `creates revision ${(plan.live?.revision ?? 0) + 2}`,
     stops: [],
   });
@@ -99,7 +99,7 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
   return [
     {
       kind: 'scale-members',
-      step: `${members.after > members.before ? 'add' : 'remove'} raft members: ${[members.before, ...memberCounts(members.before, members.after)].join(' → ')}`,
+      name: `${members.after > members.before ? 'add' : 'remove'} raft members: ${[members.before, ...memberCounts(members.before, members.after)].join(' → ')}`,
       why: 'to keep a majority, members change one at a time, except to or from fewer than three',
       meanwhile: 'the other pods keep running',
       writes: true,
@@ -117,7 +117,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
   if (forKeda.length > 0)
     yield {
       kind: 'guided',
-      step: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
+      name: `let KEDA take over from HorizontalPodAutoscaler ${forKeda.join(', ')}`,
       why: 'KEDA refuses a workload that another autoscaler controls',
       writes: true,
       run: allowKeda,
@@ -126,7 +126,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
   if (handOvers.length > 0)
     yield {
       kind: 'guided',
-      step: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
+      name: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
       why: 'otherwise helm would reduce the number to 1, or fail',
       writes: true,
       run: handOverReplicas,
@@ -134,7 +134,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
   if (plan.unrecorded && !input.serverSide && input.objects.some(losesFields))
     yield {
       kind: 'restart-pods',
-      step: 'remove the fields that the new manifest lacks',
+      name: 'remove the fields that the new manifest lacks',
       why: 'before helm 3, which removes only what its record has',
       writes: true,
       stops: podNames(input.stops.outdated),
@@ -143,7 +143,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
   if (plan.copy !== undefined)
     yield {
       kind: 'supporting',
-      step: 'remove helm’s record, which was copied from another namespace',
+      name: 'remove helm’s record, which was copied from another namespace',
       why: 'before helm, which would change the release there',
       writes: true,
       run: removeCopiedRecord,
@@ -161,10 +161,10 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
   if (growing.length > 0)
     yield {
       kind: 'guided',
-      step: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
+      name: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
       why: 'before the StatefulSet, which never changes the size of its PVCs',
       meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
-      result: `larger volumes are requested for PVC ${growing.join(', ')}`,
+      doneText: `larger volumes are requested for PVC ${growing.join(', ')}`,
       writes: true,
       run: growVolumes,
     };
@@ -172,10 +172,10 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
   if (replaced.length > 0)
     yield {
       kind: 'replace-stateful-set',
-      step: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
+      name: `replace StatefulSet ${replaced.join(', ')}; its pods ${stops.outdated.length > 0 ? 'then restart' : 'keep running'} on their volumes`,
       why: 'Kubernetes does not let its immutable fields change; helm creates it again at once',
       meanwhile: 'a pod that fails meanwhile comes back when helm is done',
-      result: `StatefulSet ${replaced.join(', ')} is removed without its pods, for helm to create it again`,
+      doneText: `StatefulSet ${replaced.join(', ')} is removed without its pods, for helm to create it again`,
       writes: true,
       run: replaceStatefulSets,
     };
@@ -184,7 +184,7 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
 /** Yields the run of helm that completes the change, and the description of a rollback. */
 function* finalHelmSteps(
   { plan, isChange, raft, precondition }: StepsInput,
-  shown: Pick<Step, 'step' | 'why' | 'stops'>,
+  shown: Pick<Step, 'name' | 'why' | 'stops'>,
 ): Iterable<Step> {
   if (!isChange) return;
   const members = applyEffect(raft, wantedReplicas(raft));
@@ -193,7 +193,7 @@ function* finalHelmSteps(
   if (plan.action === 'rollback' && description !== undefined)
     yield {
       kind: 'supporting',
-      step: 'record the description',
+      name: 'record the description',
       why: 'helm rollback cannot set one',
       writes: true,
       run: (change) => recordDescription(change, description),
@@ -219,7 +219,7 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
   if (input.handOvers.length === 0 && startsFromZero(input))
     yield {
       kind: 'guided',
-      step: 'start the first pod',
+      name: 'start the first pod',
       why: 'KEDA scaled to zero, and a HorizontalPodAutoscaler cannot scale up from zero',
       writes: true,
       run: startFirstPods,
@@ -229,7 +229,7 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
   if (smallClaims.length > 0)
     yield {
       kind: 'guided',
-      step: `wait until the volumes of PVC ${smallClaims.map(({ name }) => name).join(', ')} have grown`,
+      name: `wait until the volumes of PVC ${smallClaims.map(({ name }) => name).join(', ')} have grown`,
       why: 'the driver grows them in the background',
       meanwhile: 'one pod at a time restarts, where the driver needs that',
       writes: true,
@@ -242,9 +242,9 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
 
 export const watchStep = (seconds: number): Step => ({
   kind: 'watch',
-  step: `watch the pods (time limit: ${describeSeconds(seconds)})`,
+  name: `watch the pods (time limit: ${describeSeconds(seconds)})`,
   why: 'only ready pods show that it worked',
-  result: 'the rollout is complete',
+  doneText: 'the rollout is complete',
   writes: false,
   members: { kind: 'wait' },
   run: watchPods,

@@ -126,7 +126,7 @@ export interface PlanStep {
 }
 
 /** Whether a plan changes the cluster, and so needs consent. */
-export const writesToCluster = (steps: readonly PlanStep[]): boolean =>
+export const writesToCluster = (steps: readonly Pick<PlanStep, 'writes'>[]): boolean =>
   steps.some(({ writes }) => writes);
 
 /** Everything that a change will do. */

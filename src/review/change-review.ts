@@ -113,7 +113,7 @@ function dataLines({ preview: { data }, running, manifest }: Plan): readonly Lin
 
 /** The steps that write something which no other row names, such as a Secret. */
 function otherSteps({ steps }: Plan): string[] {
-  return steps.filter(needsOwnRow).map(({ step }) => step);
+  return steps.filter(needsOwnRow).map(({ name }) => name);
 }
 
 /** helm removes the old workload at once, without waiting for the pods of the new one. */

@@ -44,7 +44,7 @@ function briefStepLines({ steps, preview, running }: Plan): readonly Line[] {
   if (running.length > 0) return stepLines(preview.steps);
   const others = steps.filter(({ kind }) => kind !== 'helm' && kind !== 'watch');
   return others.length > 0
-    ? [{ label: 'Also', text: others.map(({ step }) => step).join('; ') }]
+    ? [{ label: 'Also', text: others.map(({ name }) => name).join('; ') }]
     : [];
 }
 

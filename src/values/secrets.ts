@@ -46,7 +46,7 @@ export function generatedSecrets(values: Tree, release: string): GeneratedSecret
 }
 
 /** A password that was moved out of the values, and that the user should know about. */
-interface TakenPassword {
+interface MovedPassword {
   readonly backend: ServerName;
   /**
    * The password's source. If that is the live release, helm's older revisions still contain it.
@@ -61,7 +61,7 @@ export interface ExtractedSecrets {
    * The passwords to report: the effective ones and those of the live release. Overridden passwords
    * of other layers are dropped silently.
    */
-  readonly taken: readonly TakenPassword[];
+  readonly movedPasswords: readonly MovedPassword[];
 }
 
 /** Paths of a backend's URL and of the reference to its Secret. */
@@ -86,7 +86,7 @@ export function extractSecrets(
 ): ExtractedSecrets {
   const urls = serverNames.reduce<ExtractedSecrets>(
     (before, backend) => extractUrl(before, backend, secretName(backend)),
-    { layers, pending: [], taken: [] },
+    { layers, pending: [], movedPasswords: [] },
   );
   return extractPipeline(urls, secretName('pipeline'));
 }
@@ -127,8 +127,11 @@ function extractUrl(before: ExtractedSecrets, backend: ServerName, name: string)
   const toReport = layersWithPassword.filter(
     (layer) => layer === effective?.layer || layer.origin.kind === 'live',
   );
-  const taken = [...before.taken, ...toReport.map(({ origin }) => ({ backend, origin }))];
-  if (effective === undefined) return { ...before, layers: cleaned, taken };
+  const movedPasswords = [
+    ...before.movedPasswords,
+    ...toReport.map(({ origin }) => ({ backend, origin })),
+  ];
+  if (effective === undefined) return { ...before, layers: cleaned, movedPasswords };
   const key = urlKey;
   // A later address turns the bundled server off, so the added layer must turn it on again.
   const keepBundled = isBundled(userValues(before.layers), backend) && {
@@ -146,7 +149,7 @@ function extractUrl(before: ExtractedSecrets, backend: ServerName, name: string)
   return {
     layers: [...cleaned, reference],
     pending: [...before.pending, { backend, name, key, material }],
-    taken,
+    movedPasswords,
   };
 }
 

@@ -79,7 +79,7 @@ export async function record(
     dryRunObjects(deps.api, {
       ...target,
       objects,
-      former: newest?.manifest.objects ?? [],
+      recorded: newest?.manifest.objects ?? [],
       state: state.namespace,
       serverSide: true,
     }),

@@ -173,7 +173,7 @@ export async function makePlan(
   };
   if (!version.ok) throw new Error(version.failure.detail);
   const serverSide = usesServerSideApply(version.value, live);
-  const input = dryRunInputOf(target, { state, recorded: plan.recorded }, objects, serverSide);
+  const input = dryRunInputOf(target, { state, current: plan }, objects, serverSide);
   const dryRuns = await dryRunObjects(deps.api, input);
   const { steps, preview } = await compareWithLive(deps, {
     plan,

@@ -20,7 +20,7 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
   return [
     {
       kind: 'supporting',
-      step:
+      name:
         pods.length === 1
           ? `delete the old pod ${listed}, which has ended`
           : `delete the old pods ${listed}, which have ended`,

@@ -39,7 +39,7 @@ export function pipelineSteps(
   const secret = `Secret ${stashName(target)}`;
   const save: Step = {
     kind: 'supporting',
-    step: `save ${listIds(pipelines)} in ${secret}`,
+    name: `save ${listIds(pipelines)} in ${secret}`,
     why: 'pods lose their pipelines when they stop',
     writes: true,
     run: (change) => savePipelines(change, answered),
@@ -50,7 +50,7 @@ export function pipelineSteps(
   ];
   const restore: Step = {
     kind: 'supporting',
-    step: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
+    name: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
     why: 'as soon as the pods are ready',
     writes: true,
     run: (change) => deployAgain(change, { answered, leftOut }),

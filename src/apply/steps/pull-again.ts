@@ -12,7 +12,7 @@ export function pullAgainSteps(pods: readonly Pod[]): Step[] {
   return [
     {
       kind: 'delete-broken-pods',
-      step: `replace the waiting ${names.join(', ')}, to pull the image again`,
+      name: `replace the waiting ${names.join(', ')}, to pull the image again`,
       why: 'after a failed pull, a node waits up to five minutes before the next one',
       writes: true,
       stops: names,

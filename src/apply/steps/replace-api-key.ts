@@ -12,7 +12,7 @@ import type { Step, StepContext } from './step.ts';
 export function replaceApiKey({ name, pending: { key, material } }: PlannedSecret): Step {
   return {
     kind: 'supporting',
-    step: `replace the API key in Secret ${name}`,
+    name: `replace the API key in Secret ${name}`,
     why: 'before the pods that read it',
     meanwhile: 'each pod accepts the old key until it restarts',
     writes: true,

@@ -29,9 +29,9 @@ export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[
   return [
     {
       kind: 'delete-broken-pods',
-      step: `delete the unready ${names}, if the StatefulSet waits for ${broken.length === 1 ? 'it' : 'them'}`,
+      name: `delete the unready ${names}, if the StatefulSet waits for ${broken.length === 1 ? 'it' : 'them'}`,
       why: 'a StatefulSet may wait forever for a broken pod; the new pod gets the same volume',
-      result: 'no broken pod of the earlier revision is in the way',
+      doneText: 'no broken pod of the earlier revision is in the way',
       writes: true,
       stops: namesOf(stops),
       run: (change) => unblock(change, broken),

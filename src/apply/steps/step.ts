@@ -118,13 +118,14 @@ export type MemberEffect =
  * One step of a change. It reads the cluster and does only what is missing, so an interrupted
  * change needs no journal: the next attempt runs the same steps.
  */
-export interface Step extends PlanStep {
+export interface Step extends Omit<PlanStep, 'step'> {
+  readonly name: string;
   readonly kind: StepKind;
   readonly members?: MemberEffect | undefined;
   /** Our existing Secrets that the change needs. They are reserved before this step starts. */
   readonly reserves?: readonly string[];
   /** The text for the finished step, if the step's name would then mislead. */
-  readonly result?: string;
+  readonly doneText?: string;
   /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */
   readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
   readonly run: (
@@ -134,8 +135,8 @@ export interface Step extends PlanStep {
 
 /** Returns the steps as plain data, for the review and for JSON. */
 export const shownSteps = (steps: readonly Step[]): PlanStep[] =>
-  steps.map(({ step, why, meanwhile, writes, stops = [] }) => ({
-    step,
+  steps.map(({ name, why, meanwhile, writes, stops = [] }) => ({
+    step: name,
     why,
     ...(meanwhile && { meanwhile }),
     writes,

@@ -32,10 +32,10 @@ export function describeTrial({ template, newImages, hasNewPipeline }: Trial): s
 export function trialStep(trial: Trial): Step {
   return {
     kind: 'trial',
-    step: `try ${describeTrial(trial)} in a short-lived pod`,
+    name: `try ${describeTrial(trial)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
-    result: 'the trial found no problem',
+    doneText: 'the trial found no problem',
     writes: true,
     run: (change) => runTrial(change, trial),
   };
@@ -104,7 +104,7 @@ export function deleteEndedTrials(pods: readonly Pod[]): Step[] {
   return [
     {
       kind: 'supporting',
-      step: `delete the ended trial ${names.length === 1 ? 'pod' : 'pods'} ${cut(names, 3).join(', ')}`,
+      name: `delete the ended trial ${names.length === 1 ? 'pod' : 'pods'} ${cut(names, 3).join(', ')}`,
       why: 'a command that was killed could not do it',
       writes: true,
       run: ({ deps, plan }) => deleteTrialPods(deps, plan.target.namespace, names),

@@ -75,7 +75,7 @@ export async function compareWithLive(
   ]);
   const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
   const withReplicas = keepReplicas(
-    { wanted, dryRuns: input.dryRuns, former: recorded, live },
+    { wanted, dryRuns: input.dryRuns, recorded, live },
     replicasBefore(plan),
   );
   const { dryRuns } = withReplicas;

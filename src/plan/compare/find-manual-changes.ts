@@ -11,11 +11,12 @@ import { managersOf, readField } from './field-path.ts';
 import { keepReplicas, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 
-export interface ManualChangesInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
+export interface ManualChangesInput
+  extends Pick<ObjectsInput, 'wanted' | 'recorded' | 'serverSide'> {
   readonly namespace: string;
   /** The API server's dry-run results. */
   readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
-  /** Whether helm has applied all of the former objects. */
+  /** Whether helm has applied all of the recorded objects. */
   readonly isDeployed: boolean;
 }
 
@@ -28,8 +29,8 @@ export async function findManualChanges(
   input: ManualChangesInput,
   signal?: AbortSignal,
 ): Promise<ManualChange[]> {
-  const { namespace, wanted, former, serverSide, isDeployed } = input;
-  const before = new Map(former.map((object) => [keyOf(object), object as unknown as Tree]));
+  const { namespace, wanted, recorded, serverSide, isDeployed } = input;
+  const before = new Map(recorded.map((object) => [keyOf(object), object as unknown as Tree]));
   const [live, dryRuns] = await Promise.all([
     readLiveObjects(
       api,
@@ -41,7 +42,7 @@ export async function findManualChanges(
   ]);
   for (const object of live.values())
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
-  const kept = keepReplicas({ wanted, dryRuns, former, live });
+  const kept = keepReplicas({ wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
     const object = live.get(name);

@@ -23,13 +23,13 @@ export interface ObjectsInput {
   /** The API server's dry-run results. */
   readonly dryRuns: readonly ObjectDryRun[];
   /** Objects in the live release's manifest. */
-  readonly former: readonly ManifestObject[];
+  readonly recorded: readonly ManifestObject[];
   /** The live objects, by `Kind/name`. */
   readonly live: ReadonlyMap<string, LiveObject>;
   /** PVCs that are kept although the new manifest lacks them. */
   readonly claimsToKeep: readonly string[];
   /**
-   * Whether helm uses server-side apply, which removes fields that only the former manifest had.
+   * Whether helm uses server-side apply, which removes fields that only the recorded manifest had.
    */
   readonly serverSide: boolean;
 }
@@ -38,7 +38,7 @@ export interface ObjectsInput {
 export function planObjects(input: ObjectsInput): PlannedObject[] {
   const wanted = input.wanted.filter(isPartOfRelease);
   const names = new Set(wanted.map(keyOf));
-  const gone = input.former.filter(
+  const gone = input.recorded.filter(
     (object) => isPartOfRelease(object) && !names.has(keyOf(object)),
   );
   const planned = [
@@ -92,7 +92,7 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
       because: 'an immutable field would change: it has to be replaced (XV-903)',
     };
   const because = 'an estimate: the API server did not dry-run it';
-  if (!input.former.some((former) => keyOf(former) === object))
+  if (!input.recorded.some((candidate) => keyOf(candidate) === object))
     return { ...planned, action: 'unknown', because };
   return changes.length > 0 ? { ...planned, because } : planned;
 }
@@ -102,7 +102,7 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
  * @param key `Kind/name`
  */
 export function objectAfter(key: string, input: ObjectsInput): Tree | undefined {
-  const [wanted, former] = [input.wanted, input.former].map(
+  const [wanted, recorded] = [input.wanted, input.recorded].map(
     (objects) => objects.find((object) => keyOf(object) === key) as Tree | undefined,
   );
   if (!wanted) return undefined;
@@ -112,7 +112,7 @@ export function objectAfter(key: string, input: ObjectsInput): Tree | undefined 
   if (live?.state !== 'present') return stored ?? wanted;
   if (stored && (input.serverSide || dryRun?.needs === 'replacement')) return stored;
   const applied = stored ?? applyLocally(live.object, wanted);
-  return former ? dropRemoved(applied, former, wanted) : applied;
+  return recorded ? dropRemoved(applied, recorded, wanted) : applied;
 }
 
 const replicas = ['spec', 'replicas'];
@@ -122,8 +122,8 @@ const replicas = ['spec', 'replicas'];
  * show the change that helm alone would make.
  */
 export function keepReplicas<
-  T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'former' | 'live'>,
->(input: T, before = input.former): T {
+  T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'recorded' | 'live'>,
+>(input: T, before = input.recorded): T {
   const kept = findHandOvers(before, input.wanted)
     .filter(({ to }) => to === 'autoscaler')
     .map(({ kind, name }) => `${kind}/${name}`);
@@ -140,7 +140,7 @@ export function keepReplicas<
   return {
     ...input,
     dryRuns: input.dryRuns.map(withLiveReplicas),
-    former: input.former.map(withoutReplicas),
+    recorded: input.recorded.map(withoutReplicas),
   };
 }
 

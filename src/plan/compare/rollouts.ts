@@ -11,7 +11,7 @@ import { readLiveObjects } from './read-live.ts';
 
 type Rollouts = ValueOf<typeof rollouts>;
 
-export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'former' | 'serverSide'> {
+export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'recorded' | 'serverSide'> {
   readonly namespace: string;
   /** The API server's dry-run results. */
   readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
@@ -23,7 +23,7 @@ export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'former' | 
  */
 export async function findRollouts(
   api: ReadApi,
-  { namespace, wanted, former, serverSide, dryRuns }: RolloutsInput,
+  { namespace, wanted, recorded, serverSide, dryRuns }: RolloutsInput,
   signal?: AbortSignal,
 ): Promise<Rollouts> {
   const workloads = wanted.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
@@ -31,15 +31,15 @@ export async function findRollouts(
     readLiveObjects(api, namespace, workloads, signal),
     dryRuns,
   ]);
-  return rolloutsOf(workloads, { former, live, serverSide, dryRuns: answers });
+  return rolloutsOf(workloads, { recorded, live, serverSide, dryRuns: answers });
 }
 
 function rolloutsOf(
   workloads: readonly ManifestObject[],
   {
-    former,
+    recorded,
     ...input
-  }: Pick<ObjectsInput, 'former' | 'live' | 'serverSide'> & {
+  }: Pick<ObjectsInput, 'recorded' | 'live' | 'serverSide'> & {
     readonly dryRuns: readonly ObjectDryRun[];
   },
 ): Rollouts {
@@ -47,7 +47,7 @@ function rolloutsOf(
   const planned = planObjects({
     ...input,
     wanted: workloads,
-    former: former.filter((object) => names.has(keyOf(object))),
+    recorded: recorded.filter((object) => names.has(keyOf(object))),
     claimsToKeep: [],
   });
   return Object.fromEntries(

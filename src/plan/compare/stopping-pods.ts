@@ -43,7 +43,7 @@ export function readWorkloadChanges(
   input: ObjectsInput,
   signal?: AbortSignal,
 ): Promise<WorkloadChange[]> {
-  const everyWorkload = allWorkloadsOf([...input.wanted, ...input.former]);
+  const everyWorkload = allWorkloadsOf([...input.wanted, ...input.recorded]);
   const workloads = new Map(
     everyWorkload.map((workload) => [`${workload.kind}/${workload.name}`, workload]),
   );

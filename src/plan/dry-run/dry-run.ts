@@ -44,7 +44,7 @@ export interface DryRunInput extends Taker {
   /** Whether helm uses server-side apply, which must force a change to other managers' fields. */
   readonly serverSide: boolean;
   /** Objects in the live release's manifest. */
-  readonly former: readonly ManifestObject[];
+  readonly recorded: readonly ManifestObject[];
   /** Set if the tool that manages the release is paused, so that it sets no field again. */
   readonly isOwnerPaused?: boolean;
 }
@@ -161,7 +161,7 @@ async function dryRunObject(
     const replaced = await dryRunReplacement(api, request, signal);
     if (replaced) return { ...toDryRun(replaced), needs: 'replacement' };
   }
-  const former = input.former.find(
+  const recorded = input.recorded.find(
     (candidate) => candidate.kind === object.kind && candidate.metadata.name === metadata.name,
   );
   const exists = answer.result.ok
@@ -170,19 +170,19 @@ async function dryRunObject(
   if (
     (input.serverSide || input.isUnrecorded) &&
     exists &&
-    !former &&
+    !recorded &&
     (await willBeTakenOver(api, firstRequest.path, input))
   )
     return toDryRun(await dryRunTakeOver(api, request, answer, signal));
-  if (!input.serverSide && former === undefined && isRefusedFor(answer, 'forbidden')) {
+  if (!input.serverSide && recorded === undefined && isRefusedFor(answer, 'forbidden')) {
     // A role may forbid patches and still let helm 3 create the object, which needs no patch.
     const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);
     const created = await api.dryRun({ ...request, method: 'create', path }, signal);
     return toDryRun(isRefusedFor(created, 'exists') ? answer : created);
   }
-  if (input.serverSide || former === undefined || !isRefusedFor(answer, 'invalid'))
+  if (input.serverSide || recorded === undefined || !isRefusedFor(answer, 'invalid'))
     return toDryRun(answer);
-  const before = withHelmMetadata(former, input, resource.namespaced);
+  const before = withHelmMetadata(recorded, input, resource.namespaced);
   const patch = mergePatchOf(before as unknown as Tree, body as unknown as Tree);
   const patched = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
   // For a wrong type, only the apply's answer names the field.
@@ -195,14 +195,14 @@ async function dryRunAfterSteps(
   api: ReadApi,
   request: DryRunRequest,
   object: ManifestObject,
-  { former }: Pick<DryRunInput, 'former'>,
+  { recorded }: Pick<DryRunInput, 'recorded'>,
   signal: AbortSignal | undefined,
 ): Promise<DryRunAnswer> {
   const answer = await api.dryRun(request, signal);
   if (answer.result.ok) return answer;
   const { message } = answer.result.failure;
   // KEDA's webhook found the live HorizontalPodAutoscaler.
-  const isKedaAllowed = autoscalersForKeda(former, [object]).length > 0;
+  const isKedaAllowed = autoscalersForKeda(recorded, [object]).length > 0;
   if (isKedaAllowed && /already managed by the hpa/.test(message))
     return { result: { ok: true, value: request.object as Tree }, warnings: answer.warnings };
   return answer;
@@ -216,10 +216,10 @@ async function dryRunAfterSteps(
 function mayForceConflicts(
   { result }: DryRunAnswer,
   object: ManifestObject,
-  { former, isOwnerPaused }: Pick<DryRunInput, 'former' | 'isOwnerPaused'>,
+  { recorded, isOwnerPaused }: Pick<DryRunInput, 'recorded' | 'isOwnerPaused'>,
 ): boolean {
   if (result.ok) return false;
-  const getsReplicasBack = findHandOvers(former, [object]).some(({ to }) => to === 'helm');
+  const getsReplicasBack = findHandOvers(recorded, [object]).some(({ to }) => to === 'helm');
   const conflicts = readConflicts(result.failure.message);
   return (
     conflicts.length > 0 &&

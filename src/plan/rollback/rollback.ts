@@ -105,7 +105,7 @@ export async function makeRollbackPlan(
     ? live
     : await readRollbackRevision(session, target, history, revision, signal);
   const current = await readRunning(api, target, state, signal);
-  const draftBase = { ...current, session, api, state, served, live, manualChanges, skips };
+  const draftBase = { current, session, api, state, served, live, manualChanges, skips };
   const storedWithReplicas = {
     ...stored,
     manifest: withReplicas(stored.manifest, replicasOf(stored)),
@@ -259,15 +259,7 @@ export async function readSettled(
 function toDraft(
   draftBase: Pick<
     Draft,
-    | 'session'
-    | 'api'
-    | 'state'
-    | 'served'
-    | 'live'
-    | 'running'
-    | 'recorded'
-    | 'manualChanges'
-    | 'skips'
+    'session' | 'api' | 'state' | 'served' | 'live' | 'current' | 'manualChanges' | 'skips'
   >,
   { chartVersion, appVersion, chartValues, values }: StoredRelease,
 ): Draft {
@@ -282,7 +274,7 @@ function toDraft(
     chartDefaults: chartValues as Tree,
     effective: coalesce(chartValues as Tree, values as Tree),
     secrets: [],
-    taken: [],
+    movedPasswords: [],
     overrides: { values: {}, notices: [] },
   };
 }

@@ -102,7 +102,7 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
   const makesRevision = steps.some(isHelm);
   const change = await describeChange(draft, plan, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
-  const passwords = describeTaken(draft.taken);
+  const passwords = describeMovedPasswords(draft.movedPasswords);
   const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
   const { choices, ...installNotes } = await describeFirstInstall(
     context,
@@ -258,9 +258,9 @@ function describeBase(
 }
 
 /** A password that goes into a Secret needs a warning only if helm's record already holds it. */
-function describeTaken(taken: ExtractedSecrets['taken']) {
-  const recorded = taken.filter(({ origin }) => origin.kind === 'live');
-  const given = taken.filter(({ origin }) => origin.kind !== 'live');
+function describeMovedPasswords(movedPasswords: ExtractedSecrets['movedPasswords']) {
+  const recorded = movedPasswords.filter(({ origin }) => origin.kind === 'live');
+  const given = movedPasswords.filter(({ origin }) => origin.kind !== 'live');
   return {
     rows: given.map(({ backend }) => ({
       label: 'Password',

@@ -2,7 +2,6 @@ import { counted } from '../../base/text.ts';
 import { findExposures } from '../../checks/network/exposures.ts';
 import { findForeignRoutes, findLeftRoutes } from '../../checks/network/left-routes.ts';
 import { hasApiKey, loginOf } from '../../checks/network/protection.ts';
-import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
@@ -58,14 +57,14 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
 
 /** The same, with the routes that the values lack, so that no row calls an exposed API internal. */
 export function settingsWithRoutes(
-  draft: CurrentObjects & Pick<Draft, 'chart'>,
+  { chart, current }: Pick<Draft, 'chart' | 'current'>,
   side: Rendered,
 ): Settings {
-  const settings = settingsOf(draft.chart, side);
+  const settings = settingsOf(chart, side);
   const { values, texts } = settings;
   const routes = [
-    ...findLeftRoutes(draft, side.objects),
-    ...findForeignRoutes(draft, side.objects),
+    ...findLeftRoutes(current, side.objects),
+    ...findForeignRoutes(current, side.objects),
   ];
   if (routes.length === 0 || isExposed(values)) return settings;
   const expose = routes.map(({ text }) => text).join(', ');

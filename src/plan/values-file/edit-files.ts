@@ -9,14 +9,14 @@ import type { ValuesInput } from '../input/values-input.ts';
 /** Returns the given files as the user typed them, if `install` makes the same values from them alone. */
 export async function findCompleteFiles(
   { workingDirectory }: Pick<CommandContext, 'workingDirectory'>,
-  { layers, values, taken }: Pick<Draft, 'layers' | 'values' | 'taken'>,
+  { layers, values, movedPasswords }: Pick<Draft, 'layers' | 'values' | 'movedPasswords'>,
   { topmostFile }: Pick<ValuesInput, 'topmostFile'>,
 ): Promise<readonly string[]> {
   const paths = layers.flatMap(({ origin }) => (origin.kind === 'file' ? [origin.path] : []));
   // The layer of a saved plan also names a file, but that file is not a values file.
   if (paths.at(-1) !== topmostFile?.path || paths.some(isStream)) return [];
   // A password in a file leads to the same Secret again, but a pipeline's Secret needs --pipeline.
-  if (taken.some(({ origin }) => origin.kind !== 'file')) return [];
+  if (movedPasswords.some(({ origin }) => origin.kind !== 'file')) return [];
   const repeated = layers.filter(
     (layer) =>
       layer.origin.kind === 'file' || (layer.origin.kind === 'secret' && !layer.values.pipeline),

@@ -175,8 +175,11 @@ export function changesOf({
 }
 
 /** Returns the values of these kinds of layers, with the Secrets that they lead to. */
-function valuesOf({ layers, taken, overrides }: Draft, kinds: readonly Layer['origin']['kind'][]) {
-  const hasUrlOfFiles = taken.every(({ origin }) => kinds.includes(origin.kind));
+function valuesOf(
+  { layers, movedPasswords, overrides }: Draft,
+  kinds: readonly Layer['origin']['kind'][],
+) {
+  const hasUrlOfFiles = movedPasswords.every(({ origin }) => kinds.includes(origin.kind));
   const counts = ({ origin, values }: Layer) =>
     origin.kind === 'secret' ? hasUrlOfFiles && !values.pipeline : kinds.includes(origin.kind);
   return mergeTrees(userValues(layers.filter(counts)), overrides.values);

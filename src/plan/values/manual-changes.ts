@@ -6,7 +6,7 @@ import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChanges } from '../../facts/reads/change.ts';
 import type { Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
-import { type Draft, type DraftInput, makeDraft } from '../draft.ts';
+import { type Draft, type DraftRequest, makeDraft } from '../draft.ts';
 import type { Session } from '../session.ts';
 import { valuesToKeep } from './manual-values.ts';
 
@@ -18,12 +18,12 @@ export function readManualChoice(flags: FlagValues): ManualChoice | undefined {
 export async function makeKeepingDraft(
   context: CommandContext,
   session: Session,
-  input: DraftInput,
+  request: DraftRequest,
 ): Promise<Draft> {
-  const draft = await makeDraft(context, session, input);
+  const draft = await makeDraft(context, session, request);
   const kept =
-    input.manualChanges === 'keep' && (await readManualValues(context, draft, 'upgrade'));
-  return kept ? { ...(await makeDraft(context, session, { ...input, kept })), kept } : draft;
+    request.manualChanges === 'keep' && (await readManualValues(context, draft, 'upgrade'));
+  return kept ? { ...(await makeDraft(context, session, { ...request, kept })), kept } : draft;
 }
 
 /**

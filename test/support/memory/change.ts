@@ -132,7 +132,7 @@ export async function openChange({ from = [raftSet()], to = from, plan: given }:
       ),
     /** Runs the plan's step whose name contains this text. */
     run(name: string, input?: Partial<StepsInput>) {
-      const found = steps(input).find(({ step }) => step.includes(name));
+      const found = steps(input).find((step) => step.name.includes(name));
       assert(found, `The plan has no step "${name}".`);
       return finish(found.run(context));
     },

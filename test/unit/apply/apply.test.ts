@@ -16,7 +16,7 @@ const succeed = async () => undefined;
 const fail = async () => stepFailed(problem);
 const step = (name: string, run: Step['run'] = succeed): Step => ({
   kind: 'supporting',
-  step: name,
+  name: name,
   why: '',
   writes: true,
   run,

@@ -20,7 +20,7 @@ import { recordName, storeRelease } from './stored-release.ts';
 /** A step that deletes the pod of this name. The cluster refuses that for `guarded`. */
 const deleting = (pod: string, more: Partial<Step> = {}): Step => ({
   kind: 'restart-pods',
-  step: `delete ${pod}`,
+  name: `delete ${pod}`,
   why: '',
   writes: true,
   stops: [pod],

@@ -45,7 +45,7 @@ test.each([
   api.put(secret);
   const step: Step = {
     kind: 'restart-pods',
-    step: 'restart',
+    name: 'restart',
     why: '',
     writes: true,
     reserves,

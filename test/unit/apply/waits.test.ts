@@ -80,7 +80,7 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
   } as unknown as ReleaseWriter;
   const later: Step = {
     kind: 'supporting',
-    step: 'later',
+    name: 'later',
     why: '',
     writes: true,
     run: async () => void (await call('later step')),

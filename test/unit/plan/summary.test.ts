@@ -56,8 +56,7 @@ async function describe(before: Side, after: Side, objects: object[] = []): Prom
     chartDefaults,
     effective,
     live,
-    running: [],
-    recorded: [],
+    current: { running: [], recorded: [] },
   };
   const data = before.size ? [{ claim: 'data-xerv-0', size: before.size, fate: 'used' }] : [];
   const { summary, risks } = await describeChange(

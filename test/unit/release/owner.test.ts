@@ -64,7 +64,7 @@ const labels = {
 const flux = ownerOf({ ...marks, labels }) as Owner;
 const helm: Step = {
   kind: 'helm',
-  step: 'helm',
+  name: 'helm',
   writes: true,
   why: '',
   run: async () => undefined,

@@ -10,8 +10,8 @@ import { reviewLines, reviewScreen } from '../../../src/review/review.ts';
 const warning = (check: string, more: object = {}) =>
   ({ check, status: 'warn', message: `about ${check}`, ...more }) as Finding;
 const steps = [
-  { kind: 'create-secrets', step: 'create Secret xerv-redis', writes: true },
-  { kind: 'helm', step: 'helm upgrade', writes: true, stops: ['xerv-0'] },
+  { kind: 'create-secrets', name: 'create Secret xerv-redis', writes: true },
+  { kind: 'helm', name: 'helm upgrade', writes: true, stops: ['xerv-0'] },
 ];
 const preview = {
   objects: [{ object: 'StatefulSet/xerv', action: 'changed', changes: [] }],

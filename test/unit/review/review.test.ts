@@ -20,7 +20,7 @@ const plan = {
     finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
   ],
   steps: [
-    { kind: 'write-values', step: 'write the values' },
+    { kind: 'write-values', name: 'write the values' },
     { kind: 'helm', writes: true },
   ],
   running: [],

@@ -28,7 +28,7 @@ describe('a URL with a password in the values', () => {
     const before: Layer[] = [
       { origin, values: { dispatch: { backend: 'redis', redis: { url: canary, poolSize: 5 } } } },
     ];
-    const { layers, pending, taken } = extractSecrets(before, name);
+    const { layers, pending, movedPasswords } = extractSecrets(before, name);
     expect(userValues(layers)).toEqual({
       dispatch: {
         backend: 'redis',
@@ -37,18 +37,18 @@ describe('a URL with a password in the values', () => {
     });
     expect(pending).toMatchObject([{ backend: 'redis', name: 'xerv-redis', key: 'url' }]);
     expect(pending[0]?.material.reveal()).toBe(canary);
-    expect(taken).toEqual([{ backend: 'redis', origin }]);
-    expectNoSecret({ layers, taken }, 'hunter2');
+    expect(movedPasswords).toEqual([{ backend: 'redis', origin }]);
+    expectNoSecret({ layers, movedPasswords }, 'hunter2');
   });
 
   it('is dropped silently if a stronger layer overrides it, and reaches no Secret', () => {
     const plain = { dispatch: { redis: { url: 'redis://plain:6379' } } };
-    const { layers, pending, taken } = extractSecrets(
+    const { layers, pending, movedPasswords } = extractSecrets(
       [file({ dispatch: { redis: { url: canary } } }), file(plain, 'stronger.yaml')],
       name,
     );
     expect(pending).toEqual([]);
-    expect(taken).toEqual([]);
+    expect(movedPasswords).toEqual([]);
     expect(userValues(layers)).toEqual(plain);
     expectNoSecret(layers, 'hunter2');
   });
@@ -57,7 +57,9 @@ describe('a URL with a password in the values', () => {
     const origin = { kind: 'live', revision: 3 } as const;
     const plain = { dispatch: { redis: { url: 'redis://plain:6379' } } };
     const live = { origin, values: { dispatch: { redis: { url: canary } } } };
-    expect(extractSecrets([live, file(plain)], name).taken).toEqual([{ backend: 'redis', origin }]);
+    expect(extractSecrets([live, file(plain)], name).movedPasswords).toEqual([
+      { backend: 'redis', origin },
+    ]);
   });
 
   it('is overridden by a Secret that the user names at the same level', () => {
@@ -95,7 +97,7 @@ describe('a URL with a password in the values', () => {
 
   it('leaves layers without a password unchanged', () => {
     const layers = [file({ dispatch: { redis: { url: 'redis://plain:6379' } } })];
-    expect(extractSecrets(layers, name)).toEqual({ layers, pending: [], taken: [] });
+    expect(extractSecrets(layers, name)).toEqual({ layers, pending: [], movedPasswords: [] });
   });
 });
 

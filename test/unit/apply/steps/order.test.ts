@@ -11,9 +11,9 @@ import {
 
 /** Expects exactly these steps. Each text is the beginning of a step's name. */
 function expectOrder(steps: ReturnType<Change['steps']>, names: readonly string[]): void {
-  expect(steps.map(({ step }, index) => step.slice(0, names[index]?.length))).toEqual(names);
+  expect(steps.map(({ name }, index) => name.slice(0, names[index]?.length))).toEqual(names);
   // A step that claims to write nothing would run without consent.
-  for (const { step, writes } of steps) expect(writes, step).toBe(!step.startsWith('watch'));
+  for (const { name, writes } of steps) expect(writes, name).toBe(!name.startsWith('watch'));
 }
 
 const dryRuns = [

@@ -95,7 +95,7 @@ async function upgrade(
     values: { extraContainers: [{ name: 'own', image: 'registry.example/own:4' }] },
     secrets: [{ pending: { material: new SecretMaterial('open-sesame') } }],
     manifest: new Manifest(''),
-    steps: [trialStep(trial), { step: 'next', run: concludeUpgrade }],
+    steps: [trialStep(trial), { name: 'next', run: concludeUpgrade }],
   } as unknown as SteppedPlan;
   const { events, result } = await run(applyRelease(deps, plan, cancel.signal));
   const count = (wanted: string) =>

@@ -70,7 +70,7 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
       { origin: { kind: 'flag', flag: '--any' }, values: flags },
     ];
     const below = startsFromLive ? (live?.values ?? {}) : {};
-    const { layers, pending, taken } = extractSecrets(
+    const { layers, pending, movedPasswords } = extractSecrets(
       [{ origin: { kind: 'live', revision: 1 }, values: below }, ...given],
       (backend) => `xerv-${backend}-0000000${secretCount}`,
     );
@@ -85,7 +85,7 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
       chartDefaults,
       effective: coalesce(chartDefaults, values),
       secrets: pending,
-      taken,
+      movedPasswords,
       overrides: { values: {} },
     } as unknown as Draft;
     const path = paths.at(-1) ?? '-';

@@ -1,7 +1,7 @@
 import { environmentVariable } from '../base/environment-variable.ts';
-import type { Problem } from '../base/errors.ts';
+import { DeployError, type Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { collect, throwIfProblems } from '../base/refuse.ts';
+import { collect } from '../base/refuse.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import type { Finding } from '../checks/types.ts';
 import { flagsOf } from '../cli/flag-table.ts';
@@ -13,11 +13,13 @@ import { findingProblems } from '../plan/finding-problems.ts';
 import { chartOf } from '../plan/input/chart.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { stackLayers } from '../plan/input/stack-layers.ts';
-import { makePlan, type PlanInput } from '../plan/plan.ts';
-import { findPlanDrift, otherTarget } from '../plan/plan-file/drift.ts';
+import type { ValuesInput } from '../plan/input/values-input.ts';
+import { makePlan } from '../plan/plan.ts';
+import { findPlanDrift, otherTarget, refuseStalePlan } from '../plan/plan-file/drift.ts';
 import type { PlanFile } from '../plan/plan-file/schema.ts';
 import { readPlanFile } from '../plan/plan-file/store.ts';
 import { openSession } from '../plan/session.ts';
+import type { Chart } from '../release/types.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
@@ -38,35 +40,17 @@ export async function installSavedPlan(context: CommandContext, path: string): P
   const skips = readSkips(context, problems);
   const saved = await collect(() => readPlanFile(path, context), problems);
   problems.push(...valueFlags(context, saved));
-  if (!saved || problems.length > 0) throwIfProblems(exitCodes.usage, problems);
-  return applySaved(context, saved as PlanFile, path, skips);
-}
+  if (!saved || problems.length > 0) throw new DeployError(exitCodes.usage, problems);
+  warnOfIgnoredNamespace(context, saved);
 
-async function applySaved(
-  context: CommandContext,
-  saved: PlanFile,
-  path: string,
-  skips: PlanInput['skips'],
-): Promise<ExitCode> {
-  const planned = { ...context, flags: flagsOfPlan(context.flags, saved) };
-  const { helmNamespace } = context.invocation;
-  const { namespace } = saved.binding.target;
-  if (helmNamespace && helmNamespace !== namespace)
-    context.showOnStderr(
-      `Warning: HELM_NAMESPACE is not used: the plan is for namespace ${namespace}. To use it, plan again with -n ${helmNamespace}\n`,
-    );
-  const session = await openSession(planned, misnamedConsent(planned));
+  // Only the Secrets and the pipeline still come from the user's own flags and variables.
+  const planContext = { ...context, flags: flagsOfPlan(context.flags, saved) };
+  const session = await openSession(planContext, misnamedConsent(planContext));
   try {
-    throwIfProblems(exitCodes.notReady, otherTarget(saved, session.target));
-    const chosen = { files: [{ path, values: saved.values as Tree }] };
-    const plan = await makePlan(planned, session, {
-      chart: chartOfPlan(planned, saved),
-      input: {
-        chosen,
-        layers: stackLayers(chosen).layers,
-        topmostFile: await commentsOf(planned, saved),
-        warnings: [],
-      },
+    refuseStalePlan(otherTarget(saved, session.target));
+    const plan = await makePlan(planContext, session, {
+      chart: chartOfPlan(planContext, saved),
+      input: await inputOfPlan(planContext, saved, path),
       saved,
       secrets: await reuseLeftSecrets(context, session, [
         ...(await plannedSecrets(context, session, saved)),
@@ -78,24 +62,34 @@ async function applySaved(
       skips: new Map([...Object.entries(saved.skips), ...skips]),
       action: 'install',
       startsFromLive: false,
-      writesValuesFile: true,
-      keepsRemovedValues: saved.valuesFrom === undefined,
-      findsNoEffect: false,
+      valuesFile: saved.valuesFrom === undefined ? 'update-with-copy' : 'update',
     });
     const { liveObjects, findings } = plan;
     const [binding, program] = await Promise.all([
-      bindPlan(planned, plan),
-      programVersion(planned),
+      bindPlan(planContext, plan),
+      programVersion(planContext),
     ]);
-    throwIfProblems(exitCodes.notReady, [
+    refuseStalePlan([
       ...findPlanDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),
     ]);
     warnOfIgnoredKeep(context, findings);
-    return await confirmAndApply(planned, plan);
+    return await confirmAndApply(planContext, plan);
   } finally {
     await session.close();
   }
+}
+
+function warnOfIgnoredNamespace(
+  { invocation, showOnStderr }: CommandContext,
+  saved: PlanFile,
+): void {
+  const { helmNamespace } = invocation;
+  const { namespace } = saved.binding.target;
+  if (helmNamespace && helmNamespace !== namespace)
+    showOnStderr(
+      `Warning: HELM_NAMESPACE is not used: the plan is for namespace ${namespace}. To use it, plan again with -n ${helmNamespace}\n`,
+    );
 }
 
 /** Keeping a manual change would add values, but those of a saved plan are fixed. */
@@ -153,7 +147,7 @@ function flagsOfPlan(flags: FlagValues, { binding }: PlanFile): FlagValues {
 }
 
 /** A bundled chart is always that of this program, wherever it is installed now. */
-function chartOfPlan(context: CommandContext, { binding }: PlanFile): PlanInput['chart'] {
+function chartOfPlan(context: CommandContext, { binding }: PlanFile): Chart {
   const { reference, version, bundled } = binding.chart;
   if (bundled) return chartOf(context, []);
   return {
@@ -163,8 +157,18 @@ function chartOfPlan(context: CommandContext, { binding }: PlanFile): PlanInput[
   };
 }
 
-/** The values file that the plan came from, for its comments. */
-async function commentsOf({ stdin }: CommandContext, { valuesFrom }: PlanFile) {
+async function inputOfPlan(
+  context: CommandContext,
+  saved: PlanFile,
+  path: string,
+): Promise<ValuesInput> {
+  const chosen = { files: [{ path, values: saved.values as Tree }] };
+  const topmostFile = await readSourceFile(context, saved);
+  return { chosen, layers: stackLayers(chosen).layers, topmostFile, warnings: [] };
+}
+
+/** Reads the values file that the plan came from, so that the written file keeps its comments. */
+async function readSourceFile({ stdin }: CommandContext, { valuesFrom }: PlanFile) {
   if (valuesFrom === undefined) return undefined;
   const text = await readTextFile(valuesFrom, { stdin }).catch(() => undefined);
   const parsed = text === undefined ? undefined : parseDocument(text, valuesFrom);

@@ -3,12 +3,13 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { typedCommand } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
-import { type DraftPlan, makePlan, type PlanInput } from '../plan/plan.ts';
+import { type DraftPlan, makePlan, type Plan } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
 import { listPaths } from '../plan/values-file/list-paths.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
 import { readOwnFile } from '../plan/values-file/written-file.ts';
 import { writesToCluster } from '../release/preview.ts';
+import type { InstallPlan } from '../release/types.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
@@ -17,20 +18,23 @@ import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
 export async function install(context: CommandContext): Promise<ExitCode> {
-  const saved = context.flags.text('plan');
-  if (saved !== undefined) return installSavedPlan(context, saved);
+  const planPath = context.flags.text('plan');
+  if (planPath !== undefined) return installSavedPlan(context, planPath);
   return changeRelease(context, 'install');
 }
 
-/** `upgrade`: applies the given values on top of the live ones, unless helm's line replaces them. */
+/**
+ * `upgrade`: applies the given values on top of the live ones. With `--reset-values`, or as helm's
+ * `upgrade NAME CHART -f FILE`, the given values replace the live ones: see `keepsLiveValues`.
+ */
 export async function upgrade(context: CommandContext): Promise<ExitCode> {
   return changeRelease(context, context.flags.isOn('install') ? 'install' : 'upgrade');
 }
 
-/** Writes nothing before the consent, neither to disk nor to the cluster. */
+/** Plans the change, asks for consent, and applies it. Writes nothing before the consent, not even a file. */
 async function changeRelease(
   context: CommandContext,
-  action: PlanInput['action'],
+  action: InstallPlan['action'],
 ): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...misnamedConsent(context)];
   const request = await readRequest(context, problems);
@@ -38,63 +42,69 @@ async function changeRelease(
   try {
     await refuseOtherRelease(context, request.files, session);
     const startsFromLive = keepsLiveValues(context, request);
-    const given = request.layers.filter((layer) => !isEmpty(layer));
-    const hasFileValues = given.some(({ origin }) => origin.kind === 'file');
-    const input = {
-      ...request,
-      action,
-      startsFromLive,
-      writesValuesFile: true,
-      keepsRemovedValues: action === 'install' && !hasFileValues,
-      findsNoEffect: false,
-    };
+    const layers = request.layers.filter((layer) => !isEmptyFile(layer));
+    const hasFileValues = layers.some(({ origin }) => origin.kind === 'file');
+    // An install that reads no file may remove values that the user has nowhere else.
+    const valuesFile = action === 'install' && !hasFileValues ? 'update-with-copy' : 'update';
+
     const plan = await planWithPrompts(context, async (manualChanges) => {
-      const made = await makePlan(context, session, { ...input, manualChanges });
-      refuseNameInUse(context, made);
-      return warnOfReset(context, made, given);
+      const plan = await makePlan(context, session, {
+        ...request,
+        action,
+        startsFromLive,
+        valuesFile,
+        manualChanges,
+      });
+      refuseNameInUse(context, plan);
+      return plan;
     });
-    return await confirmAndApply(context, plan);
+    const resetWarning = await describeReset(context, plan, layers);
+    return await confirmAndApply(context, { ...plan, review: { ...plan.review, resetWarning } });
   } finally {
     await session.close();
   }
 }
 
-const isEmpty = ({ values, origin }: Layer): boolean =>
+const isEmptyFile = ({ values, origin }: Layer): boolean =>
   origin.kind === 'file' && Object.keys(values).length === 0;
 
 /** An `install` without values, or a call with only flags, drops the live values. Users rarely mean that. */
-async function warnOfReset(context: CommandContext, plan: DraftPlan, given: Layers) {
+async function describeReset(
+  context: CommandContext,
+  { change, review }: Plan,
+  layers: Layers,
+): Promise<string | undefined> {
   const { command, commandGiven } = context.invocation;
-  const { target, changes } = plan;
-  const dropped = changes.filter(({ kind }) => kind === 'removed');
-  const isChosen = given.some(
-    ({ origin }) => commandGiven || /^(?:file|preset)$/.test(origin.kind),
-  );
-  const isMeant = isChosen || command !== 'install' || context.flags.isOn('reset-values');
-  if (isMeant || dropped.length === 0) return plan;
-  const own = await readOwnFile(context, target);
-  const resetWarning = [
-    `${given.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops these values of the release: ${listPaths(dropped)}.`,
+  if (command !== 'install' || context.flags.isOn('reset-values')) return undefined;
+  if (commandGiven && layers.length > 0) return undefined;
+  if (layers.some(({ origin }) => origin.kind === 'file' || origin.kind === 'preset'))
+    return undefined;
+  const dropped = (review.valueChanges ?? []).filter(({ kind }) => kind === 'removed');
+  if (dropped.length === 0) return undefined;
+
+  const { target } = change;
+  const ownFile = await readOwnFile(context, target);
+  return [
+    `${layers.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops these values of the release: ${listPaths(dropped)}.`,
     `To keep them, use upgrade: ${typedCommand(target, { values: [] }, 'upgrade')}`,
-    own
-      ? `Or apply the saved file: ${typedCommand(target, { values: [own.shown] })}`
+    ownFile
+      ? `Or apply the saved file: ${typedCommand(target, { values: [ownFile.shown] })}`
       : 'Or give the saved file with -f, usually xerv-values.yaml.',
   ].join('\n');
-  return { ...plan, resetWarning };
 }
 
 /**
  * helm's `install NAME CHART` never changes a release. Here it may only finish one that has never run, or
- * find nothing to change, so that the same line can run again.
+ * find nothing to change, so that the same command can run again.
  * @throws DeployError (3)
  */
 function refuseNameInUse({ invocation }: CommandContext, plan: DraftPlan): void {
   const { command, chart, typed } = invocation;
-  const { target, live, ranBefore, changes, preview } = plan;
+  const { target, live, ranBefore, steps } = plan.change;
   if (command !== 'install' || !chart || !live || ranBefore === undefined) return;
   // XV-901 explains a release of another chart.
   if (live.chartName !== plan.draft.chartName) return;
-  if (changes.length === 0 && !writesToCluster(preview.steps)) return;
+  if (!plan.review.valueChanges?.length && !writesToCluster(steps)) return;
   const asUpgrade = { command: 'upgrade', operands: [], chart, flags: typed } as const;
   throw new DeployError(exitCodes.notReady, {
     message: `Release ${target.release} is already installed in namespace ${target.namespace}.`,

@@ -34,17 +34,21 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const startsFromLive = keepsLiveValues(context, request);
     const plan = await makePlan(context, session, {
       ...request,
-      action: undefined,
       startsFromLive,
-      writesValuesFile: false,
+      valuesFile: 'none',
       findsNoEffect: true,
     });
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
-    warnOfIgnoredChoices(context, { ...request, values: plan.values, findings: plan.findings });
+    warnOfIgnoredChoices(context, {
+      ...request,
+      values: plan.change.values,
+      findings: plan.findings,
+    });
     const edits = await describeOwnFile(context, session, plan.draft.values);
-    const { undone, leftBehind = [], merge } = plan;
+    const { undone = [], merge } = plan.review;
+    const { leftBehind = [] } = plan.change;
     const kept = merge?.warning ? [merge.warning] : [];
     for (const text of [...undone, ...kept, ...leftBehind, ...edits])
       context.showOnStderr(`Warning: ${text}\n`);
@@ -60,21 +64,21 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
 }
 
 function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolean): string {
-  const { preview, noEffect, findings, draft, session } = plan;
+  const { session, change, findings, preview, review, draft, noEffect } = plan;
   const { palette } = context;
   if (wantsJson(context)) {
     const values = maskValues(draft.values);
     return `${JSON.stringify({ version: 1, ...preview, values, noEffect, findings }, maskFixValues)}\n`;
   }
-  const taken = describeTakenSettings(plan.takenSettings);
+  const taken = describeTakenSettings(review.takenSettings);
   const lines = [
     ...formatHeading('plan', { target: session.target, live: draft.live, startsFromLive }, palette),
     ...formatPreview(preview, noEffect, palette),
     ...(taken.length > 0
       ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
       : []),
-    ...[plan.risks, plan.undoNotes, plan.outdated, plan.editedPipeline].flatMap((texts = []) =>
-      texts.flatMap((text) => ['', text]),
+    ...[review.risks, review.undoNotes, review.outdated, change.editedPipeline].flatMap(
+      (texts = []) => texts.flatMap((text) => ['', text]),
     ),
     '',
     palette.strong('Checks:'),

@@ -30,15 +30,15 @@ export async function savePlan(
   request: Request,
   path: string,
 ): Promise<void> {
-  refuseSecrets(plan.values);
-  warnOfPasswords(context, plan.values);
+  refuseSecrets(plan.change.values);
+  warnOfPasswords(context, plan.change.values);
   const text = formatPlanFile(await toPlanFile(context, plan, request));
   if (path === '-') {
     context.print(text);
     return;
   }
   const { cleanup, workingDirectory } = context;
-  const { target: planned } = plan;
+  const { target: planned } = plan.change;
   // The plan names its chart; `install --plan` refuses another.
   const flags = { ...planned.flags, chart: [], 'chart-version': [] };
   const apply = ownCommand({ ...planned, flags }, 'install', '--plan', path);
@@ -52,10 +52,10 @@ export async function savePlan(
 
 /** Everything that the plan depends on; `install --plan` compares it with the cluster. */
 export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Promise<PlanBinding> {
-  const { draft, session, liveObjects } = plan;
-  const { reference, version, bundled } = plan.chart;
-  const { context, server, identity, uid, namespace, release } = plan.target;
-  const generates = plan.secrets.flatMap(({ name, exists, pending }) =>
+  const { session, change, draft, liveObjects } = plan;
+  const { reference, version, bundled } = change.chart;
+  const { context, server, identity, uid, namespace, release } = change.target;
+  const generates = change.secrets.flatMap(({ name, exists, pending }) =>
     pending.isGenerated && !exists ? [name] : [],
   );
   return {
@@ -64,12 +64,14 @@ export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Pro
       reference,
       ...(version === undefined ? {} : { version }),
       bundled,
-      digest: await chartDigest(session.helm, plan.chart, signal),
+      digest: await chartDigest(session.helm, change.chart, signal),
     },
     helmMajor: session.helmVersion.major,
     kubernetes: draft.served.kubeVersion,
-    manifest: digestOf(withUnixLineEnds(plan.manifest.text)),
-    ...(plan.live ? { release: { revision: plan.live.revision, status: plan.live.status } } : {}),
+    manifest: digestOf(withUnixLineEnds(change.manifest.text)),
+    ...(change.live
+      ? { release: { revision: change.live.revision, status: change.live.status } }
+      : {}),
     namespace: draft.state.namespace,
     objects: Object.fromEntries(
       [...liveObjects].map(([name, object]) => [name, fingerprintOf(object)]),
@@ -90,19 +92,19 @@ async function toPlanFile(
     madeBy: await programVersion(context),
     madeAt: new Date().toISOString(),
     binding: await bindPlan(context, plan),
-    values: plan.values as PlanFile['values'],
+    values: plan.change.values as PlanFile['values'],
     ...(from === undefined || from === '-'
       ? {}
       : { valuesFrom: resolve(context.workingDirectory, from) }),
-    ...(plan.filesNote && { filesNote: plan.filesNote }),
+    ...(plan.change.filesNote && { filesNote: plan.change.filesNote }),
     // The install generates its own API key, and its own password for a bundled server.
-    secrets: plan.secrets.flatMap(
+    secrets: plan.change.secrets.flatMap(
       ({ name, exists, pending: { backend, key, material, isGenerated } }) =>
         isGenerated || backend === 'pipeline' || backend === 'api-key'
           ? []
           : { backend, name, key, exists, url: maskUrl(material.reveal()) },
     ),
-    ...savedPipeline(plan.secrets),
+    ...savedPipeline(plan.change.secrets),
     ...(newApiKey && { newApiKey }),
     skips: Object.fromEntries(skips),
   };

@@ -99,26 +99,30 @@ export async function makeRestartPlan(
   const raft = restarting.find(({ kind }) => kind === 'StatefulSet');
   const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
-    action,
     session,
-    target,
-    live,
-    // A restart changes no object, and finds its pods by the record.
-    running: manifest.objects,
-    recorded: manifest.objects,
-    manifest,
-    steps,
-    atRisk,
-    timeoutSeconds,
-    secrets,
+    change: {
+      action,
+      target,
+      live,
+      // A restart changes no object, and finds its pods by the record.
+      running: manifest.objects,
+      recorded: manifest.objects,
+      manifest,
+      steps,
+      atRisk,
+      timeoutSeconds,
+      secrets,
+      editedPipeline: pipelines.edited,
+    },
     findings,
-    choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
-    notices: [
-      ...secrets.map(describeRegenerated),
-      ...restarting.flatMap(describeUnfinished),
-      ...pipelines.notices,
-    ],
-    editedPipeline: pipelines.edited,
+    review: {
+      choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
+      notices: [
+        ...secrets.map(describeRegenerated),
+        ...restarting.flatMap(describeUnfinished),
+        ...pipelines.notices,
+      ],
+    },
     preview: {
       action,
       target,

@@ -47,8 +47,9 @@ export function changeScreen(plan: Plan): readonly Line[] {
 
 /** The review for commands. It lists every step, because a command has no details screen. */
 export function changeLines(plan: Plan): readonly Line[] {
-  const { target, action, preview, findings } = plan;
-  const rows = writesToCluster(plan.steps)
+  const { preview, findings } = plan;
+  const { target, action, steps } = plan.change;
+  const rows = writesToCluster(steps)
     ? [
         ...settingLines(plan),
         ...objectLines(plan),
@@ -67,10 +68,12 @@ export function changeLines(plan: Plan): readonly Line[] {
 }
 
 function settingLines(plan: Plan, max?: number): readonly Line[] {
-  const { choices, summary = [], otherValues = [], preview } = plan;
-  const { pipeline, upgradeNotes = [] } = preview;
+  const { choices, summary = [], otherValues = [], merge } = plan.review;
+  const { pipeline, upgradeNotes = [] } = plan.preview;
   const isForNewVolumes = ({ id, before, after }: ChangedRow) =>
-    id === 'volumes' && /\bclass\b/.test(before + after) && Boolean(plan.keptVolumes?.length);
+    id === 'volumes' &&
+    /\bclass\b/.test(before + after) &&
+    Boolean(plan.change.keptVolumes?.length);
   return [
     ...choices,
     ...summary.map((row, index) => ({
@@ -79,7 +82,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
     })),
     ...labelled('Pipeline', pipeline && !keepsPipeline(plan) ? [pipeline] : []),
     ...labelled('Values', cut(otherValues, max)),
-    ...labelled('Files', plan.merge ? [mergeNote(plan.merge)] : []),
+    ...labelled('Files', merge ? [mergeNote(merge)] : []),
     ...dataLines(plan),
     ...labelled(
       'New',
@@ -92,7 +95,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
 }
 
 /** Lists the volumes that come into use, go out of use, or stay larger than the values say. */
-function dataLines({ preview: { data }, running, manifest }: Plan): readonly Line[] {
+function dataLines({ preview: { data }, change: { running, manifest } }: Plan): readonly Line[] {
   const currentSizes = wantedSizes(running);
   const newSizes = wantedSizes(manifest.objects);
   const addedOrDropped = data.filter(
@@ -112,12 +115,12 @@ function dataLines({ preview: { data }, running, manifest }: Plan): readonly Lin
 }
 
 /** The steps that write something which no other row names, such as a Secret. */
-function otherSteps({ steps }: Plan): string[] {
-  return steps.filter(needsOwnRow).map(({ name }) => name);
+function otherSteps({ change }: Plan): string[] {
+  return change.steps.filter(needsOwnRow).map(({ name }) => name);
 }
 
 /** helm removes the old workload at once, without waiting for the pods of the new one. */
-function describeSuccessors({ running, manifest }: Plan): string[] {
+function describeSuccessors({ change: { running, manifest } }: Plan): string[] {
   const [wanted] = workloadsOf(manifest.objects);
   const current = workloadsOf(running);
   if (!wanted || current.length === 0) return [];
@@ -140,14 +143,20 @@ function podLines(plan: Plan): readonly Line[] {
   return [{ label: 'Pods', text: names ? `${names} may restart, one at a time` : 'none stops' }];
 }
 
-function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {
-  if (plan.action === 'restart') return [];
-  const { ranBefore, live, preview } = plan;
+function undoLines(
+  { change, preview, review }: Plan,
+  describe: (revision: number) => string,
+): readonly Line[] {
+  if (change.action === 'restart') return [];
+  const { ranBefore, live } = change;
   if (ranBefore === undefined)
     return [
       { label: 'To undo', text: 'no revision is known to have run, so none to roll back to' },
     ];
-  if (ranBefore === live?.revision && blocksRollback(live.manifest.objects, plan.manifest.objects))
+  if (
+    ranBefore === live?.revision &&
+    blocksRollback(live.manifest.objects, change.manifest.objects)
+  )
     return [
       {
         label: 'To undo',
@@ -155,10 +164,10 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
       },
     ];
   const canRollBack =
-    plan.action === 'rollback'
-      ? ranBefore === live?.revision && ranBefore !== plan.revision
+    change.action === 'rollback'
+      ? ranBefore === live?.revision && ranBefore !== change.revision
       : preview.wayBack !== undefined;
-  return labelled('To undo', canRollBack ? [describe(ranBefore), ...(plan.undoNotes ?? [])] : []);
+  return labelled('To undo', canRollBack ? [describe(ranBefore), ...(review.undoNotes ?? [])] : []);
 }
 
 /** The row "Backend" names the change of the backend, so its warning says only what to do. */
@@ -169,7 +178,8 @@ function withoutRepeatedRow(finding: Finding): Finding {
 
 /** Lists the losses and the new warnings, then sums up in one line what does not change. */
 function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly Line[] {
-  const { preview, notices, findings, earlierWarnings = [] } = plan;
+  const { preview, findings } = plan;
+  const { notices, earlierWarnings = [] } = plan.review;
   const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
   // The install showed XERV's limits as a note, so the user never saw them as warnings.
@@ -182,7 +192,10 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   return [
     ...volumeLines('', deleted).map(({ text }): Line => ({ text, sign: 'warning' })),
     ...atRiskLines(preview),
-    ...warningLines({ notices, findings: newFindings.map(withoutRepeatedRow).map(withFix) }),
+    ...warningLines({
+      review: { notices },
+      findings: newFindings.map(withoutRepeatedRow).map(withFix),
+    }),
     ...(summary ? [{ text: `${summary}.`, sign: 'done' } as const] : []),
   ];
 }

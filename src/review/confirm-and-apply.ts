@@ -15,47 +15,49 @@ import { showPlan } from './show-plan.ts';
 
 /** Shows a plan, asks for consent and applies it. The session stays open. */
 export async function confirmAndApply(context: CommandContext, plan: Plan): Promise<ExitCode> {
-  const { session, findings, preview } = plan;
-  const isIdle = !writesToCluster(plan.steps);
+  const { session, change, findings, preview } = plan;
+  const isIdle = !writesToCluster(change.steps);
   const quietFormatter = isIdle
     ? createQuietFormatter(context.palette, describeIdleRun(context, plan))
     : undefined;
   const reporter = createReporter(context, quietFormatter);
   showPlan(context, reporter, plan);
   if (context.flags.isOn('dry-run')) return reportAll(context, reporter, dryRun(plan));
+
   let deps = session.withoutConsent;
   if (!isIdle) {
-    const consent = await askToChange(context, plan.action, plan.target, { findings, preview });
+    const consent = await askToChange(context, change.action, change.target, { findings, preview });
     if (!consent) return reportAll(context, reporter, declined(context));
     deps = session.withConsent(consent);
   }
-  const confirmedPlan = printValuesToStdout(context, plan);
-  const afterSteps = rollBackOnFailure(context, reporter, confirmedPlan);
-  const events = applyRelease(deps, confirmedPlan, context.signal, afterSteps);
+
+  const confirmed = printValuesToStdout(context, plan);
+  const afterSteps = rollBackOnFailure(context, reporter, confirmed);
+  const events = applyRelease(deps, confirmed.change, context.signal, afterSteps);
   const code = await reportAll(context, reporter, events);
-  if (code === exitCodes.done) await endSession(context, plan.target);
+  if (code === exitCodes.done) await endSession(context, change.target);
   return code;
 }
 
 /** Prints a values file that is named `-`, and returns the plan without that file. */
 function printValuesToStdout({ printYaml }: CommandContext, plan: Plan): Plan {
-  if (plan.valuesFile?.path !== '-') return plan;
-  printYaml(plan.valuesFile.text);
-  return { ...plan, valuesFile: undefined };
+  if (plan.change.valuesFile?.path !== '-') return plan;
+  printYaml(plan.change.valuesFile.text);
+  return { ...plan, change: { ...plan.change, valuesFile: undefined } };
 }
 
 function dryRun(plan: Plan) {
-  const { target, valuesFile } = plan;
+  const { target, valuesFile, steps, editedPipeline } = plan.change;
   const typed = typedNameFor(plan.findings, target, plan.preview);
   const fileClause = valuesFile ? ` and ${valuesFile.shown} written` : '';
-  const isOutdated = plan.outdated || plan.editedPipeline?.length || valuesFile?.hasEdits;
+  const isOutdated = plan.review.outdated || editedPipeline?.length || valuesFile?.hasEdits;
   const upToDate = isOutdated ? '' : 'Already up to date. ';
   return conclude('done', exitCodes.done, {
-    ...(!writesToCluster(plan.steps) && { brief: { message: `${upToDate}Nothing would change.` } }),
+    ...(!writesToCluster(steps) && { brief: { message: `${upToDate}Nothing would change.` } }),
     message: 'Dry run: nothing was written to disk or to the cluster.',
     state: '',
     next: [
-      !writesToCluster(plan.steps)
+      !writesToCluster(steps)
         ? `${upToDate}Without --dry-run, nothing in ${target.context} would change either.`
         : `Without --dry-run, ${target.context} would be changed${fileClause}.`,
       ...(typed?.yesIsEnough === false

@@ -17,9 +17,10 @@ import {
  * @param isSmall whether the terminal lacks the room for three warnings with their fixes
  */
 export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
-  const { choices, preview } = plan;
+  const { review, preview } = plan;
   // The choices name the volumes, which is enough if all of them are new.
-  const isAllNew = choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
+  const isAllNew =
+    review.choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
   const warnings = warningLines(plan, maxOnScreen);
   const values = valueLines(plan, maxOnScreen);
   const count = warnings.filter(({ sign }) => sign === 'warning').length;
@@ -31,7 +32,7 @@ export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
     ...(count > 0 ? [{ text, sign: 'warning' } as const] : passedLines(plan)),
     ...foldUnused(choiceLines(plan)),
     ...(isBrief ? [...warnings.filter(({ sign }) => sign), ...values] : [...values, ...warnings]),
-    ...labelled('In total', plan.totals ?? []),
+    ...labelled('In total', plan.review.totals ?? []),
     ...limitLines(plan),
     ...objectLines(plan, maxOnScreen),
     ...(isAllNew ? [] : dataLines(plan)),
@@ -40,7 +41,7 @@ export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
 }
 
 /** Every install runs helm and watches the pods, so one row names the other steps. A take-over lists all. */
-function briefStepLines({ steps, preview, running }: Plan): readonly Line[] {
+function briefStepLines({ change: { steps, running }, preview }: Plan): readonly Line[] {
   if (running.length > 0) return stepLines(preview.steps);
   const others = steps.filter(({ kind }) => kind !== 'helm' && kind !== 'watch');
   return others.length > 0
@@ -59,14 +60,14 @@ function foldUnused(rows: readonly Line[]): readonly Line[] {
   });
 }
 
-const limitLines = ({ limits }: Plan) => labelled('Limits', limits ? [limits] : []);
+const limitLines = ({ review: { limits } }: Plan) => labelled('Limits', limits ? [limits] : []);
 
 /** A command's prompt follows this text, so the most important lines come last. */
 export function installLines(plan: Plan): readonly Line[] {
   return [
     ...choiceLines(plan),
     ...valueLines(plan),
-    ...labelled('In total', plan.totals ?? []),
+    ...labelled('In total', plan.review.totals ?? []),
     blank,
     ...objectLines(plan),
     ...dataLines(plan),
@@ -81,19 +82,19 @@ export function installLines(plan: Plan): readonly Line[] {
   ];
 }
 
-const choiceLines = ({ choices, preview }: Plan): readonly Line[] => [
+const choiceLines = ({ review: { choices }, preview }: Plan): readonly Line[] => [
   ...choices.map(({ label, text }) => ({ label, text })),
   ...labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []),
 ];
 
-const valueLines = ({ otherValues = [] }: Plan, max?: number) =>
+const valueLines = ({ review: { otherValues = [] } }: Plan, max?: number) =>
   labelled('Values', otherValues.length > 0 ? [cut(otherValues, max).join(', ')] : []);
 
 /** An install can take over pods and volumes that are already there. */
 function effectLines(plan: Plan): readonly Line[] {
   const { preview } = plan;
   return [
-    ...labelled('Take-over', describeTakenSettings(plan.takenSettings)),
+    ...labelled('Take-over', describeTakenSettings(plan.review.takenSettings)),
     ...labelled('Stays behind', preview.staysBehind ? [preview.staysBehind.join(', ')] : []),
     ...volumeLines(
       'Data loss',

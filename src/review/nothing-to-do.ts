@@ -7,12 +7,12 @@ import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { warningLines, withFlagRemedies } from './warning-lines.ts';
 
-const isNew = (finding: Finding, { earlierWarnings = [] }: Plan): boolean =>
-  finding.status === 'warn' && !earlierWarnings.includes(finding);
+const isNew = (finding: Finding, { review }: Plan): boolean =>
+  finding.status === 'warn' && !review.earlierWarnings?.includes(finding);
 
 export function newWarningLines(plan: Plan): readonly Line[] {
   const findings = plan.findings.filter((finding) => isNew(finding, plan)).map(withFlagRemedies);
-  return warningLines({ notices: plan.notices, findings });
+  return warningLines({ review: { notices: plan.review.notices }, findings });
 }
 
 /**
@@ -20,8 +20,9 @@ export function newWarningLines(plan: Plan): readonly Line[] {
  * a warning since the last run. XERV's own limits never change, so they are left out.
  */
 export function describeIdleRun({ flags }: CommandContext, plan: Plan): string {
-  const { valuesFile, findings, merge } = plan;
-  const checks = byCause(findings)
+  const { valuesFile } = plan.change;
+  const { merge } = plan.review;
+  const checks = byCause(plan.findings)
     .filter(
       (finding) =>
         (finding.status === 'warn' || finding.status === 'unknown') && !isNew(finding, plan),

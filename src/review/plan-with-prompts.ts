@@ -23,12 +23,15 @@ export async function planWithPrompts(
 ): Promise<Plan> {
   const choiceFromFlags = readManualChoice(context.flags);
   let plan = await makePlan(choiceFromFlags);
-  if (failsOnlyOnRecord(plan.findings) && (await offerRepair(context, plan.session, plan.action)))
+  if (
+    failsOnlyOnRecord(plan.findings) &&
+    (await offerRepair(context, plan.session, plan.change.action))
+  )
     plan = await makePlan(choiceFromFlags);
   const choiceFromPrompt = await askAboutManualChanges(context, plan.findings);
   if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);
   const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);
-  const problems = findingProblems(findings, plan.action !== 'rollback');
+  const problems = findingProblems(findings, plan.change.action !== 'rollback');
   // Skipping a check of the release itself makes helm fail or overwrite something, so no hint suggests it.
   const isAboutRelease = findings.some(
     (finding) => finding.status === 'fail' && finding.category === 'release',

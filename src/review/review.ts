@@ -19,9 +19,10 @@ import { firstFailureLines } from './warning-lines.ts';
 export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {}): Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
   // Notices name commands, but the wizard's user presses keys instead.
-  const shown = { ...plan, notices: plan.notices.map(adviceForKeys) };
+  const notices = plan.review.notices.map(adviceForKeys);
+  const shown = { ...plan, review: { ...plan.review, notices } };
   const majority = majorityLines(plan, adviceForKeys);
-  if (!plan.live) return [...majority, ...failures, ...installScreen(shown, isSmall)];
+  if (!plan.change.live) return [...majority, ...failures, ...installScreen(shown, isSmall)];
   return [
     ...majority,
     ...failures,
@@ -32,13 +33,12 @@ export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {
 
 /** Returns the whole review, for commands. */
 export function reviewLines(plan: Plan): readonly Line[] {
-  const reset: Line[] = plan.resetWarning
-    ? [{ text: plan.resetWarning, sign: 'warning' }, blank]
-    : [];
+  const { resetWarning } = plan.review;
+  const reset: Line[] = resetWarning ? [{ text: resetWarning, sign: 'warning' }, blank] : [];
   return [
     ...reset,
     ...majorityLines(plan),
-    ...(plan.live ? changeLines(plan) : installLines(plan)),
+    ...(plan.change.live ? changeLines(plan) : installLines(plan)),
   ];
 }
 

@@ -40,7 +40,7 @@ interface FailedChange {
   readonly context: CommandContext;
   readonly reporter: Reporter;
   readonly plan: Plan;
-  readonly change: StepContext;
+  readonly attempt: StepContext;
 }
 
 /** The failed change stays as it is, and the outcome says why. */
@@ -75,9 +75,9 @@ export function rollBackOnFailure(
 ): AfterSteps | undefined {
   const { onFailure } = plan;
   if (!onFailure) return undefined;
-  return async function* (change, ended) {
-    if (ended.event.outcome === 'done' || !change.deps.writes.any()) return ended;
-    return yield* undoChange({ context, reporter, plan, change }, onFailure, ended);
+  return async function* (attempt, ended) {
+    if (ended.event.outcome === 'done' || !attempt.deps.writes.any()) return ended;
+    return yield* undoChange({ context, reporter, plan, attempt }, onFailure, ended);
   };
 }
 
@@ -98,27 +98,27 @@ async function* undoChange(
   const undo = await planUndo(failed, action);
   if (undo.kind === 'cancelled') return cancelledBeforeUndo(ended);
   if (undo.kind === 'skipped') return notUndone(ended, undo.why);
-  if (undo.kind === 'refused') return refusedUndo(ended, failed.change, action, undo.problems);
+  if (undo.kind === 'refused') return refusedUndo(ended, failed.attempt, action, undo.problems);
 
   const undone = yield* holdOutcome(undo.start());
   // The rollback has taken over the saved pipelines, so the failed change must not report them again.
-  const { progress } = failed.change;
+  const { progress } = failed.attempt;
   if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;
-  return afterUndo(ended, undone, action, failed.plan.target);
+  return afterUndo(ended, undone, action, failed.plan.change.target);
 }
 
 async function decide(
-  { plan, change }: FailedChange,
+  { plan, attempt }: FailedChange,
   onFailure: OnFailure,
   ended: HeldOutcome,
 ): Promise<Decision> {
-  const { signal, progress } = change;
+  const { signal, progress } = attempt;
   if (signal.aborted || ended.event.outcome === 'cancelled')
     return skipped('the command was cancelled');
   if (onFailure.action === 'none') return skipped(onFailure.why);
 
   const revision = revisionToRestore(onFailure);
-  const restoresCurrent = revision === plan.live?.revision;
+  const restoresCurrent = revision === plan.change.live?.revision;
   const needsUndo =
     helmMayHaveChangedRelease(progress) ||
     progress.createdRevision ||
@@ -126,18 +126,18 @@ async function decide(
     // Guided steps change the current revision's objects before helm makes a new revision.
     (progress.reachedPods && restoresCurrent);
   if (!needsUndo) return nothingChanged;
-  if (!(await isOnlyChange(change, revision))) return possibleConflict;
+  if (!(await isOnlyChange(attempt, revision))) return possibleConflict;
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
   return { kind: 'undo', action: onFailure };
 }
 
 /** Like `rollback`, this neither reports success over a failing release, nor undoes an earlier change. */
 async function confirmStillRuns(
-  { plan: { session }, change }: FailedChange,
+  { plan: { session }, attempt }: FailedChange,
   ended: HeldOutcome,
   revision: number,
 ): Promise<HeldOutcome> {
-  const { signal } = change;
+  const { signal } = attempt;
   try {
     const liveState = await readLiveState(session, signal);
     const fault = await findFault(session, liveState, signal);
@@ -147,7 +147,7 @@ async function confirmStillRuns(
     if (previous === undefined)
       return notUndone(ended, `revision ${revision} is failing, and no earlier one ran`);
     const undo = { action: 'rollback', revision: previous } as const;
-    return refusedUndo(ended, change, undo, [fault]);
+    return refusedUndo(ended, attempt, undo, [fault]);
   } catch (error) {
     if (signal.aborted) return cancelledBeforeUndo(ended);
     if (error instanceof DeployError) return notUndone(ended, 'the cluster does not answer');
@@ -161,32 +161,32 @@ function revisionToRestore(undo: UndoAction): number {
 }
 
 async function planUndo(failed: FailedChange, undo: UndoAction): Promise<PlannedUndo> {
-  const { change } = failed;
+  const { attempt } = failed;
   const planning =
     undo.action === 'rollback' ? prepareRollback(failed, undo) : prepareUninstall(failed);
   const planned = await planning.catch((error: unknown): PlannedUndo => {
     if (error instanceof DeployError) return { kind: 'refused', problems: error.problems };
-    if (change.signal.aborted) return { kind: 'cancelled' };
+    if (attempt.signal.aborted) return { kind: 'cancelled' };
     throw error;
   });
-  if (change.signal.aborted) return { kind: 'cancelled' };
+  if (attempt.signal.aborted) return { kind: 'cancelled' };
   if (planned.kind === 'skipped') return planned;
   // Someone may have changed the release during the planning. The undo itself detects a later conflict.
-  if (!(await isOnlyChange(change, revisionToRestore(undo)))) return possibleConflict;
+  if (!(await isOnlyChange(attempt, revisionToRestore(undo)))) return possibleConflict;
   return planned;
 }
 
 async function prepareRollback(
-  { context, reporter, plan, change }: FailedChange,
+  { context, reporter, plan, attempt }: FailedChange,
   { revision, kept }: Extract<OnFailure, { action: 'rollback' }>,
 ): Promise<PlannedUndo> {
-  const { session, live } = plan;
-  const valuesFile = change.progress.failedTrial ? undefined : plan.valuesFile;
+  const { live, running } = plan.change;
+  const valuesFile = attempt.progress.failedTrial ? undefined : plan.change.valuesFile;
   // A short --timeout may be why the change failed. It must not fail the rollback, too.
-  const timeoutSeconds = Math.max(plan.timeoutSeconds, expectedSeconds(plan.running, true));
+  const timeoutSeconds = Math.max(plan.change.timeoutSeconds, expectedSeconds(running, true));
   const rollback = await makeRollbackPlan(
     context,
-    { ...session, timeoutSeconds },
+    { ...plan.session, timeoutSeconds },
     {
       revision,
       manualChanges: readManualChoice(context.flags),
@@ -194,15 +194,15 @@ async function prepareRollback(
       failed: { valuesFile, live, kept },
     },
   );
-  if (!rollback.steps.some(isHelm)) return nothingChanged;
+  if (!rollback.change.steps.some(isHelm)) return nothingChanged;
   throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings, false));
-  const typed = typedNameFor(rollback.findings, plan.target, rollback.preview);
+  const typed = typedNameFor(rollback.findings, plan.change.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);
   return {
     kind: 'ready',
     start: () => {
       showPlan(context, reporter, rollback);
-      return applyRelease(change.deps, rollback, change.signal);
+      return applyRelease(attempt.deps, rollback.change, attempt.signal);
     },
   };
 }
@@ -212,10 +212,10 @@ async function prepareUninstall({
   context,
   reporter,
   plan,
-  change,
+  attempt,
 }: FailedChange): Promise<PlannedUndo> {
-  const { deps, signal, progress } = change;
-  const fullUninstall = await planUninstall(plan.session, plan.target, signal);
+  const { deps, signal, progress } = attempt;
+  const fullUninstall = await planUninstall(plan.session, plan.change.target, signal);
   throwIfProblems(exitCodes.notReady, fullUninstall.problems);
   const uninstall = {
     ...fullUninstall,
@@ -224,9 +224,9 @@ async function prepareUninstall({
   const choices = {
     deleteData: false,
     keepsOtherSecrets: true,
-    valuesFile: plan.valuesFile?.shown,
+    valuesFile: plan.change.valuesFile?.shown,
   };
-  const typed = typedNameFor([], plan.target, uninstallEffects(uninstall, false));
+  const typed = typedNameFor([], plan.change.target, uninstallEffects(uninstall, false));
   if (typed?.yesIsEnough === false) return needsConsent('uninstall', typed, plan);
   return {
     kind: 'ready',
@@ -241,7 +241,7 @@ async function prepareUninstall({
 function needsConsent(
   action: UndoAction['action'],
   { why }: TypedName,
-  { target }: Plan,
+  { change: { target } }: Plan,
 ): PlannedUndo {
   const problem = {
     message: `The ${action} needs separate consent.`,

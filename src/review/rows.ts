@@ -57,7 +57,7 @@ export function volumeLines(label: string, data: readonly PlannedData[]): readon
   return labelled(label, texts);
 }
 
-export function keepsPipeline({ running, manifest }: Plan): boolean {
+export function keepsPipeline({ change: { running, manifest } }: Plan): boolean {
   return isDeepStrictEqual(pipelineSourceOf(running), pipelineSourceOf(manifest.objects));
 }
 

@@ -14,16 +14,17 @@ import { reviewLines } from './review.ts';
 
 /** Shows the review of a command, as text or as events. */
 export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan): void {
-  const isIdle = !writesToCluster(plan.steps);
+  const { change, review } = plan;
+  const isIdle = !writesToCluster(change.steps);
   // A script may read only standard error. The review has the warning, too.
-  if (plan.resetWarning && !context.stdout.sharesStderr)
-    context.showOnStderr(`Warning: ${plan.resetWarning}\n`);
+  if (review.resetWarning && !context.stdout.sharesStderr)
+    context.showOnStderr(`Warning: ${review.resetWarning}\n`);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else
     showReview(
       context,
-      plan.action,
-      plan.target,
+      change.action,
+      change.target,
       isIdle ? newWarningLines(plan) : reviewLines(plan),
       {
         isCompact: isIdle,
@@ -32,22 +33,22 @@ export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan
 }
 
 /** Returns the review as events, for `-o json`. */
-function reviewEvents(plan: Plan): ReleaseEvent[] {
-  const { preview, changes = [], findings, notices } = plan;
+function reviewEvents({ change, findings, preview, review, onFailure }: Plan): ReleaseEvent[] {
+  const { valueChanges = [], notices } = review;
   return [
-    { type: 'target', target: plan.target, action: plan.action },
+    { type: 'target', target: change.target, action: change.action },
     { type: 'plan', plan: preview },
-    ...(plan.resetWarning ? [notice(plan.resetWarning, 'warning')] : []),
+    ...(review.resetWarning ? [notice(review.resetWarning, 'warning')] : []),
     ...(preview.lostMajority ? [notice(preview.lostMajority.message, 'warning')] : []),
-    ...(plan.createNamespace
-      ? [notice(`Namespace ${plan.target.namespace} does not exist and will be created.`)]
+    ...(change.createNamespace
+      ? [notice(`Namespace ${change.target.namespace} does not exist and will be created.`)]
       : []),
-    ...(plan.onFailure ? [notice(`On failure: ${plan.onFailure.text}.`)] : []),
-    ...(plan.undoNotes ?? []).map((text) => notice(text)),
-    ...(plan.merge ? [notice(mergeNote(plan.merge))] : []),
-    ...(plan.live && changes.length === 0 ? [notice('The values do not change.')] : []),
-    ...describeTakenSettings(plan.takenSettings).map((line) => notice(line)),
-    ...formatChanges(changes).map((line) => notice(`values ${line}`)),
+    ...(onFailure ? [notice(`On failure: ${onFailure.text}.`)] : []),
+    ...(review.undoNotes ?? []).map((text) => notice(text)),
+    ...(review.merge ? [notice(mergeNote(review.merge))] : []),
+    ...(change.live && valueChanges.length === 0 ? [notice('The values do not change.')] : []),
+    ...describeTakenSettings(review.takenSettings).map((line) => notice(line)),
+    ...formatChanges(valueChanges).map((line) => notice(`values ${line}`)),
     ...[...notices, ...describeFindings(findings)].map((message) => notice(message, 'warning')),
   ];
 }

@@ -38,10 +38,13 @@ export function atRiskLines({ forgotten, disruption }: Preview): readonly Line[]
   return forgotten ? [{ text: describeAtRisk(forgotten, disruption), sign: 'warning' }] : [];
 }
 
-type Warned = Pick<Plan, 'findings' | 'limits' | 'earlierWarnings'>;
+interface Warned extends Pick<Plan, 'findings'> {
+  readonly review: Pick<Plan['review'], 'notices' | 'limits' | 'earlierWarnings'>;
+}
 
 /** Returns the checks that a review shows as warnings. */
-export function shownWarnings({ findings, limits, earlierWarnings = [] }: Warned): Finding[] {
+export function shownWarnings({ findings, review }: Warned): Finding[] {
+  const { limits, earlierWarnings = [] } = review;
   const shown = byCause(findings.filter((finding) => !earlierWarnings.includes(finding)))
     .filter(({ status }) => status === 'warn' || status === 'unknown')
     .filter((finding) => !limits || !isLimit(finding));
@@ -54,9 +57,9 @@ export function shownWarnings({ findings, limits, earlierWarnings = [] }: Warned
  * Lists the warnings with their fixes, then the skipped checks.
  * @param max how many lines of a message to show
  */
-export function warningLines(plan: Warned & Pick<Plan, 'notices'>, max?: number): readonly Line[] {
+export function warningLines(plan: Warned, max?: number): readonly Line[] {
   return [
-    ...plan.notices.map((text): Line => ({ text, sign: 'warning' })),
+    ...plan.review.notices.map((text): Line => ({ text, sign: 'warning' })),
     ...shownWarnings(plan).flatMap((finding) => findingLines(finding, max)),
     ...plan.findings.flatMap(({ check, skippedBecause }): Line[] =>
       skippedBecause === undefined

@@ -28,14 +28,15 @@ export async function reviewWithDetails(
  * @param command the command that does the same without the wizard
  */
 export function describeDetails(
-  { findings, notices, changes = [], preview, live, manifest }: Plan,
+  { change: { live, manifest }, findings, preview, review }: Plan,
   command: string,
   { unicode }: Pick<Terminal, 'unicode'>,
 ): string {
+  const { notices, valueChanges = [] } = review;
   // Details are wrapped as plain text, which colours would break.
   const palette = createPalette({ colors: false, unicode });
   return [
-    ...(live && changes.length > 0 ? ['Values:', ...formatChanges(changes), ''] : []),
+    ...(live && valueChanges.length > 0 ? ['Values:', ...formatChanges(valueChanges), ''] : []),
     ...formatPreview(preview, [], palette),
     '',
     ...notices.map((text) => `${palette.signs.warning} ${text}`),

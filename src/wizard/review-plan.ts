@@ -4,7 +4,8 @@ import { byCause } from '../checks/causes.ts';
 import { type Finding, suggestsBackend } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
-import { type DraftPlan, makePlan, type PlanInput } from '../plan/plan.ts';
+import type { PlanRequest } from '../plan/input/request.ts';
+import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
@@ -19,7 +20,7 @@ import { reviewOffline } from './first-install/offline.ts';
 import { withFewerReplicasFirst } from './fitting-replicas.ts';
 import { act, actionsFor, isFixedByKey, isListed, warningKeys, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
-import { planInput } from './plan-input.ts';
+import { planRequest } from './plan-request.ts';
 import { askDecision } from './questions/ask.ts';
 import { askOption } from './questions/ask-option.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
@@ -81,7 +82,7 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   const failed = withFewerReplicasFirst(state, checksWith('fail', plan));
   // After a failure, the same values are worth another try: the plan watches the pods again.
   const isRetry = isRetrying(state);
-  const hasNothingToDo = !writesToCluster(plan.steps) && failed.length === 0 && !isRetry;
+  const hasNothingToDo = !writesToCluster(plan.change.steps) && failed.length === 0 && !isRetry;
   if (choices.intent === 'change' && hasNothingToDo)
     return { kind: 'up-to-date', lines: describeUpToDate(plan) };
   // A retry cannot be saved: saving ends with exit code 0, which would hide the failed change.
@@ -95,7 +96,7 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
 async function tryPlan(
   state: WizardState,
   session: Session,
-  changes: Partial<PlanInput> = {},
+  changes: Partial<PlanRequest> = {},
 ): Promise<Planning> {
   const { context, choices } = state;
   const target = { ...session.target, typed: () => chosenCommand(state) };
@@ -103,7 +104,7 @@ async function tryPlan(
     const plan = await makePlan(
       contextFor(context, choices),
       { ...session, target },
-      { ...(await planInput(state)), ...changes },
+      { ...(await planRequest(state)), ...changes },
     );
     return { kind: 'planned', plan };
   } catch (error) {
@@ -116,9 +117,13 @@ function checksWith(status: Finding['status'], { findings }: DraftPlan): readonl
 }
 
 async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | Replan> {
-  const events = applyRelease(plan.session.withConsent(consentGiven), plan, state.context.signal);
-  const title = plan.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
-  const result = await follow(state, title, events, plan.ranBefore);
+  const events = applyRelease(
+    plan.session.withConsent(consentGiven),
+    plan.change,
+    state.context.signal,
+  );
+  const title = plan.change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
+  const result = await follow(state, title, events, plan.change.ranBefore);
   if (result.kind === 'ended') return result;
   const recovery = await recover(state, result);
   return recovery.kind === 'ended' ? recovery : replan(recovery.state);
@@ -167,8 +172,8 @@ async function changeBackend(start: WizardState, backend = ''): Promise<WizardSt
 /** Names several files in their order. Files that go into a running release get their folder, too. */
 function fileLines(
   { choices: { files }, context }: WizardState,
-  { merge }: DraftPlan,
-): DraftPlan['choices'] {
+  { review: { merge } }: DraftPlan,
+): DraftPlan['review']['choices'] {
   const order =
     files.length > 1 ? [{ label: merge ? 'Order' : 'Files', text: files.join(', then ') }] : [];
   return merge ? [{ label: 'Folder', text: context.workingDirectory }, ...order] : order;
@@ -179,7 +184,7 @@ async function save(state: WizardState, plan: DraftPlan): Promise<Ending | Repla
   const planning: Planning = (await writesMergedFile(state))
     ? { kind: 'planned', plan }
     : await state.ui.busy('Checking the plan', () =>
-        tryPlan(state, plan.session, { writesValuesFile: true }),
+        tryPlan(state, plan.session, { valuesFile: 'replace-unapplied' }),
       );
   if (planning.kind === 'refused')
     return replan((await showProblems(state, planning.problems)).state);
@@ -194,22 +199,26 @@ async function showPlan(
   moreKeys: readonly KeyAction[],
 ) {
   const { ui, context, manualChanges: choice } = state;
-  const { findings, preview, target, action } = plan;
+  const { findings, preview, review } = plan;
+  const { target, action } = plan.change;
   const fixes =
     failed.length > 0
       ? [...(suggestedBackend(failed) ? [backendKey] : []), ...actionsFor(failed, { choice })]
       : warningKeys(state, shownWarnings(plan));
-  const choices = [...fileLines(state, plan), ...plan.choices];
+  const choices = [...fileLines(state, plan), ...review.choices];
+  const shown = { ...plan, review: { ...review, choices } };
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
   const hasKey = isFixedByKey(failed[0], fixes);
-  const isUpgrade = plan.summary?.some(({ id = '' }) => ['version', 'image', 'chart'].includes(id));
+  const isUpgrade = review.summary?.some(({ id = '' }) =>
+    ['version', 'image', 'chart'].includes(id),
+  );
   const verb = isUpgrade ? 'Upgrade' : 'Change';
   const screen = {
     title: `${action === 'install' ? 'Install' : verb} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen({ ...plan, choices }, { hasKey }),
-    briefLines: reviewScreen({ ...plan, choices }, { hasKey, isSmall: true }),
+    lines: reviewScreen(shown, { hasKey }),
+    briefLines: reviewScreen(shown, { hasKey, isSmall: true }),
     endsWithRisks: action !== 'install',
     verb: action,
     refusal: whyNotYet(failed, keys),
@@ -243,7 +252,7 @@ async function showProblems(
   return replan(state);
 }
 
-function describeUpToDate({ notices, outdated }: DraftPlan): readonly Line[] {
+function describeUpToDate({ review: { notices, outdated } }: DraftPlan): readonly Line[] {
   return [
     {
       text: `${outdated ? '' : 'Already up to date. '}The release has these settings.`,

@@ -32,7 +32,8 @@ export async function savePlannedValues(
   plan: DraftPlan,
 ): Promise<Ending | undefined> {
   const { ui, context, ended } = state;
-  const { target, draft, manifest } = plan;
+  const { draft } = plan;
+  const { target, manifest } = plan.change;
   const file = fileToSave(plan);
   const refusal =
     (await findPasswordRefusal(state, draft.values, file)) ?? (file ? undefined : whyNoFile(plan));
@@ -46,7 +47,7 @@ export async function savePlannedValues(
   let problems: readonly Line[] = [];
   for (;;) {
     const reply = await ui.review({
-      title: `Save the values without ${plan.action === 'install' ? 'installing' : 'upgrading'}?`,
+      title: `Save the values without ${plan.change.action === 'install' ? 'installing' : 'upgrading'}?`,
       lines: refusal ? [{ text: refusal, sign: 'failed' }] : [...describeSaving(plan), ...problems],
       verb: 'save',
       refusal: refusal && 'The values cannot be saved.',
@@ -66,14 +67,15 @@ export async function savePlannedValues(
 }
 
 /** The file of a first install loses its checksums, which would say that these values ran. */
-function fileToSave({ valuesFile: file, target, action }: DraftPlan): PlannedFile | undefined {
+function fileToSave({ change }: DraftPlan): PlannedFile | undefined {
+  const { valuesFile: file, target, action } = change;
   if (!file || isStream(file.path)) return undefined;
   if (action !== 'install') return file;
   return { ...file, text: updateHeader(file.text, headerFor(target, file.shown)) };
 }
 
 function describeSaving(plan: DraftPlan): Line[] {
-  const { valuesFile } = plan;
+  const { valuesFile } = plan.change;
   return [
     { label: 'Values file', text: valuesFile?.shown ?? '' },
     { label: 'Cluster', text: 'stays as it is' },
@@ -95,7 +97,7 @@ function failedLines({ findings }: DraftPlan): Line[] {
   return [{ text: '' }, { text, sign: 'warning' }];
 }
 
-const whyNoFile = ({ editFiles = [] }: DraftPlan) =>
+const whyNoFile = ({ change: { editFiles = [] } }: DraftPlan) =>
   editFiles.length > 0
     ? `There is nothing to save: the values are those of ${editFiles.join(' and ')}.`
     : 'This run has no values file that it may write. Start again with --values-out FILE.';

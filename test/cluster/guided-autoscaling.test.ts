@@ -84,7 +84,7 @@ describeCluster('the number of pods', (cluster) => {
 
     const plan = await planRollback(deps, target, 1);
     const seen = await replicasDuring(deps.api, namespace, async () => {
-      const { result } = await run(applyRelease(deps, plan, new AbortController().signal));
+      const { result } = await run(applyRelease(deps, plan.change, new AbortController().signal));
       expect(result.outcome).toBe('done');
     });
 

@@ -88,7 +88,7 @@ describeCluster('rollback', (cluster) => {
   /** To the last revision that ran. */
   async function goBack(deps: ReleaseWriter, target: ReturnType<typeof targetOf>) {
     const plan = await planRollback(deps, target);
-    const { events } = await run(applyRelease(deps, plan, new AbortController().signal));
+    const { events } = await run(applyRelease(deps, plan.change, new AbortController().signal));
     return { plan, events };
   }
 
@@ -108,7 +108,7 @@ describeCluster('rollback', (cluster) => {
       message: expect.stringMatching(/helm upgrade of release xerv started 2 minutes ago/),
     });
     expect(typedNameFor(findings, target, preview)).toMatchObject({ yesIsEnough: false });
-    const { events } = await run(applyRelease(deps, plan, new AbortController().signal));
+    const { events } = await run(applyRelease(deps, plan.change, new AbortController().signal));
     expect(outcomeOf(events)).toMatchObject({ outcome: 'done' });
     const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
     expect(read.ok && read.value?.newest).toMatchObject({ revision: 3, status: 'deployed' });
@@ -147,7 +147,7 @@ describeCluster('rollback', (cluster) => {
     const { findings } = plan;
 
     expect(findings.find(({ check }) => check === 'XV-102')).toMatchObject({ status: 'pass' });
-    const { events } = await run(applyRelease(deps, plan, new AbortController().signal));
+    const { events } = await run(applyRelease(deps, plan.change, new AbortController().signal));
     expect(outcomeOf(events)).toMatchObject({ outcome: 'done' });
   });
 

@@ -1,11 +1,14 @@
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
-import type { Chart } from '../../release/types.ts';
+import type { Chart, InstallPlan } from '../../release/types.ts';
 import { findMaskedValues } from '../../values/credentials.ts';
 import type { Layers } from '../../values/layers.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
+import type { DraftRequest } from '../draft.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
+import type { FilesRequest } from '../values-file/files-note.ts';
+import type { UpdatePolicy } from '../values-file/values-file.ts';
 import type { OwnedFile } from '../values-file/values-owner.ts';
 import { chartOf } from './chart.ts';
 import { editedLists, withCorrectedSets } from './sets.ts';
@@ -22,6 +25,22 @@ export interface Request {
   readonly files: readonly OwnedFile[];
   /** The layers of `input`, without the nulls that the chart would refuse. */
   readonly layers: Layers;
+}
+
+/** What `makePlan` needs: a command adds its options to the `Request`, and the wizard builds it from the choices. */
+export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveState'> {
+  readonly input: ValuesInput;
+  /** The layers with what the user typed, for the warnings of choices without effect. */
+  readonly layers?: Layers;
+  readonly saved?: FilesRequest['saved'];
+  readonly skips: Skips;
+  /** `upgrade` fails if nothing is installed. Without an action, the live release decides. */
+  readonly action?: InstallPlan['action'];
+  readonly valuesFile: UpdatePolicy | 'none';
+  /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
+  readonly isRetry?: boolean;
+  /** Whether to look for values that change no object. This takes up to eight more renderings. */
+  readonly findsNoEffect?: boolean;
 }
 
 /**

@@ -1,4 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { isSameCluster } from '../../cluster/kubeconfig/identity.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -13,6 +15,15 @@ export interface CurrentState {
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
   /** Version of this program. */
   readonly program: string;
+}
+
+/**
+ * Refuses a saved plan that no longer fits the cluster.
+ * @param problems those of {@link otherTarget}, of {@link findPlanDrift}, or of checks that fail now
+ * @throws DeployError (3)
+ */
+export function refuseStalePlan(problems: readonly Problem[]): void {
+  throwIfProblems(exitCodes.notReady, problems);
 }
 
 /**

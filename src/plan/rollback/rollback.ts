@@ -76,7 +76,9 @@ interface RollbackRequest {
   /** False if the user's own files take the place of the values file. */
   readonly writesValuesFile?: boolean;
   /** Set for `--rollback-on-failure`: what the failed change had planned. */
-  readonly failed?: Pick<Plan, 'valuesFile' | 'live'> & { readonly kept: Tree | undefined };
+  readonly failed?: Pick<Plan['change'], 'valuesFile' | 'live'> & {
+    readonly kept: Tree | undefined;
+  };
 }
 
 /**
@@ -190,29 +192,18 @@ export async function makeRollbackPlan(
     ...skipFindings(report.findings, skips),
     ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
-  const change = await describeChange(draft, plan, compared.preview, signal);
+  const settings = await describeChange(draft, plan, compared.preview, signal);
   const makesRevision = compared.steps.some(isHelm);
   const described = reviewDescription(description, makesRevision);
-  return {
-    session,
-    ...plan,
-    steps: compared.steps,
-    atRisk: compared.preview.forgotten,
-    preview: compared.preview,
+  const { steps, preview } = compared;
+  const review = {
     choices: [revisionLine(goal), ...described.rows],
-    ...change,
+    ...settings,
     otherValues: otherValues(draft, describeTransition),
-    findings,
-    keptVolumes: keptVolumesOf(findings),
-    earlierWarnings: await findEarlierWarnings(
-      context,
-      draft,
-      { objects },
-      { findings, preview: compared.preview },
-    ),
-    changes: diffTrees(live.values as Tree, values),
+    earlierWarnings: await findEarlierWarnings(context, draft, { objects }, { findings, preview }),
+    valueChanges: diffTrees(live.values as Tree, values),
     notices: [
-      ...change.risks,
+      ...settings.risks,
       ...compared.notices,
       ...describeRevision(goal, history),
       ...(await describeFormerPassword(api, live, goal, signal)),
@@ -222,6 +213,13 @@ export async function makeRollbackPlan(
       ...described.notices,
     ],
   };
+  const change = {
+    ...plan,
+    steps,
+    atRisk: preview.forgotten,
+    keptVolumes: keptVolumesOf(findings),
+  };
+  return { session, change, findings, preview, review };
 }
 
 /** Whether the newest revision is a rollback to this one, and worked. */

@@ -21,8 +21,7 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import type { InstallPlan } from '../../release/types.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
 import { versionIn } from '../../release/xerv-version.ts';
-import { describeTransition } from '../../values/diff.ts';
-import type { Layers } from '../../values/layers.ts';
+import { type Difference, describeTransition } from '../../values/diff.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { CheckReport } from '../check-draft.ts';
@@ -30,24 +29,30 @@ import type { compareWithLive } from '../compare/compare.ts';
 import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
-import type { ValuesInput } from '../input/values-input.ts';
+import type { PlanRequest } from '../input/request.ts';
 import type { Session } from '../session.ts';
 import { describeTotals } from '../totals.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { otherValues } from '../values/other-values.ts';
-import type { compareUserFiles } from '../values-file/files-note.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
+import type { FileMerge } from '../values-file/merged-files.ts';
+import type { PlannedFiles } from '../values-file/plan-files.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
 import { describeInstall } from './install.ts';
 
 /** What the review says of a change. */
 export interface Review {
-  readonly preview: Preview;
   /** The rows that open the review: the choices of an install, or the revision of a rollback. */
   readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
   /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for a first install. */
   readonly summary?: readonly ChangedRow[];
+  /** The differences from the live values, without secrets. */
+  readonly valueChanges?: readonly Difference[];
+  /** Set if values files are merged into the live values. `notices` has its warning, too. */
+  readonly merge?: FileMerge | undefined;
+  /** The newer changes that old values files revert. `notices` has them, too. */
+  readonly undone?: readonly string[];
   /** What an install makes of a XERV that runs without a record. */
   readonly takenSettings?: readonly TakenSetting[];
   /** The effects that a rollback does not undo. `notices` has them, too. */
@@ -65,68 +70,65 @@ export interface Review {
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
   /** The warning of a call that drops the live values unasked. It opens the review. */
-  readonly resetWarning?: string;
+  readonly resetWarning?: string | undefined;
   /** Other warnings before the consent. */
   readonly notices: readonly string[];
 }
 
 /** What `makePlan` has found and decided. */
 interface Planned {
+  readonly request: PlanRequest;
   readonly draft: Draft;
-  readonly input: {
-    readonly input: ValuesInput;
-    readonly layers?: Layers;
-    readonly startsFromLive: boolean;
-  };
-  readonly plan: InstallPlan;
   readonly report: CheckReport;
   readonly findings: readonly Finding[];
+  readonly files: PlannedFiles;
+  readonly install: InstallPlan;
   readonly compared: Awaited<ReturnType<typeof compareWithLive>>;
   readonly revisions: Revisions | undefined;
-  readonly files: Awaited<ReturnType<typeof compareUserFiles>>;
-  readonly written: { readonly notices: readonly string[] } | undefined;
-  readonly undone: readonly string[];
-  readonly otherInstalls: readonly string[];
+}
+
+/** Adds to the preview what the values files and helm's history say. */
+export function completePreview({ draft, files, install, compared, revisions }: Planned): Preview {
+  const { forgotten, merge } = files;
+  const workingRevision = revisions && lastWorkingRevision(revisions);
+  return {
+    ...compared.preview,
+    ...(forgotten && { forgottenFiles: forgotten }),
+    ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
+    upgradeNotes: notesOf(draft, install.manifest),
+    ...wayBackOf(draft, install.manifest.objects, workingRevision, compared.steps.some(isHelm)),
+  };
 }
 
 /** Writes the review of an install or upgrade. */
-export async function writeReview(context: CommandContext, planned: Planned): Promise<Review> {
+export async function writeReview(
+  context: CommandContext,
+  planned: Planned & {
+    readonly valueChanges: readonly Difference[];
+    readonly otherInstalls: readonly string[];
+  },
+): Promise<Review> {
   const { signal, flags } = context;
-  const { draft, input, plan, report, findings, compared, revisions, files } = planned;
+  const { request, draft, findings, files, install, compared, revisions } = planned;
   const { api, live } = draft;
-  const { target, manifest } = plan;
+  const { target, manifest, valuesFile } = install;
   const { preview, steps, restarts } = compared;
-  const { forgotten, merge } = files;
+  const { forgotten, merge, undone } = files;
   const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
   const makesRevision = steps.some(isHelm);
-  const change = await describeChange(draft, plan, preview, signal);
+  const change = await describeChange(draft, install, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
   const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
-  const { choices, ...installNotes } = await describeFirstInstall(
-    context,
-    draft,
-    plan,
-    preview,
-    report,
-  );
+  const { choices, ...installNotes } = await describeFirstInstall(context, planned);
   return {
-    preview: {
-      ...preview,
-      ...(forgotten && { forgottenFiles: forgotten }),
-      ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
-      upgradeNotes: notesOf(draft, manifest),
-      ...wayBackOf(
-        draft,
-        manifest.objects,
-        revisions && lastWorkingRevision(revisions),
-        makesRevision,
-      ),
-    },
     // The review of a change lists a new Secret among its steps.
     choices: [...choices, ...(live ? [] : passwords.rows), ...described.rows],
     summary: change.summary,
+    valueChanges: planned.valueChanges,
+    merge,
+    undone,
     risks,
     undoNotes: change.undoNotes,
     otherValues: otherValues(draft, live && describeTransition),
@@ -134,22 +136,22 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
     ...installNotes,
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [
-      ...(plan.valuesFile?.replacement ? [plan.valuesFile.replacement] : []),
+      ...(valuesFile?.replacement ? [valuesFile.replacement] : []),
       ...risks,
       ...(await warnOfKeptData(context, planned)),
-      ...describeIgnoredChoices(context, { ...draft, layers: input.layers ?? [], findings }),
-      ...planned.undone,
+      ...describeIgnoredChoices(context, { ...draft, layers: request.layers ?? [], findings }),
+      ...undone,
       ...(merge?.warning ? [merge.warning] : []),
       ...files.leftBehind,
       ...planned.otherInstalls,
       ...compared.pipelines.notices,
       ...(outdated ? [...outdated.notices, ...outdated.movingTags] : []),
       ...describeOtherChart(draft, versionIn(manifest.objects)),
-      ...(revisions ? describeBase(revisions, target, input.startsFromLive, makesRevision) : []),
+      ...(revisions ? describeBase(revisions, target, request.startsFromLive, makesRevision) : []),
       ...draft.overrides.notices,
-      ...input.input.warnings.map(({ message }) => message),
+      ...request.input.warnings.map(({ message }) => message),
       ...passwords.notices,
-      ...(planned.written?.notices ?? []),
+      ...files.written.notices,
       ...described.notices,
     ],
   };
@@ -158,38 +160,28 @@ export async function writeReview(context: CommandContext, planned: Planned): Pr
 /** Returns the parts of the review that only a first install has. */
 async function describeFirstInstall(
   { env, signal }: CommandContext,
-  draft: Draft,
-  plan: InstallPlan,
-  preview: Preview,
-  { cluster }: CheckReport,
+  { draft, install, compared, report: { cluster } }: Planned,
 ): Promise<Pick<Review, 'choices' | 'totals' | 'limits' | 'takenSettings'>> {
   const { live, chart, effective } = draft;
   if (live) return { choices: [] };
+  const { unrecorded, manifest } = install;
+  const hasImage = Boolean(env.XERV_PLAYGROUND || unrecorded);
   return {
-    choices: await describeInstall(
-      draft,
-      plan,
-      preview,
-      cluster,
-      signal,
-      Boolean(env.XERV_PLAYGROUND || plan.unrecorded),
-    ),
-    ...(plan.unrecorded && {
-      takenSettings: compareTakenSettings(plan.unrecorded, plan.manifest.objects),
-    }),
-    totals: await describeTotals(plan.manifest.objects, cluster),
+    choices: await describeInstall(draft, install, compared.preview, cluster, signal, hasImage),
+    ...(unrecorded && { takenSettings: compareTakenSettings(unrecorded, manifest.objects) }),
+    totals: await describeTotals(manifest.objects, cluster),
     ...(chart.bundled && { limits: limitsNote(typedValuesFor(chart, effective)) }),
   };
 }
 
 /** Warns of a default version on kept data: only the values that the uninstall saved say what ran there. */
-async function warnOfKeptData(context: CommandContext, { draft, input, compared }: Planned) {
+async function warnOfKeptData(context: CommandContext, { draft, request, compared }: Planned) {
   const { state, values, appVersion, session } = draft;
   const used = compared.preview.data.flatMap(({ claim, fate }) => (fate === 'used' ? claim : []));
   const kept = state.keptData?.ok ? state.keptData.value : [];
   const mounts = kept.some(({ name, volume }) => used.includes(name) && volume.kind !== 'none');
   if (!mounts || ['tag', 'digest'].some((key) => getNode(values, ['image', key]))) return [];
-  if (await hasSavedFile(context, session.target, input.input)) return [];
+  if (await hasSavedFile(context, session.target, request.input)) return [];
   return [
     `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or the earlier values with -f.`,
   ];

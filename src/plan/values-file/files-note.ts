@@ -39,7 +39,7 @@ export interface FilesReport {
   readonly merge?: FileMerge | undefined;
 }
 
-export interface FilesInput {
+export interface FilesRequest {
   readonly input: Pick<ValuesInput, 'layers' | 'topmostFile'>;
   readonly startsFromLive: boolean;
   /** A saved plan no longer has its files, so the plan stores the note. */
@@ -50,7 +50,7 @@ export interface FilesInput {
 export async function compareUserFiles(
   context: CommandContext,
   draft: Draft,
-  { input, startsFromLive, saved }: FilesInput,
+  { input, startsFromLive, saved }: FilesRequest,
 ): Promise<FilesReport> {
   const writtenValues = (
     await findGivenOwnFile(context, draft.session.target, input)

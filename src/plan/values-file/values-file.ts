@@ -6,6 +6,7 @@ import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Difference } from '../../values/diff.ts';
+import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
@@ -43,6 +44,14 @@ export interface PlannedValuesFile {
   readonly nextEdit?: Command;
 }
 
+/** What a change does with a values file that already exists. */
+export type UpdatePolicy =
+  | 'update'
+  /** The old file stays as a copy if the change removes values from it. */
+  | 'update-with-copy'
+  /** Other values replace a file that was only saved or has no header, instead of joining it. */
+  | 'replace-unapplied';
+
 interface FileOptions {
   /** The current release, or undefined before the first install. */
   readonly live?: LiveValues | undefined;
@@ -52,13 +61,21 @@ interface FileOptions {
   readonly complete?: readonly string[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
-  /** Whether other values replace a file that was only saved or has no header, instead of joining it. */
-  readonly replacesSaved?: boolean | undefined;
-  readonly keepsRemoved?: FileChange['keepsRemoved'];
+  readonly policy?: UpdatePolicy;
 }
 
+type Destination =
+  /** --values-out names the file. It gets all values, even passwords. */
+  | 'named-by-user'
+  /** The option `name` names the file. It gets all values, unless that would add a password. */
+  | 'named-by-caller'
+  /** The usual file is one of several given files. Merging the others into it would hide their later edits. */
+  | 'one-of-several'
+  /** The usual file gets only the values that change, unless that would add a password. */
+  | 'usual';
+
 /**
- * Plans the values file. The usual file gets only the values that change. A named file gets all values.
+ * Decides whether a values file is written, and with which text. Writes nothing.
  * @param problems receives a conflict with the file of another release
  */
 export async function planValuesFile(
@@ -67,59 +84,97 @@ export async function planValuesFile(
   input: GivenValues,
   values: Tree,
   problems: Problem[],
-  { live, name, complete = [], editArguments = [], replacesSaved, keepsRemoved }: FileOptions = {},
+  { live, name, complete = [], editArguments = [], policy = 'update' }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
-  const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
-  const isExact = namedPath(context, name) !== undefined;
   const { path, notice } = await choosePath(context, target, name);
-  const isAmongGiven = await includesFile(context, complete, path);
-  const isOneOfSeveral = isAmongGiven && complete.length > 1 && !isExact;
-  const old = await readWritten(context, path);
-  const message = old.owner && describeOtherOwner(context, path, old.owner, target);
-  if (message !== undefined) {
-    const next = 'Name another file with --values-out, or move this one.';
-    if (context.flags.isOn('dry-run')) return withoutFile(`${message} ${next}`);
-    problems.push({ message, next, where: '--values-out' });
-  }
   const shown = shownPath(path, context.workingDirectory);
-  if (!isExact && !isOneOfSeveral && old.text.trim() !== '' && !old.document)
-    return withoutFile(`${shown} is not a plain values file, so it is not updated.`);
-  const isNamed = namedPath(context) !== undefined;
+  const destination = await classifyDestination(context, path, name, complete);
+  const old = await readWritten(context, path);
   const inFile = old.document?.toTree();
-  const candidate = {
+
+  // These are the reasons to write no file.
+  const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
+  const otherOwner = old.owner && describeOtherOwner(context, path, old.owner, target);
+  if (otherOwner !== undefined) {
+    const next = 'Name another file with --values-out, or move this one.';
+    if (context.flags.isOn('dry-run')) return withoutFile(`${otherOwner} ${next}`);
+    problems.push({ message: otherOwner, next, where: '--values-out' });
+  }
+  if (destination === 'usual' && old.text.trim() !== '' && !old.document)
+    return withoutFile(`${shown} is not a plain values file, so it is not updated.`);
+  if (destination !== 'named-by-user') {
+    const file = { target, path, shown, inFile, values, complete, editArguments };
+    const unwritten = await explainUnwritten(context, input, { ...file, isFirstInstall: !live });
+    if (unwritten) return { ...withoutFile(), ...unwritten };
+  }
+  if (destination === 'one-of-several') return withoutFile(...describeHeldPasswords(shown, inFile));
+
+  const { topmostFile } = input;
+  const change: WantedChange = {
     target,
     path,
     shown,
-    inFile,
+    live,
     values,
-    isFirstInstall: !live,
-    complete,
-    editArguments,
+    isExact: destination !== 'usual',
+    isGiven: await includesFile(context, topmostFile ? [topmostFile.path] : [], path),
+    keepsRemoved: policy === 'update-with-copy',
   };
-  const unwritten = isNamed ? undefined : await explainUnwritten(context, input, candidate);
-  if (unwritten) return { ...withoutFile(), ...unwritten };
-  // Merging the other files into one of them would hide their later edits.
-  if (isOneOfSeveral) return withoutFile(...describeHeldPasswords(shown, inFile));
-  const { topmostFile } = input;
-  const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
-  const change = { target, shown, live, values, isExact, isGiven, keepsRemoved };
-  const isUnapplied = isOnlySaved(old) || isUnowned(old);
-  const isReplaced = replacesSaved && isUnapplied && !isGiven && !areEqual(inFile, values);
-  const planned = isReplaced
-    ? await planReplacement(path, topmostFile, change)
-    : await planText(context, { ...old, path }, topmostFile, change);
-  const staysComplete = complete.length > 0 && (!isAmongGiven || areEqual(inFile, values));
+  let planned: PlannedText;
+  if (policy === 'replace-unapplied' && holdsOtherUnapplied(old, change))
+    planned = await planReplacement(change, topmostFile);
+  else if (old.document) planned = await planEdit(context, change, old.document, old.text);
+  else planned = planNewFile(context, change, topmostFile, old.text);
+
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
     file: { path, shown, keepsMode, ...planned.file },
     notices: [
       ...(notice === undefined ? [] : [notice]),
       ...planned.notices,
-      ...(isNamed ? [] : describeHeldPasswords(shown, planned.values)),
+      ...(destination === 'named-by-user' ? [] : describeHeldPasswords(shown, planned.values)),
       ...(path === nullDevice ? [] : describeSuspected(shown, planned.values)),
     ],
-    editFiles: staysComplete ? complete : [shown].filter(() => !isStream(path)),
+    editFiles: await chooseEditFiles(context, change, inFile, complete),
   };
+}
+
+async function classifyDestination(
+  context: CommandContext,
+  path: string,
+  name: string | undefined,
+  complete: readonly string[],
+): Promise<Destination> {
+  if (namedPath(context) !== undefined) return 'named-by-user';
+  if (name !== undefined) return 'named-by-caller';
+  if (complete.length > 1 && (await includesFile(context, complete, path))) return 'one-of-several';
+  return 'usual';
+}
+
+type WantedChange = Omit<FileChange, 'checksums'> &
+  Pick<FileOptions, 'live'> & { readonly path: string };
+
+interface PlannedText {
+  /** The values that the file will hold. */
+  readonly values: Tree;
+  readonly notices: readonly string[];
+  readonly file: Omit<PlannedFile, 'path' | 'shown'>;
+}
+
+/** Whether the file holds values that were never applied, and that this change neither reads nor wants. */
+const holdsOtherUnapplied = (old: WrittenFile, { isGiven, values }: WantedChange): boolean =>
+  (isOnlySaved(old) || isUnowned(old)) && !isGiven && !areEqual(old.document?.toTree(), values);
+
+/** The next edit goes to the given files, unless this change rewrites one of them. */
+async function chooseEditFiles(
+  context: CommandContext,
+  { path, shown, values }: WantedChange,
+  inFile: Tree | undefined,
+  complete: readonly string[],
+): Promise<readonly string[]> {
+  const rewritesOne = !areEqual(inFile, values) && (await includesFile(context, complete, path));
+  if (complete.length > 0 && !rewritesOne) return complete;
+  return isStream(path) ? [] : [shown];
 }
 
 export const describeCopy = async (path: string, shown: string): Promise<string> =>
@@ -127,11 +182,10 @@ export const describeCopy = async (path: string, shown: string): Promise<string>
 
 /** Edits that the user saves during the review end up in the copy, too. */
 async function planReplacement(
-  path: string,
+  wanted: WantedChange,
   topmostFile: ValuesInput['topmostFile'],
-  wanted: Omit<FileChange, 'checksums'>,
-) {
-  const { target, shown, values } = wanted;
+): Promise<PlannedText> {
+  const { target, path, shown, values } = wanted;
   const checksums = checksumsOf(values, undefined);
   const file = {
     text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
@@ -142,34 +196,31 @@ async function planReplacement(
   return { values, notices: [], file };
 }
 
-/** An existing file is edited in place. A new file starts from the topmost given file. */
-async function planText(
+/** A new file starts from the topmost given file. */
+function planNewFile(
   context: CommandContext,
-  { document, text: before, path }: WrittenFile & { readonly path: string },
+  wanted: WantedChange,
   topmostFile: ValuesInput['topmostFile'],
-  wanted: Omit<FileChange, 'checksums'> & Pick<FileOptions, 'live'>,
-) {
-  const { target, shown, live, values, isGiven, isExact } = wanted;
-  const compared = live && document && (await compareFile(shown, document, live));
-  const change = {
-    ...wanted,
-    checksums: compared?.checksums ?? parseChecksums(before) ?? noChecksums,
-  };
-  const callbacks = {
-    markAsRunning: (current: string, revision: number) => markAsRunning(current, change, revision),
-    revise: (current: string) => {
-      const edited = parseWritten(context, current);
-      // The user may have taken a password out after the review's warning.
-      if (!namedPath(context) && findNewPasswords(values, edited?.toTree()).length > 0)
-        return { text: current, keepsOld: false };
-      return edited && rewrite(edited, change);
-    },
-  };
-  if (!document) {
-    const checksums = checksumsOf(live?.values ?? values, live?.revision);
-    const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
-    return { values, notices: [], file: { text, before, ...callbacks } };
-  }
+  before: string,
+): PlannedText {
+  const { target, shown, live, values } = wanted;
+  const checksums = checksumsOf(live?.values ?? values, live?.revision);
+  const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
+  const change = { ...wanted, checksums: parseChecksums(before) ?? noChecksums };
+  return { values, notices: [], file: { text, before, ...laterUpdates(context, change) } };
+}
+
+/** An existing file is edited in place. */
+async function planEdit(
+  context: CommandContext,
+  wanted: WantedChange,
+  document: ValuesDocument,
+  before: string,
+): Promise<PlannedText> {
+  const { target, path, shown, live, values, isGiven, isExact } = wanted;
+  const compared = live && (await compareFile(shown, document, live));
+  const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
+  const change = { ...wanted, checksums };
   const { text, keepsOld, replaced, removes, values: written } = rewrite(document, change);
   const pendingEdits = compared
     ? editsLeft(compared, values, replaced)
@@ -178,7 +229,7 @@ async function planText(
   const isByUser = ({ path }: Difference) => !isGiven && path.at(-1) !== 'existingSecret';
   const lostEdits = replaced.filter(isByUser);
   // The values of an uninstalled release are not edits, so a new install removes them from the file.
-  const former = (live || isExact ? [] : findUnapplied(document.toTree(), values))
+  const uninstalled = (live || isExact ? [] : findUnapplied(document.toTree(), values))
     .filter(isByUser)
     .filter(
       ({ path }) => ![...pendingEdits, ...lostEdits].some((named) => overlap(named.path, path)),
@@ -188,13 +239,27 @@ async function planText(
     ...(lostEdits.length > 0
       ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
       : []),
-    ...describeUnapplied(shown, former),
+    ...describeUnapplied(shown, uninstalled),
     ...(removes ? [`This removes values from ${shown}. ${await describeCopy(path, shown)}`] : []),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
+  const file = { text, before, keepsOld, hasEdits: pendingEdits.length > 0 };
+  return { values: written, notices, file: { ...file, ...laterUpdates(context, change) } };
+}
+
+/** Returns the functions with which the steps update the file, whose text may have changed since the review. */
+function laterUpdates(
+  context: CommandContext,
+  change: FileChange,
+): Pick<PlannedFile, 'markAsRunning' | 'revise'> {
   return {
-    values: written,
-    notices,
-    file: { text, before, keepsOld, hasEdits: pendingEdits.length > 0, ...callbacks },
+    markAsRunning: (current, revision) => markAsRunning(current, change, revision),
+    revise: (current) => {
+      const edited = parseWritten(context, current);
+      // The user may have taken a password out after the review's warning.
+      if (!namedPath(context) && findNewPasswords(change.values, edited?.toTree()).length > 0)
+        return { text: current, keepsOld: false };
+      return edited && rewrite(edited, change);
+    },
   };
 }

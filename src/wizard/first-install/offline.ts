@@ -13,7 +13,7 @@ import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import { problemLines } from '../connect.ts';
 import { contextFor } from '../context-for.ts';
 import { follow } from '../follow.ts';
-import { readTopmostFile } from '../plan-input.ts';
+import { readTopmostFile } from '../plan-request.ts';
 import { changeSetting } from '../questions/settings.ts';
 import { recover } from '../recover.ts';
 import type { Back, Ending } from '../results.ts';

@@ -10,7 +10,7 @@ import { readWritten } from '../../plan/values-file/written-file.ts';
 import type { Target } from '../../release/target.ts';
 import { withoutChoices } from '../choose-release.ts';
 import { contextFor } from '../context-for.ts';
-import { planInput } from '../plan-input.ts';
+import { planRequest } from '../plan-request.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type WizardState, withChoices } from '../state.ts';
@@ -56,8 +56,8 @@ export async function findUnmergedFiles(start: WizardState): Promise<string | un
   if (problems.length > 0) return `There is an error in ${joinWithAnd(problems.map(whereOf))}.`;
   try {
     // Only a draft knows whether a URL with a password still leads to the release's Secret.
-    const input = await planInput(state);
-    const draft = await makeDraft(contextFor(context, choices), session, input);
+    const request = await planRequest(state);
+    const draft = await makeDraft(contextFor(context, choices), session, request);
     const changes = changesOf(draft);
     if (changes.length === 0) return undefined;
     return `Your values files differ from the release: ${listPaths(changes)}.`;

@@ -20,7 +20,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   const plan = await ui.busy('Planning the restart', () =>
     makeRestartPlan(context, session, new Map(Object.entries(choices.skips))).catch(problemsOf),
   );
-  if (!('steps' in plan)) {
+  if (!('change' in plan)) {
     await ui.review({
       title,
       lines: plan.flatMap(problemLines),
@@ -47,6 +47,6 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   return follow(
     state,
     'Restarting XERV',
-    applyRelease(session.withConsent(consentGiven), plan, context.signal),
+    applyRelease(session.withConsent(consentGiven), plan.change, context.signal),
   );
 }

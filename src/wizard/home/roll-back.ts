@@ -68,6 +68,6 @@ export async function rollBack(
   if (reply.kind === 'back') return undefined;
   if (reply.kind === 'action')
     return rollBack((await act(state, reply.id, failed)) ?? state, revision);
-  const events = applyRelease(session.withConsent(consentGiven), plan, context.signal);
+  const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
   return follow(state, `Rolling back to revision ${revision}`, events);
 }

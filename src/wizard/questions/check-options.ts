@@ -6,7 +6,7 @@ import { checkDraft, checksFor } from '../../plan/check-draft.ts';
 import { makeDraft } from '../../plan/draft.ts';
 import { type LiveState, readLiveState } from '../../plan/live-state.ts';
 import { contextFor } from '../context-for.ts';
-import { planInput } from '../plan-input.ts';
+import { planRequest } from '../plan-request.ts';
 import type { WizardState } from '../state.ts';
 
 /**
@@ -31,8 +31,8 @@ export function checkOptions(
     const optionContext = { ...contextFor(context, choices), signal };
     try {
       liveStateRead ??= readLiveState(session, context.signal);
-      const [input, liveState] = await Promise.all([planInput(withOption), liveStateRead]);
-      const draft = await makeDraft(optionContext, session, { ...input, liveState });
+      const [request, liveState] = await Promise.all([planRequest(withOption), liveStateRead]);
+      const draft = await makeDraft(optionContext, session, { ...request, liveState });
       const checks = checksFor(draft.chart).filter(
         ({ id, category }) => categories.includes(category) && !(id in choices.skips),
       );

@@ -21,24 +21,23 @@ const preview = {
   steps,
 } as unknown as Preview;
 
+const manifest = { objects: [] };
+const change = { action: 'upgrade', live: { manifest }, running: [], manifest, steps };
+
 test('the screen of a change ends with every new risk, and names the earlier warnings', () => {
   const earlier = warning('XV-205');
   const fresh = ['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5', 'XV-6'].map((check) => warning(check));
-  const manifest = { objects: [] };
   const plan = {
-    action: 'upgrade',
-    live: { manifest },
-    running: manifest.objects,
-    manifest,
-    ranBefore: 4,
-    steps,
-    preview,
-    choices: [],
-    otherValues: [],
-    notices: ['Volumes cannot shrink again.'],
-    summary: [{ label: 'Volumes', before: '50Gi', after: '80Gi' }],
+    change: { ...change, ranBefore: 4 },
     findings: [earlier, ...fresh, warning('XV-7', { status: 'pass' })],
-    earlierWarnings: [earlier],
+    preview,
+    review: {
+      choices: [],
+      otherValues: [],
+      notices: ['Volumes cannot shrink again.'],
+      summary: [{ label: 'Volumes', before: '50Gi', after: '80Gi' }],
+      earlierWarnings: [earlier],
+    },
   } as unknown as Plan;
   expect(reviewScreen(plan).map(({ text }) => text)).toEqual([
     ...['50Gi → 80Gi', 'StatefulSet/xerv', 'create Secret xerv-redis', '1 pod restarts', 'xerv-0'],
@@ -49,15 +48,9 @@ test('the screen of a change ends with every new risk, and names the earlier war
 });
 
 test('the screen of a change does not open with "Also"', () => {
-  const manifest = { objects: [] };
   const plan = {
-    action: 'upgrade',
-    live: { manifest },
-    running: manifest.objects,
-    manifest,
-    steps,
-    choices: [],
-    notices: [],
+    change,
+    review: { choices: [], notices: [] },
     findings: [],
     preview: { ...preview, objects: [] },
   } as unknown as Plan;
@@ -66,17 +59,9 @@ test('the screen of a change does not open with "Also"', () => {
 
 test('the loss of Raft’s majority opens the screen, the review of a command, and the plan', () => {
   const lostMajority = { unready: [], stops: [], ready: 1, members: 3, message: 'No majority.' };
-  const manifest = { objects: [] };
   const plan = {
-    action: 'restart',
-    live: { manifest },
-    running: manifest.objects,
-    manifest,
-    steps,
-    choices: [],
-    summary: [],
-    otherValues: [],
-    notices: [],
+    change: { ...change, action: 'restart' },
+    review: { choices: [], summary: [], otherValues: [], notices: [] },
     findings: [],
     preview: { ...preview, lostMajority },
   } as unknown as Plan;

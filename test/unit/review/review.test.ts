@@ -10,21 +10,25 @@ const finding = (check: string, status: string, more: object = {}) =>
   ({ check, status, message: `about ${check}`, ...more }) as Finding;
 const lines = ['1', '2', '3', '4', '5', '6'];
 const plan = {
-  choices: [{ label: 'Backend', text: 'Raft' }],
-  otherValues: lines,
-  notices: ['a notice'],
+  review: {
+    choices: [{ label: 'Backend', text: 'Raft' }],
+    otherValues: lines,
+    notices: ['a notice'],
+  },
   findings: [
     ...['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5'].map((check) => finding(check, 'warn')),
     finding('XV-6', 'pass'),
     finding('XV-7', 'fail', { evidence: lines, remedies: [{ text: 'Do it.' }] }),
     finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
   ],
-  steps: [
-    { kind: 'write-values', name: 'write the values' },
-    { kind: 'helm', writes: true },
-  ],
-  running: [],
-  createNamespace: false,
+  change: {
+    steps: [
+      { kind: 'write-values', name: 'write the values' },
+      { kind: 'helm', writes: true },
+    ],
+    running: [],
+    createNamespace: false,
+  },
   preview: {
     action: 'install',
     objects: lines.map((name) => ({ object: `Secret/${name}`, action: 'changed' })),
@@ -33,6 +37,10 @@ const plan = {
     steps: [{ step: 'helm upgrade' }],
   },
 } as unknown as Plan;
+const withReview = (review: Partial<Plan['review']>): Plan => ({
+  ...plan,
+  review: { ...plan.review, ...review },
+});
 
 test('the wizard’s review shows failures, then the choices, then the warnings, and truncates long lists', () => {
   const texts = reviewScreen(plan).map(({ text }) => text);
@@ -59,7 +67,7 @@ test('the wizard’s review folds the topics that are off, and names new volumes
   ];
   const rowsWith = (fate: string) => {
     const preview = { ...plan.preview, data: [{ claim: 'data-0', size: '1Gi', fate }] };
-    const shown = reviewScreen({ ...plan, choices, preview } as unknown as Plan);
+    const shown = reviewScreen({ ...withReview({ choices }), preview } as unknown as Plan);
     return shown.map(({ label, text }) => `${label}: ${text}`).join('\n');
   };
   expect(rowsWith('created')).toContain('Volumes: 1Gi each\nNot used: mesh, autoscaling\nValues');
@@ -69,7 +77,8 @@ test('the wizard’s review folds the topics that are off, and names new volumes
 
 test('the wizard’s review gives advice without the commands that its keys and options replace', () => {
   const notices = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
-  const shown = (lines: typeof reviewLines) => lines({ ...plan, notices }).map((one) => one.text);
+  const shown = (lines: typeof reviewLines) =>
+    lines(withReview({ notices })).map((one) => one.text);
   expect(shown(reviewScreen)).toContain('To start over, roll back.');
   expect(shown(reviewLines)).toContain(notices[0]);
 });
@@ -108,7 +117,10 @@ test('without a planned restart, the loss of pipelines is possible, not certain'
 });
 
 test('the review of an install leaves the limit of requests to the checks', () => {
-  const limited = { ...plan, limits: 'XERV has limits.', findings: [finding('XV-705', 'warn')] };
+  const limited = {
+    ...withReview({ limits: 'XERV has limits.' }),
+    findings: [finding('XV-705', 'warn')],
+  };
   for (const lines of [reviewScreen, reviewLines])
     expect(JSON.stringify(lines(limited))).not.toContain('XV-705');
 });
@@ -123,9 +135,12 @@ test('a review counts no passed checks for a new pipeline, which no check reads'
     JSON.stringify(
       reviewScreen({
         ...plan,
-        live: secretName && { manifest: manifestWith(secretName) },
-        running: secretName ? manifestWith(secretName).objects : [],
-        manifest: manifestWith('new'),
+        change: {
+          ...plan.change,
+          live: secretName && { manifest: manifestWith(secretName) },
+          running: secretName ? manifestWith(secretName).objects : [],
+          manifest: manifestWith('new'),
+        },
         preview: { ...plan.preview, pipeline: 'every pod loads orders' },
       } as Plan),
     );

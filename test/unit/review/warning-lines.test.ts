@@ -18,6 +18,6 @@ test.each<[string, Finding[], string[]]>([
   ['an unknown result', [{ ...warning('forbidden'), status: 'unknown' }], []],
   ['a limit of XERV', [{ ...warning('context lab'), check: 'XV-705' }], []],
 ])('a warning says what it is about: %s', (_, findings, shown) => {
-  const lines = warningLines({ findings, notices: [] });
+  const lines = warningLines({ findings, review: { notices: [] } });
   expect(lines.filter(({ tone }) => tone === 'faint').map(({ text }) => text)).toEqual(shown);
 });

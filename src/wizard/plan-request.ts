@@ -1,7 +1,7 @@
 import { readTextFile } from '../files/read-text.ts';
 import { chartOf } from '../plan/input/chart.ts';
+import type { PlanRequest } from '../plan/input/request.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
-import type { PlanInput } from '../plan/plan.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { warningsOf } from './sessions/unsaved.ts';
@@ -9,8 +9,8 @@ import { currentValues, isRetrying, replacesApiKey, type WizardState } from './s
 import { writesMergedFile } from './values-files.ts';
 import { typedLayers } from './values-of.ts';
 
-/** The choices as input for the plan, in the form that `install` and `upgrade` use. */
-export async function planInput(state: WizardState): Promise<PlanInput> {
+/** Turns the choices into a request for a plan, in the form that `install` and `upgrade` use. */
+export async function planRequest(state: WizardState): Promise<PlanRequest> {
   const { context, choices, given } = state;
   const { chosen, layers } = currentValues(state);
   const pipeline = await withCurrentPipeline(context, chosen.pipeline);
@@ -29,10 +29,8 @@ export async function planInput(state: WizardState): Promise<PlanInput> {
     manualChanges: state.manualChanges,
     newApiKey: replacesApiKey(state),
     startsFromLive: isChange && !choices.resetValues,
-    writesValuesFile: await writesMergedFile(state),
+    valuesFile: (await writesMergedFile(state)) ? 'replace-unapplied' : 'none',
     isRetry: isRetrying(state),
-    replacesSavedFile: true,
-    findsNoEffect: false,
   };
 }
 

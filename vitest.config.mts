@@ -109,7 +109,7 @@ function select(name: string, mode: string): Project & { tagsFilter?: string[] }
   switch (mode) {
     case 'core':
       return isCore ? { include, exclude: slow } : selectByTag(name, journey);
-    case 'full':
+    case 'slow':
       return { include: isCore ? slow : include, tagsFilter: [`!${journey} && !${extended}`] };
     case 'extended':
       return selectByTag(name, extended);
@@ -133,14 +133,14 @@ function selectByTag(name: string, tag: string) {
 
 function belongs({ tags, project }: TestCase, mode: string): boolean {
   if (mode === 'core') return coreProjects.includes(project.name) || tags.includes(journey);
-  if (mode === 'full') return !tags.includes(journey) && !tags.includes(extended);
+  if (mode === 'slow') return !tags.includes(journey) && !tags.includes(extended);
   return mode !== 'extended' || tags.includes(extended);
 }
 
 export default defineConfig(({ mode }) => {
   // The global set-up and the tests read this through `ensureTestedPrograms`.
   if (mode === 'newest') process.env.XERV_DEPLOY_TEST_NEWEST = '1';
-  const isWholeRun = ['core', 'full', 'extended', 'newest'].includes(mode);
+  const isWholeRun = ['core', 'slow', 'extended', 'newest'].includes(mode);
   return {
     test: {
       reporters: [

@@ -1,7 +1,7 @@
 // `npm test`: sets up what is missing, then runs the checks and the core tests.
 //
 //   npm test                     checks, the quick unit and chart tests, and the journeys
-//   npm run test:full            the other tests of .ci/run
+//   npm run test:slow            the slower tests that `npm test` leaves out
 //   npm run test:extended        random runs, repeats and the slowest tests
 //   npm test -- test/unit        only these tests, whatever their tags, without the checks
 //   npm run test:quick           the tests that need no cluster
@@ -17,7 +17,7 @@ import { root, say, setUp } from './setup.mjs';
 const args = process.argv.slice(2);
 
 /**
- * The projects of `test:full` and `test:extended`, in the groups that run together. vitest keeps every
+ * The projects of `test:slow` and `test:extended`, in the groups that run together. vitest keeps every
  * project's cluster up for a whole run: idle ones still take CPU time, and busy ones starve real containers.
  */
 const stages = [
@@ -31,7 +31,7 @@ await setUp({ forTests: true });
 const { ensureTools } = await import('./tools.mjs');
 await ensureTools({ log: say });
 if (args.length === 0) process.exitCode = (await runChecks()) || (await runTests(['--mode=core']));
-else if (['--mode=full', '--mode=extended'].includes(args.join()))
+else if (['--mode=slow', '--mode=extended'].includes(args.join()))
   process.exitCode = await runStages();
 else process.exitCode = await runTests(args);
 

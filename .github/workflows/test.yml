@@ -21,7 +21,7 @@ jobs:
         include:
           - { script: test, node: "20" }
           - { script: test, node: latest }
-          - { script: "test:full", node: "20" }
+          - { script: "test:slow", node: "20" }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests with real containers need root, Linux namespaces and the packages of Debian 12.

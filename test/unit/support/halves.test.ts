@@ -10,7 +10,7 @@ const runApart = /^test\/(addons|record-release|windows)\//;
 
 const slashed = (path: string) => path.replaceAll('\\', '/');
 
-async function filesOf(mode: 'core' | 'full' | 'extended'): Promise<string[]> {
+async function filesOf(mode: 'core' | 'slow' | 'extended'): Promise<string[]> {
   const args = ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', '--mode', mode, '--json'];
   const listed: { file: string }[] = JSON.parse(
     await runOrThrow(process.execPath, args, { cwd: root }),
@@ -18,24 +18,24 @@ async function filesOf(mode: 'core' | 'full' | 'extended'): Promise<string[]> {
   return listed.map(({ file }) => slashed(relative(root, file)));
 }
 
-test('npm test, test:full and test:extended run every test file, and split them by tag', async () => {
-  const [core, full, extended] = await Promise.all([
+test('npm test, test:slow and test:extended run every test file, and split them by tag', async () => {
+  const [core, slow, extended] = await Promise.all([
     filesOf('core'),
-    filesOf('full'),
+    filesOf('slow'),
     filesOf('extended'),
   ]);
   const all = (await readdir(join(root, 'test'), { recursive: true }))
     .map((file) => `test/${slashed(file)}`)
     .filter((file) => /\.test\.\w+$/.test(file) && !runApart.test(file));
 
-  expect([...new Set([...core, ...full])].sort()).toEqual(all.sort());
-  for (const file of core.filter((one) => full.includes(one)))
+  expect([...new Set([...core, ...slow])].sort()).toEqual(all.sort());
+  for (const file of core.filter((one) => slow.includes(one)))
     expect(await readFile(join(root, file), 'utf8'), file).toContain("'journey'");
-  for (const file of full.filter((one) => !extended.includes(one)))
+  for (const file of slow.filter((one) => !extended.includes(one)))
     expect(await readFile(join(root, file), 'utf8'), file).not.toMatch(/'extended'|-tag extended/);
   const script = await readFile(join(root, 'scripts/test.mjs'), 'utf8');
-  for (const project of new Set(full.map((file) => file.split('/')[1])))
-    expect(script, 'a stage of test:full').toContain(`'${project}'`);
+  for (const project of new Set(slow.map((file) => file.split('/')[1])))
+    expect(script, 'a stage of test:slow').toContain(`'${project}'`);
   // `npm test` needs no root and no Rust.
   expect(core.filter((file) => file.startsWith('test/nodes/'))).toEqual([]);
 });

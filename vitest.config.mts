@@ -113,6 +113,8 @@ function select(name: string, mode: string): Project & { tagsFilter?: string[] }
       return { include: isCore ? slow : include, tagsFilter: [`!${journey} && !${extended}`] };
     case 'extended':
       return selectByTag(name, extended);
+    case 'quick':
+      return { include: isCore ? include : [] };
     case 'newest':
       return { include: newestProjects.includes(name) ? include : [], exclude: [recordings] };
     default:

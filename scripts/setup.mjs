@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { cacheDirectory } from './cache.mjs';
 import { executable } from './programs/conda-forge.mjs';
 import { ensureGo, GoFailed, MissingGo } from './programs/go.mjs';
-import { ensurePrograms } from './programs/programs.mjs';
+import { ensurePrograms, ensureTestedPrograms } from './programs/programs.mjs';
 import { run, runOrThrow } from './run.mjs';
 
 /** The checkout. */
@@ -46,11 +46,10 @@ export async function setUp({ forTests = false } = {}) {
     runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]),
   );
   const install = async () => {
-    const programs = await ensurePrograms('playground', options);
-    if (forTests) {
-      await ensureGo(options);
-      await ensurePrograms('helm3', options);
-    }
+    if (!forTests) return ensurePrograms('playground', options);
+    const programs = await ensureTestedPrograms(options);
+    await ensureGo(options);
+    await ensurePrograms('helm3', options);
     return programs;
   };
   const [programs] = await Promise.all([

@@ -26,6 +26,8 @@ const stages = [
   ['nodes', 'unit'],
 ];
 
+// The set-up and the tests read this through `ensureTestedPrograms`.
+if (args.includes('--mode=quick')) process.env.XERV_DEPLOY_TEST_QUICK = '1';
 await setUp({ forTests: true });
 // Not a static import: it needs the npm packages.
 const { ensureTools } = await import('./tools.mjs');

@@ -9,6 +9,35 @@ permissions:
   contents: read
 
 jobs:
+  # The README's two commands. Only this job takes the programs from their makers' archives.
+  only-node:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The container hides the conda and the Go of GitHub's Linux runners.
+        include:
+          - { os: ubuntu-24.04, image: "buildpack-deps:bookworm" }
+          - { os: ubuntu-24.04-arm, image: "buildpack-deps:bookworm" }
+          - { os: macos-latest, image: "" }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    container:
+      image: ${{ matrix.image }}
+      options: --init
+    env:
+      XERV_REQUIRE_ARCHIVES: 1
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm start
+      - run: npm start -- stop
+      - run: npm test
+
   extended:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

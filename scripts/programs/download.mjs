@@ -4,9 +4,15 @@ import { join } from 'node:path';
 import { run } from '../run.mjs';
 import { request } from './request.mjs';
 
-/** The tar of Windows reads a zip file, but Git's tar, which may come first on the PATH, does not. */
-const TAR =
-  process.platform === 'win32' ? join(process.env.SystemRoot ?? '', 'System32/tar.exe') : 'tar';
+/**
+ * The tar of Windows and of macOS reads a zip file. GNU's does not, and may come first on the PATH.
+ * @type {Readonly<Record<string, string>>}
+ */
+const SYSTEM_TARS = {
+  win32: join(process.env.SystemRoot ?? '', 'System32/tar.exe'),
+  darwin: '/usr/bin/tar',
+};
+const TAR = SYSTEM_TARS[process.platform] ?? 'tar';
 
 /**
  * @typedef {object} Progress
@@ -20,6 +26,7 @@ const TAR =
  * @property {string} title shown to the user
  * @property {string} variable with _URL it replaces the address, with _SHA256 or _SHA512 the checksum
  * @property {string} url
+ * @property {number | undefined} [megabytes] an estimate to announce
  * @property {256 | 512} sha
  * @property {string} checksum
  * @property {readonly string[]} paths the files or folders to unpack
@@ -35,22 +42,25 @@ const TAR =
  * @throws an error whose message is the reason
  */
 export async function downloadArchive(archive, folder, options) {
-  const { title, variable, sha, paths } = archive;
+  const { title, variable, megabytes, sha, paths } = archive;
   const url = addressOf(archive);
   const expected = process.env[`${variable}_SHA${sha}`] || archive.checksum;
-  options.log(`Downloading ${title} from ${url.host}, once`);
-  const hash = createHash(`sha${sha}`);
-  async function* content() {
-    const report = progressOf(title, options);
-    for await (const part of request(url, options)) {
-      hash.update(part.chunk);
-      report(part);
-      yield part.chunk;
-    }
-  }
+  const size = megabytes ? ` (about ${megabytes} MB)` : '';
+  options.log(`Downloading ${title} from ${url.host}${size}, once`);
   const file = 'archive';
-  await writeFile(join(folder, file), content());
-  const found = hash.digest('hex');
+  const found = await request(url, options, async (parts) => {
+    const hash = createHash(`sha${sha}`);
+    const report = progressOf(title, options);
+    async function* content() {
+      for await (const part of parts) {
+        hash.update(part.chunk);
+        report(part);
+        yield part.chunk;
+      }
+    }
+    await writeFile(join(folder, file), content());
+    return hash.digest('hex');
+  });
   if (found !== expected)
     throw new Error(`the archive has the SHA-${sha} ${found}, not ${expected}`);
   // As root, tar would give the files to the archive's owner, which a container may forbid.

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { copyFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from './cached-folder.mjs';
@@ -49,6 +50,15 @@ const ETCD = {
   module: 'kubernetes',
   programs: { etcd: 'go.etcd.io/etcd/server/v3' },
 };
+const CLIENTS = [
+  {
+    spec: `kubernetes-client=${KUBERNETES}`,
+    archive: 'KUBERNETES',
+    module: 'kubernetes',
+    programs: KUBECTL,
+  },
+  { spec: `kubernetes-helm=${HELM_4}`, archive: 'HELM4', module: 'helm', programs: HELM },
+];
 
 /**
  * What is installed together. Each package has three sources: `spec` on conda-forge, the maker's
@@ -68,14 +78,15 @@ const SETS = {
         programs: SERVERS,
       },
       ETCD,
-      {
-        spec: `kubernetes-client=${KUBERNETES}`,
-        archive: 'KUBERNETES',
-        module: 'kubernetes',
-        programs: KUBECTL,
-      },
-      { spec: `kubernetes-helm=${HELM_4}`, archive: 'HELM4', module: 'helm', programs: HELM },
+      ...CLIENTS,
     ],
+  },
+  // These sizes and times are estimates.
+  clients: {
+    title: `kubectl ${KUBERNETES} and helm ${HELM_4}`,
+    megabytes: 35,
+    compiling: { minutes: 6, moduleMegabytes: 250, diskGigabytes: 3 },
+    packages: CLIENTS,
   },
   helm3: {
     title: `helm ${HELM_3}`,
@@ -103,7 +114,7 @@ const SETS = {
  * client, and otherwise from their makers' archives. Go compiles what is still missing. A program that
  * cannot start counts as missing.
  * @param {keyof typeof SETS} set playground: etcd, kube-apiserver, kube-controller-manager,
- *   kube-scheduler, kubectl and helm 4; helm3: helm
+ *   kube-scheduler, kubectl and helm 4; clients: the last two; helm3: helm
  * @param {Options} options
  * @returns {Promise<string>} the folder
  * @throws MissingGo where the user has to install something first
@@ -165,17 +176,21 @@ async function allStart(packages, folder) {
 
 /**
  * The programs that the tests run: the playground's, or the newest for `npm run test:newest`.
+ * `npm run test:quick` needs no servers, so it installs only kubectl and helm.
  * @param {Options} options
  * @returns {Promise<string>} the folder
  * @throws MissingGo where the user has to install something first
  */
 export async function ensureTestedPrograms(options) {
+  const parent = join(options.cacheDirectory, 'programs');
+  const hasPlayground = existsSync(join(parent, folderName(SETS.playground.packages)));
+  if (process.env.XERV_DEPLOY_TEST_QUICK && !hasPlayground)
+    return ensurePrograms('clients', options);
   const playground = await ensurePrograms('playground', options);
   if (!process.env.XERV_DEPLOY_TEST_NEWEST) return playground;
   const programs = { ...SERVERS, ...KUBECTL, ...HELM };
   const spec = `kubernetes=${NEWEST_KUBERNETES}+helm-${NEWEST_HELM}`;
   const packages = [{ spec, module: 'newest', programs }];
-  const parent = join(options.cacheDirectory, 'programs');
   return ensureFolder(parent, folderName([...packages, ETCD]), async (folder) => {
     await copyFile(join(playground, executable('etcd')), join(folder, executable('etcd')));
     const variables = versionsOf(NEWEST_KUBERNETES, NEWEST_HELM);

@@ -16,36 +16,70 @@ const PROXY_VARIABLES = new Map([
  */
 
 /**
- * Yields the content of an address. Node's fetch ignores proxies by default, so curl takes over
- * where one is set. Without curl, fetch still tries, because the proxy may be optional.
+ * Passes the content of an address to `save`. After a failure it starts again, once, with curl,
+ * which reads the system's certificates. Node's fetch ignores proxies by default, so curl also makes
+ * the first try where one is set. Without curl, fetch still tries, because the proxy may be optional.
+ * @template Result
+ * @param {URL} url
+ * @param {Patience & {log: (line: string) => void}} options
+ * @param {(parts: AsyncIterable<Part>) => Promise<Result>} save
+ * @returns {Promise<Result>}
+ * @throws an error whose message is the reason
+ */
+export async function request(url, options, save) {
+  const hasCurl = (await run('curl', ['--version'], { capture: true })).code === 0;
+  try {
+    return await save(receive(hasCurl && proxyFor(url) ? withCurl : withFetch, url, options));
+  } catch (error) {
+    if (!hasCurl) throw error;
+    const reason = /** @type {Error} */ (error).message;
+    options.log(`The download from ${url.host} failed: ${reason}. Trying once more with curl.`);
+    return save(receive(withCurl, url, options));
+  }
+}
+
+/** The name of the variable that sets a proxy for the address. @param {URL} url */
+const proxyFor = (url) => PROXY_VARIABLES.get(url.protocol)?.find((name) => process.env[name]);
+
+/**
+ * Makes one try, and gives up on a silent server.
+ * @param {typeof withFetch} client
  * @param {URL} url
  * @param {Patience} patience
  * @returns {AsyncGenerator<Part>}
- * @throws an error whose message is the reason
  */
-export async function* request(url, { answerSeconds = 10, stallSeconds = 30 }) {
-  const proxy = PROXY_VARIABLES.get(url.protocol)?.find((name) => process.env[name]);
-  const usesCurl = proxy && (await run('curl', ['--version'], { capture: true })).code === 0;
+async function* receive(client, url, { answerSeconds = 10, stallSeconds = 30 }) {
   const stop = new AbortController();
   const giveUpAfter = (/** @type {number} */ seconds) =>
     setTimeout(() => stop.abort(new Error(`no data came for ${seconds} s`)), seconds * 1000);
   let timer = giveUpAfter(answerSeconds);
   try {
-    for await (const part of (usesCurl ? withCurl : withFetch)(url, stop.signal)) {
+    for await (const part of client(url, stop.signal)) {
       clearTimeout(timer);
       yield part;
       timer = giveUpAfter(stallSeconds);
     }
   } catch (error) {
-    const { message, cause } = stop.signal.reason ?? error;
-    // fetch itself says only "fetch failed" or "terminated".
-    const reason = cause ? `the connection failed (${cause.message || cause.code})` : message;
-    const advice = usesCurl ? 'check' : 'install curl to use';
+    const reason = describeFailure(stop.signal.reason ?? error);
+    const proxy = proxyFor(url);
+    const advice = client === withCurl ? 'check' : 'install curl to use';
     throw new Error(proxy ? `${reason}; ${advice} the proxy in ${proxy}` : reason);
   } finally {
     clearTimeout(timer);
     stop.abort();
   }
+}
+
+/**
+ * fetch itself says only "fetch failed" or "terminated", and gives the details as the cause.
+ * @param {{message: string, cause?: {message?: string, code?: string}}} error
+ */
+function describeFailure({ message, cause }) {
+  if (!cause) return message;
+  const reason = `the connection failed (${cause.message || cause.code})`;
+  return /SELF_SIGNED|ISSUER_CERT|LEAF_SIGNATURE/.test(cause.code ?? '')
+    ? `${reason}; if your network inspects TLS, set NODE_EXTRA_CA_CERTS to the file with its root certificate`
+    : reason;
 }
 
 /**

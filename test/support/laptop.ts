@@ -30,7 +30,7 @@ async function folderOf(files: Files): Promise<string> {
 }
 
 /**
- * Hides conda clients and proxies until the test ends, and puts these programs on the PATH.
+ * Hides conda clients, proxies and the set-up's switches until the test ends, and puts these programs on the PATH.
  * @returns options for the set-up, with an empty cache
  */
 export async function laptopWith(programs: Files = {}) {
@@ -39,7 +39,8 @@ export async function laptopWith(programs: Files = {}) {
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
   for (const name of Object.keys(process.env))
-    if (/_proxy$|^(MAMBA|CONDA)_EXE$/i.test(name)) vi.stubEnv(name, undefined);
+    if (/_proxy$|^(MAMBA|CONDA)_EXE$|^XERV_(REQUIRE_ARCHIVES|DEPLOY_TEST_QUICK)$/i.test(name))
+      vi.stubEnv(name, undefined);
   return { cacheDirectory: join(folder, 'my cache'), log: vi.fn(), showProgress: vi.fn() };
 }
 
@@ -60,14 +61,16 @@ export async function serveArchive(name: string, files: Files, hash = 'SHA256') 
 
 /** Serves archives with the makers' layouts. Each program prints the name of its archive. */
 export async function serveOfficialArchives() {
-  const system = process.arch === 'x64' ? 'linux-amd64' : 'linux-arm64';
+  const system = `${process.platform}-${process.arch === 'x64' ? 'amd64' : 'arm64'}`;
   const serve = (name: string, folder: string, files: readonly string[], hash?: string) => {
     const entries = files.map((file) => [`${folder}/${file}`, script(`echo ${name}`)]);
     return serveArchive(name, Object.fromEntries(entries), hash);
   };
-  const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'];
+  const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
   return {
-    kubernetes: await serve('KUBERNETES', 'kubernetes/server/bin', kubernetes, 'SHA512'),
+    kubernetes: await (process.platform === 'darwin'
+      ? serve('KUBERNETES', 'kubernetes/client/bin', ['kubectl'], 'SHA512')
+      : serve('KUBERNETES', 'kubernetes/server/bin', [...servers, 'kubectl'], 'SHA512')),
     etcd: await serve('ETCD', `etcd-v3.6.4-${system}`, ['etcd', 'etcdctl']),
     helm4: await serve('HELM4', system, ['helm', 'LICENSE']),
     helm3: await serve('HELM3', system, ['helm', 'LICENSE']),

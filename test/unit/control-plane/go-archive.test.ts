@@ -4,13 +4,16 @@ import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ensureGo, MissingGo } from '../../../scripts/programs/go.mjs';
 import { runOrThrow } from '../../../scripts/run.mjs';
 import { type Answer, laptopWith, script, serveArchive } from '../../support/laptop.ts';
 import { onWindows } from '../../support/platform.ts';
 
 const stall: Answer = (response, archive) => response.write(archive.subarray(0, 1_500_000));
+
+const hasCurl = !onWindows && spawnSync('curl', ['--version']).status === 0;
+const withoutCurl = { curl: script('exit 127') };
 
 /** A machine without Go and without a conda client, and a local server that has Go's archive. */
 async function openLaptop(go = script('echo go1.26.7'), programs = {}) {
@@ -45,7 +48,7 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
     },
     { fault: 'a stalled download', send: stall, says: /no data came for 1 s/, stallSeconds: 1 },
   ])('$fault is explained, and leaves nothing', async ({ send, says, stallSeconds = 60 }) => {
-    const { options, answer, cached } = await openLaptop();
+    const { options, answer, cached } = await openLaptop(undefined, withoutCurl);
     answer.mockImplementation(send);
 
     const error = await ensureGo({ ...options, stallSeconds }).catch((error) => error);
@@ -121,43 +124,69 @@ describe.skipIf(onWindows)('without Go and a conda client', () => {
   });
 });
 
-describe.skipIf(onWindows || spawnSync('curl', ['--version']).status !== 0)(
-  'behind a proxy',
-  () => {
-    async function openOffice(login = 'http://me:hunter2@', programs = {}) {
-      const laptop = await openLaptop(undefined, programs);
-      const proxy = await serveArchive('GO', { 'go/bin/go': script('echo proxied') });
-      vi.stubEnv('XERV_DEPLOY_GO_URL', `http://${laptop.host}/archive`);
-      vi.stubEnv('http_proxy', login + proxy.host);
-      laptop.answer.mockImplementation((response) => response.writeHead(403).end());
-      return { ...laptop, proxy };
-    }
+describe.runIf(hasCurl)('after a failed download', () => {
+  test('curl starts again from the first byte', async () => {
+    const { options, answer } = await openLaptop();
+    answer.mockImplementationOnce((response) => response.write('start', () => response.destroy()));
 
-    test('the download takes the proxy, and follows a redirect', async () => {
-      const { options, proxy } = await openOffice();
-      proxy.answer.mockImplementationOnce((response) =>
-        response.writeHead(302, { location: '/moved' }).end(),
-      );
-      expect(await runOrThrow((await ensureGo(options)).path, [])).toBe('proxied\n');
-    });
+    expect(await runOrThrow((await ensureGo(options)).path, [])).toBe('go1.26.7\n');
+    expect(options.log).toHaveBeenLastCalledWith(expect.stringMatching(/connection.*with curl/));
+  });
 
-    test('a silent proxy is given up', async () => {
-      const { options, proxy } = await openOffice();
-      proxy.answer.mockImplementation(() => {});
-      await expect(ensureGo({ ...options, answerSeconds: 0.3 })).rejects.toThrow('no data came');
-    });
+  test('curl gets past a certificate that only Node distrusts', async () => {
+    const { options } = await openLaptop();
+    const cause = { code: 'SELF_SIGNED_CERT_IN_CHAIN' };
+    const refusal = vi.spyOn(globalThis, 'fetch');
+    refusal.mockRejectedValue(new TypeError('fetch failed', { cause }));
+    onTestFinished(() => refusal.mockRestore());
 
-    test.each([
-      { says: '407' },
-      { says: 'cannot read the address', login: 'htp://me:hunter2@' },
-      { says: 'install curl', programs: { curl: script('exit 127') } },
-    ])('"$says" comes with the variables, but no password', async ({ says, login, programs }) => {
-      const { options, proxy } = await openOffice(login, programs);
-      proxy.answer.mockImplementation((response) => response.writeHead(407).end());
-      const { message } = await ensureGo(options).catch((error) => error);
-      for (const part of [says, 'http_proxy', 'XERV_DEPLOY_GO_URL'])
-        expect(message).toContain(part);
-      expect(message).not.toContain('hunter2');
-    });
-  },
-);
+    expect(await runOrThrow((await ensureGo(options)).path, [])).toBe('go1.26.7\n');
+    expect(options.log).toHaveBeenLastCalledWith(expect.stringContaining('NODE_EXTRA_CA_CERTS'));
+  });
+
+  test('a second failure is final, and leaves nothing', async () => {
+    const { options, answer, cached } = await openLaptop();
+    answer.mockImplementation((response) => response.writeHead(503).end());
+
+    await expect(ensureGo(options)).rejects.toThrow(/curl.*503/);
+    expect(answer).toHaveBeenCalledTimes(2);
+    expect(await cached()).toEqual([]);
+  });
+});
+
+describe.runIf(hasCurl)('behind a proxy', () => {
+  async function openOffice(login = 'http://me:hunter2@', programs = {}) {
+    const laptop = await openLaptop(undefined, programs);
+    const proxy = await serveArchive('GO', { 'go/bin/go': script('echo proxied') });
+    vi.stubEnv('XERV_DEPLOY_GO_URL', `http://${laptop.host}/archive`);
+    vi.stubEnv('http_proxy', login + proxy.host);
+    laptop.answer.mockImplementation((response) => response.writeHead(403).end());
+    return { ...laptop, proxy };
+  }
+
+  test('the download takes the proxy, and follows a redirect', async () => {
+    const { options, proxy } = await openOffice();
+    proxy.answer.mockImplementationOnce((response) =>
+      response.writeHead(302, { location: '/moved' }).end(),
+    );
+    expect(await runOrThrow((await ensureGo(options)).path, [])).toBe('proxied\n');
+  });
+
+  test('a silent proxy is given up', async () => {
+    const { options, proxy } = await openOffice();
+    proxy.answer.mockImplementation(() => {});
+    await expect(ensureGo({ ...options, answerSeconds: 0.3 })).rejects.toThrow('no data came');
+  });
+
+  test.each([
+    { says: '407' },
+    { says: 'cannot read the address', login: 'htp://me:hunter2@' },
+    { says: 'install curl', programs: withoutCurl },
+  ])('"$says" comes with the variables, but no password', async ({ says, login, programs }) => {
+    const { options, proxy } = await openOffice(login, programs);
+    proxy.answer.mockImplementation((response) => response.writeHead(407).end());
+    const { message } = await ensureGo(options).catch((error) => error);
+    for (const part of [says, 'http_proxy', 'XERV_DEPLOY_GO_URL']) expect(message).toContain(part);
+    expect(message).not.toContain('hunter2');
+  });
+});

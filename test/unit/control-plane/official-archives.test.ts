@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { ensurePrograms } from '../../../scripts/programs/programs.mjs';
+import { ensurePrograms, ensureTestedPrograms } from '../../../scripts/programs/programs.mjs';
 import {
   fakeGo,
   laptopWith,
@@ -42,7 +42,47 @@ describe.skipIf(onWindows)('the makers’ archives', () => {
     expect(await readFile(join(playground, 'helm'), 'utf8')).toContain('HELM4');
     expect(await readFile(join(helm3, 'helm'), 'utf8')).toContain('HELM3');
     expect(kubernetes.answer).toHaveBeenCalledOnce();
+    expect(said()).toMatch(/Downloading Kubernetes .*about 400 MB/);
     expect(said()).not.toMatch(/compil/i);
+    expect(basename(playground)).toBe(
+      `linux-${arch}+kubernetes-server-1.34.3+etcd-3.4.16+kubernetes-client-1.34.3+kubernetes-helm-4.2.0`,
+    );
+  });
+
+  test.each(['x64', 'arm64'] as const)('leave only the servers on macOS %s', async (arch) => {
+    const { options, said } = await openLaptop('darwin', arch);
+    const playground = await ensurePrograms('playground', options);
+    const helm3 = await ensurePrograms('helm3', options);
+
+    const archiveOf = { kubectl: 'KUBERNETES', etcd: 'ETCD', helm: 'HELM4' };
+    for (const [program, archive] of Object.entries(archiveOf))
+      expect(await readFile(join(playground, program), 'utf8')).toContain(archive);
+    expect(await readFile(join(helm3, 'helm'), 'utf8')).toContain('HELM3');
+    expect(said().match(/^Compiling .*, once/gm)).toEqual([
+      'Compiling kube-apiserver, kube-controller-manager, kube-scheduler, once',
+    ]);
+  });
+
+  test('XERV_REQUIRE_ARCHIVES forbids compiling a failed archive, but not the servers of a Mac', async () => {
+    const { options, helm3 } = await openLaptop('darwin', 'arm64');
+    vi.stubEnv('XERV_REQUIRE_ARCHIVES', '1');
+    helm3.answer.mockImplementation((response) => response.writeHead(404).end());
+
+    expect(await readdir(await ensurePrograms('playground', options))).toContain('kubectl');
+    await expect(ensurePrograms('helm3', options)).rejects.toThrow('XERV_REQUIRE_ARCHIVES');
+  });
+
+  test('test:quick installs no servers, and reuses an installed playground', async () => {
+    const { options, said } = await openLaptop('darwin', 'arm64');
+    vi.stubEnv('XERV_DEPLOY_TEST_QUICK', '1');
+    expect((await readdir(await ensureTestedPrograms(options))).sort()).toEqual([
+      'helm',
+      'kubectl',
+    ]);
+    expect(said()).not.toMatch(/compil/i);
+
+    const playground = await ensurePrograms('playground', options);
+    expect(await ensureTestedPrograms(options)).toBe(playground);
   });
 
   test('supply what conda-forge lacks', async () => {
@@ -80,9 +120,7 @@ describe.skipIf(onWindows)('the makers’ archives', () => {
       for (const { answer } of [kubernetes, etcd, helm4]) answer.mockImplementation(() => {});
       await ensurePrograms('playground', { ...options, answerSeconds: 0.2 });
 
-      expect(/no data came for 0.2 s.*XERV_DEPLOY_KUBERNETES_URL/s.test(said())).toBe(
-        platform === 'linux',
-      );
+      expect(said()).toMatch(/no data came for 0.2 s.*XERV_DEPLOY_KUBERNETES_URL/s);
       expect(said()).toMatch(/MB of modules.*GB of disk space/);
       expect(said().includes('micromamba')).toBe(isCondaQuick);
     },

@@ -40,6 +40,7 @@ export function openInkUi(options: InkUiOptions): Ui {
       <WithHelp>{screen}</WithHelp>
     </Look>
   );
+  // Do not set `concurrent`: Ink would then call Promise.withResolvers, which Node.js 20 lacks.
   const app = render(frame(<Busy text="Starting" messages={[]} />), {
     stdin,
     stdout,

@@ -96,7 +96,9 @@ function describeCause({ pod, container, cause, exitCode, time }: End, now: numb
   const name = nameBriefly(pod, container);
   const when = `${describeDuration(now - Date.parse(time))} ago (${time})`;
   if (cause === 'unknown') return `${name} restarted ${when}.`;
-  if (cause === 'exit') return `${name} ended ${when} with exit code ${explainExit(exitCode)}.`;
+  // Docker's runtime reports a node's reboot like the container's own exit.
+  if (cause === 'exit')
+    return `${name} ended ${when} with exit code ${explainExit(exitCode)}. A restart of its node can also cause that.`;
   const limit = memoryLimitOf(pod, container);
   return `${name} ran out of memory ${when}.${limit ? ` Its limit is ${limit}.` : ''}`;
 }

@@ -62,6 +62,11 @@ test.each<Row & { says: RegExp }>([
     says: /^xerv-0 restarted 3 minutes ago \S+ A restart loses posted pipelines\.$/,
   },
   {
+    when: 'a node with Docker’s runtime rebooted',
+    end: { reason: 'Error', exitCode: 255 },
+    says: /exit code 255\. A restart of its node can also cause that\./,
+  },
+  {
     when: 'only the new start has a time',
     end: { reason: 'ContainerStatusUnknown', finishedAt: null },
     container: { state: { running: { startedAt: '2026-02-02T09:00:00Z' } } },

@@ -14,10 +14,12 @@ async function start() {
   if (loader.enableCompileCache) loader.enableCompileCache();
   // The build makes it: its path in a variable keeps the type checker from looking for it.
   const program = '../dist/main.js';
-  await import(program).catch((error) => {
-    if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    refuse('is not built yet. Run "npm ci" in its clone, then start it again.');
-  });
+  await import(program)
+    .then((main) => main.finished)
+    .catch((error) => {
+      if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+      refuse('is not built yet. Run "npm ci" in its clone, then start it again.');
+    });
 }
 
 /** @param {string} reason */

@@ -1,13 +1,14 @@
 // `npm run build`: bundles the program into dist/ and packs the chart. npm also runs it as `prepare`.
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join, relative, sep } from 'node:path';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ignore from 'ignore';
 import { create } from 'tar';
 import { bundledPackages } from './bundled-packages.mjs';
 import { licenceNotices } from './licences.mjs';
+import { replaceFile, replaceFiles } from './replace-file.mjs';
 import { softwareBillOfMaterials } from './sbom.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -17,14 +18,13 @@ const dist = join(root, 'dist');
 const { npm_lifecycle_event: event, npm_config_ignore_scripts: ignoresScripts } = process.env;
 if (event === 'prepare' && ignoresScripts === 'true' && existsSync(dist)) process.exit();
 
-await rm(dist, { recursive: true, force: true });
-await mkdir(dist);
-const { metafile } = await build({
+const { metafile, outputFiles } = await build({
   absWorkingDir: root,
   entryPoints: ['src/main.ts'],
   outdir: 'dist',
   bundle: true,
-  // Puts Ink into its own file: only the wizard needs it.
+  write: false,
+  // Each dynamic import gets files of its own, so the program loads only the code that it needs.
   splitting: true,
   format: 'esm',
   platform: 'node',
@@ -43,11 +43,21 @@ const { metafile } = await build({
 });
 const program = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
 const packages = await bundledPackages(root, metafile);
-await Promise.all([
-  writeFile(join(dist, 'LICENCES.txt'), await licenceNotices(root, packages)),
-  writeFile(join(dist, 'sbom.cdx.json'), softwareBillOfMaterials(program, packages)),
-  packChart(join(root, 'charts')),
-]);
+// A running program may still load files of dist/, so the build never empties it. main.js comes last,
+// because it names the other scripts.
+const scripts = outputFiles
+  .map(({ path, text }) => /** @type {const} */ ([basename(path), text]))
+  .sort(([left], [right]) => Number(left === 'main.js') - Number(right === 'main.js'));
+await mkdir(dist, { recursive: true });
+await replaceFiles(
+  dist,
+  new Map([
+    ['LICENCES.txt', await licenceNotices(root, packages)],
+    ['sbom.cdx.json', softwareBillOfMaterials(program, packages)],
+    ...scripts,
+  ]),
+);
+await packChart(join(root, 'charts'));
 
 /**
  * Packs `xerv/` as `xerv.tgz` like `helm package`, but without helm: leaves out what .helmignore
@@ -63,9 +73,8 @@ async function packChart(charts) {
   const files = entries
     .filter((entry) => entry.isFile())
     .map((entry) => relative(chart, join(entry.parentPath, entry.name)).split(sep).join('/'));
-  await create(
+  const archive = create(
     {
-      file: join(charts, 'xerv.tgz'),
       cwd: charts,
       gzip: true,
       portable: true,
@@ -77,4 +86,5 @@ async function packChart(charts) {
       .sort()
       .map((file) => `xerv/${file}`),
   );
+  await replaceFile(join(charts, 'xerv.tgz'), await archive.concat());
 }

@@ -13,7 +13,6 @@ import { finalExitCode, listenForSignals } from './cli/signals.ts';
 import { detectTerminal } from './cli/terminal.ts';
 import { createWrites } from './cluster/writes.ts';
 import type { CommandContext } from './command-context.ts';
-import { commands } from './commands/catalogue.ts';
 import { hideContentInArguments, hideContentInVariables } from './commands/hide-content.ts';
 import { openDebugFile, openDebugLog } from './commands/open-debug-log.ts';
 import { reportFailure, reportForcedExit } from './commands/report-failure.ts';
@@ -26,14 +25,14 @@ import { drainOf, printOn, printYamlOn, sayOn } from './plain/output.ts';
 import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
 import { findOwnProgram } from './shell/own-program.ts';
-import { openPlainUi } from './ui/plain-ui.ts';
-import { wizard } from './wizard/wizard.ts';
+import type { Ui } from './wizard/ui.ts';
 
 /** `src/` and `dist/` are both direct subfolders of the package. */
 const packageRoot = fileURLToPath(new URL('..', import.meta.url));
 
-// No top-level await: Node would end an unfinished module with an exit code of its own.
-void main(process);
+// `bin/` awaits this, to explain a missing file of the build. No top-level await: Node would end an
+// unfinished module with an exit code of its own.
+export const finished: Promise<void> = main(process);
 
 /** Parses the invocation, runs its command and sets the exit code. Nothing else sets it. */
 async function main(proc: NodeJS.Process): Promise<void> {
@@ -62,11 +61,13 @@ async function main(proc: NodeJS.Process): Promise<void> {
     proc.stdout.write(answer);
     return;
   }
+  const usesWizard = opensWizard(parsed, terminal);
+  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
+  // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
+  const command = await loadCommand(invocation, usesWizard);
   const cancellation = listenForSignals(proc);
   const cleanup = createCleanup();
   proc.on('exit', () => cleanup.run());
-  const usesWizard = opensWizard(parsed, terminal);
-  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
   for (const notice of [...warnings, ...invocation.notices]) showOnStderr(`${notice}\n`);
   const { signal } = cancellation;
   const show = sayOn(proc.stdout, terminal);
@@ -113,7 +114,10 @@ async function main(proc: NodeJS.Process): Promise<void> {
       },
     };
     const common = { stdin, folders, signal, interrupt };
-    if (!terminal.draws) return openPlainUi({ ...common, say: show, palette });
+    if (!terminal.draws) {
+      const { openPlainUi } = await import('./ui/plain-ui.ts');
+      return openPlainUi({ ...common, say: show, palette });
+    }
     if (!terminal.colors) env.FORCE_COLOR = '0';
     const { openInkUi } = await import('./ui/open.tsx');
     const { unicode, shell } = terminal;
@@ -134,8 +138,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   proc.once('exit', reportEarlyExit);
   let code: ExitCode;
   try {
-    const command = usesWizard ? () => wizard(context, openUi) : commands[invocation.command];
-    code = ending(await command(context));
+    code = ending(await command(context, openUi));
   } catch (error) {
     code = reportFailure(error, context, invocation, cancellation.exitCode());
   } finally {
@@ -148,6 +151,16 @@ async function main(proc: NodeJS.Process): Promise<void> {
   // kill a process that has already reported success.
   await Promise.all([proc.stdout, proc.stderr].map(untilWritten));
   proc.exit();
+}
+
+/** Loads on demand, so that help, `--version` and completion start without the commands and the wizard. */
+async function loadCommand(
+  { command }: Invocation,
+  usesWizard: boolean,
+): Promise<(context: CommandContext, openUi: () => Promise<Ui>) => Promise<ExitCode>> {
+  if (usesWizard) return (await import('./wizard/wizard.ts')).wizard;
+  if (command === 'completion') return (await import('./commands/completion.ts')).completion;
+  return (await import('./commands/catalogue.ts')).commands[command];
 }
 
 /** Resolves once the stream has flushed or failed. */

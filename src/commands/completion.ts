@@ -1,8 +1,7 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { suggest } from '../base/suggest.ts';
-import { catalogue } from '../checks/catalogue.ts';
-import { releaseParts } from '../cli/command-table.ts';
+import { findCommand, releaseParts } from '../cli/command-table.ts';
 import { candidatesFor } from '../cli/completion.ts';
 import { completionScripts } from '../cli/completion-scripts.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -35,8 +34,11 @@ export async function completion(context: CommandContext): Promise<ExitCode> {
 async function printCandidates({ stdin, packageRoot, show }: CommandContext): Promise<ExitCode> {
   const presets = await readPresets(packageRoot);
   const line = (await readTextFile('-', { stdin })).replace(/\r?\n$/, '');
+  // The checks take long to load, and only `explain` takes their ids.
+  const needsChecks = findCommand(line.split(/\s/)) === 'explain';
+  const checks = needsChecks ? (await import('../checks/catalogue.ts')).catalogue : [];
   const candidates = candidatesFor(line, {
-    explain: catalogue.map(({ id, title }) => ({ name: id, help: title })),
+    explain: checks.map(({ id, title }) => ({ name: id, help: title })),
     presets: presets.map(({ name, title }) => ({ name, help: title })),
     get: Object.entries(releaseParts).map(([name, help]) => ({ name, help })),
     completion: shells.map((name) => ({ name })),

@@ -1,5 +1,5 @@
 import { cp, readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
 import { foldersWith } from '../../support/folders.ts';
@@ -33,10 +33,14 @@ test.each(['scripts/start.mjs', 'scripts/test.mjs'])(
   },
 );
 
-test('in a clone that is not built, the program says how to build it', async () => {
+test.each([
+  { state: 'not built', missing: /^dist$/ },
+  { state: 'built only in part', missing: /^catalogue-/ },
+])('in a clone that is $state, the program says how to build it', async ({ missing }) => {
   const { workingDirectory: clone } = await foldersWith();
-  for (const path of ['bin', 'package.json'])
-    await cp(join(root, path), join(clone, path), { recursive: true });
+  const filter = (path: string) => !missing.test(basename(path));
+  for (const path of ['bin', 'dist', 'package.json'])
+    await cp(join(root, path), join(clone, path), { recursive: true, filter });
   expect(await runProgram([], { program: join(clone, 'bin/create-xerv-deploy.js') })).toEqual({
     code: 3,
     stdout: '',

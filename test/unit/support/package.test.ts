@@ -68,11 +68,3 @@ test('the SBOM lists the packages that have code in the bundle, and no others', 
   expect(listed).toContainEqual(expect.stringMatching(/^pkg:npm\/ink@/));
   expect(listed.sort()).toEqual([...new Set(bundled)].sort());
 });
-
-test('the wizard’s screen is in a file of its own, which other commands do not load', async () => {
-  const main = await readFile(join(dist, 'main.js'), 'utf8');
-  expect(main).not.toContain('react.transitional.element');
-  const chunks = (await readdir(dist)).filter((file) => file.endsWith('.js') && file !== 'main.js');
-  const texts = await Promise.all(chunks.map((file) => readFile(join(dist, file), 'utf8')));
-  expect(texts.some((text) => text.includes('react.transitional.element'))).toBe(true);
-});

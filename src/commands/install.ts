@@ -46,15 +46,10 @@ async function changeRelease(
     const hasFileValues = layers.some(({ origin }) => origin.kind === 'file');
     // An install that reads no file may remove values that the user has nowhere else.
     const valuesFile = action === 'install' && !hasFileValues ? 'update-with-copy' : 'update';
+    const planRequest = { ...request, action, startsFromLive, valuesFile } as const;
 
     const plan = await planWithPrompts(context, async (manualChanges) => {
-      const plan = await makePlan(context, session, {
-        ...request,
-        action,
-        startsFromLive,
-        valuesFile,
-        manualChanges,
-      });
+      const plan = await makePlan(context, session, { ...planRequest, manualChanges });
       refuseNameInUse(context, plan);
       return plan;
     });

@@ -41,14 +41,10 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
-    warnOfIgnoredChoices(context, {
-      ...request,
-      values: plan.change.values,
-      findings: plan.findings,
-    });
-    const edits = await describeOwnFile(context, session, plan.draft.values);
+    const { values, leftBehind = [] } = plan.change;
+    warnOfIgnoredChoices(context, { ...request, values, findings: plan.findings });
+    const edits = await describeOwnFile(context, session, values);
     const { undone = [], merge } = plan.review;
-    const { leftBehind = [] } = plan.change;
     const kept = merge?.warning ? [merge.warning] : [];
     for (const text of [...undone, ...kept, ...leftBehind, ...edits])
       context.showOnStderr(`Warning: ${text}\n`);

@@ -123,31 +123,25 @@ export async function renderDraft(
   return new Manifest(text);
 }
 
-function releaseOf({ problems, history }: Draft['state']) {
-  const [unread] = problems;
-  if (unread) throw new ReadError('failed', unread.message);
-  return releaseFact(history);
-}
-
 type FactReaders = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** Returns the readers of the facts that come from the state of the target. */
 export function releaseReaders(
-  {
-    session,
-    api,
-    state,
-    chartName,
-  }: Pick<Draft, 'api' | 'state' | 'chartName'> & {
+  draft: Pick<Draft, 'api' | 'state' | 'chartName'> & {
     readonly session: Pick<Session, 'target' | 'releases' | 'now' | 'contextNamespace'>;
   },
   action: ChangePlan['action'],
   objects: readonly ManifestObject[],
   signal: AbortSignal,
 ): FactReaders {
+  const { session, api, state, chartName } = draft;
   const { target } = session;
   return {
-    release: async () => releaseOf(state),
+    release: async () => {
+      const [unread] = state.problems;
+      if (unread) throw new ReadError('failed', unread.message);
+      return releaseFact(state.history);
+    },
     runningXerv: async () => {
       if (!state.owner) unwrap(state.workloads);
       return { owner: state.owner, unrecorded: state.unrecorded };
@@ -185,13 +179,10 @@ function prepareDryRun(
 ) {
   const { session, api, live, current } = draft;
   const { namespace } = session.target;
+  const dryRunInput = dryRunInputOf(session.target, draft, objects, serverSide);
   let answers: Promise<readonly ObjectDryRun[]> | undefined;
   const send = () => {
-    answers ??= dryRunObjects(
-      api,
-      dryRunInputOf(session.target, draft, objects, serverSide),
-      signal,
-    );
+    answers ??= dryRunObjects(api, dryRunInput, signal);
     return answers;
   };
   const compared = { namespace, wanted: objects, recorded: current.recorded, serverSide };

@@ -115,14 +115,16 @@ export async function makeDraft(
   ]);
   if (invocation.chart && invocation.chart.source !== 'bundled' && metadata.name !== 'xerv')
     throw new DeployError(exitCodes.usage, notXervChart(invocation.chart));
-  const { state, copy } = acceptCopiedRecord(context, target, liveState.state, metadata.name);
+  // A record that was copied from another namespace stops a change, unless `--confirm` names the release.
+  const isConfirmed = context.flags.text('confirm') === target.release;
+  const acceptsCopy = isConfirmed && liveState.state.copy?.chartName === metadata.name;
+  const copy = acceptsCopy ? liveState.state.copy : undefined;
+  const state = acceptsCopy ? { ...liveState.state, problems: [] } : liveState.state;
   if (!request.withoutRecord) throwIfProblems(exitCodes.notReady, state.problems);
   const live = liveRelease(state.history?.newest);
   const current = await readCurrentObjects(session, liveState, signal);
-  const api =
-    state.namespace === 'absent'
-      ? withoutNamespace(liveState.api, target.namespace)
-      : liveState.api;
+  const isAbsent = state.namespace === 'absent';
+  const api = isAbsent ? withoutNamespace(liveState.api, target.namespace) : liveState.api;
 
   // Stack the user's values. Only the bundled chart gets more layers, because we know its values.
   const chartDefaults = metadata.defaults;
@@ -169,17 +171,6 @@ export async function makeDraft(
     movedPasswords: withSecrets.movedPasswords,
     overrides,
   };
-}
-
-/** A record that was copied from another namespace stops a change, unless `--confirm` names the release. */
-function acceptCopiedRecord(
-  { flags }: CommandContext,
-  { release }: Session['target'],
-  state: TargetState,
-  chartName: string,
-): Pick<Draft, 'state' | 'copy'> {
-  if (flags.text('confirm') !== release || state.copy?.chartName !== chartName) return { state };
-  return { state: { ...state, problems: [] }, copy: state.copy };
 }
 
 /** @returns the layers as the user has `chosen` them, and as they are `wanted` for this release and chart */

@@ -1,50 +1,37 @@
 import type { SteppedPlan } from '../apply/steps/step.ts';
-import { changesCluster, isHelm } from '../apply/steps/step-kind.ts';
+import { changesCluster } from '../apply/steps/step-kind.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
-import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
-import { takeOverCheck } from '../checks/release/take-over.ts';
 import type { Finding } from '../checks/types.ts';
-import { Manifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
-import { toDescription } from '../release/record/description.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
 import { noRecordProblem } from '../release/record/unrecorded.ts';
 import {
-  currentRevision,
   hasYetToRun,
   lastWorkingRevision,
-  type Revisions,
   readRevisions,
 } from '../release/record/working-revisions.ts';
-import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import type { InstallPlan } from '../release/types.ts';
-import { claimsToProtect } from '../release/volumes/claims.ts';
 import { diffTrees } from '../values/diff.ts';
 import type { Tree } from '../values/tree.ts';
-import { type CheckReport, checkDraft } from './check-draft.ts';
+import { checkDraft } from './check-draft.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
 import type { Draft } from './draft.ts';
-import { recordSkips } from './finding-problems.ts';
-import { readDescription } from './input/description.ts';
 import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
+import { isTargetTyped } from './input/target-flags.ts';
+import { toInstallPlan } from './install-plan.ts';
 import { ownedProblems } from './owned-release.ts';
-import {
-  type OnFailure,
-  onFailedInstall,
-  onFailedUpgrade,
-  withoutRevision,
-} from './rollback/on-failure.ts';
+import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { completePreview, type Review, writeReview } from './summary/review.ts';
 import { makeKeepingDraft } from './values/manual-changes.ts';
 import { findNoEffect } from './values/no-effect.ts';
-import { type PlannedFiles, planFiles } from './values-file/plan-files.ts';
+import { planFiles } from './values-file/plan-files.ts';
 
 /** Everything that is known of an install, upgrade, rollback or restart before the user consents to it. */
 export interface Plan {
@@ -95,8 +82,8 @@ export async function makePlan(
       where: releaseRecordCheck.id,
     });
 
-  // Render and check.
-  const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context);
+  // Render and check, and plan the files.
+  const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context.invocation);
   const [report, files, otherInstalls] = await Promise.all([
     checkDraft(context, draft, request.action ?? (live ? 'upgrade' : 'install')),
     planFiles(context, draft, request),
@@ -151,77 +138,10 @@ export async function makePlan(
     preview,
     review,
     ...(flags.isOn('rollback-on-failure') && {
-      onFailure: chooseOnFailure(draft, change, preview, revisions),
+      onFailure: chooseOnFailure(change, preview, revisions, draft.kept),
     }),
     draft,
     liveObjects: compared.live,
     noEffect,
-  };
-}
-
-/** Decides what `--rollback-on-failure` does if this change fails. */
-function chooseOnFailure(
-  draft: Draft,
-  change: DraftPlan['change'],
-  preview: Preview,
-  revisions: Revisions | undefined,
-): OnFailure {
-  if (!revisions) return onFailedInstall(change, preview);
-  if (!change.steps.some(isHelm))
-    return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
-  return onFailedUpgrade(currentRevision(revisions), draft.kept);
-}
-
-/**
- * An explicit namespace or release means that a second install is intended, so do not warn. The NAME
- * of a helm-style command does not count: every such command has it, and helm would look for the
- * release in the namespace of the context.
- */
-export function isTargetTyped({ invocation }: Pick<CommandContext, 'invocation'>): boolean {
-  const { flags, fromEnvironment, chart } = invocation;
-  const isTyped = (name: string) => flags.text(name) !== undefined && !fromEnvironment.has(name);
-  return isTyped('namespace') || (!chart && isTyped('release'));
-}
-
-/** Collects what `apply/` needs to know, as far as it is known before the comparison with the live objects. */
-function toInstallPlan(
-  { flags }: CommandContext,
-  draft: Draft,
-  { manifest = new Manifest(''), dryRuns, findings }: CheckReport,
-  files: PlannedFiles,
-): InstallPlan {
-  const { session, live, state, current } = draft;
-  const { objects } = manifest;
-  const description = [readDescription(flags), recordSkips(findings)].filter(Boolean).join('; ');
-  return {
-    action: live ? 'upgrade' : 'install',
-    target: session.target,
-    chart: draft.chart,
-    layers: draft.layers,
-    values: draft.values,
-    secrets: draft.secrets,
-    ...(description && { description: toDescription(description) }),
-    createNamespace: state.namespace === 'absent',
-    live,
-    copy: draft.copy,
-    manifest,
-    ...current,
-    keptVolumes: keptVolumesOf(findings),
-    claimsToKeep: claimsToProtect(current.recorded, objects),
-    forceConflicts: dryRuns.some(({ isContested }) => isContested),
-    unrecorded: state.unrecorded,
-    takesOver:
-      state.unrecorded !== undefined ||
-      findings.some(({ check, status }) => check === takeOverCheck.id && status === 'warn'),
-    blockedPaths: Object.fromEntries(
-      findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
-    ),
-    timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
-    valuesFile: files.written.file,
-    editFiles: files.written.editFiles,
-    nextEdit: files.written.nextEdit,
-    editArguments: files.editArguments,
-    filesNote: files.filesNote,
-    leftBehind: files.leftBehind,
   };
 }

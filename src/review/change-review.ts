@@ -143,20 +143,15 @@ function podLines(plan: Plan): readonly Line[] {
   return [{ label: 'Pods', text: names ? `${names} may restart, one at a time` : 'none stops' }];
 }
 
-function undoLines(
-  { change, preview, review }: Plan,
-  describe: (revision: number) => string,
-): readonly Line[] {
+function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {
+  const { change, preview, review } = plan;
   if (change.action === 'restart') return [];
-  const { ranBefore, live } = change;
+  const { ranBefore, live, manifest } = change;
   if (ranBefore === undefined)
     return [
       { label: 'To undo', text: 'no revision is known to have run, so none to roll back to' },
     ];
-  if (
-    ranBefore === live?.revision &&
-    blocksRollback(live.manifest.objects, change.manifest.objects)
-  )
+  if (ranBefore === live?.revision && blocksRollback(live.manifest.objects, manifest.objects))
     return [
       {
         label: 'To undo',

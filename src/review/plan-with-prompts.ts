@@ -23,10 +23,8 @@ export async function planWithPrompts(
 ): Promise<Plan> {
   const choiceFromFlags = readManualChoice(context.flags);
   let plan = await makePlan(choiceFromFlags);
-  if (
-    failsOnlyOnRecord(plan.findings) &&
-    (await offerRepair(context, plan.session, plan.change.action))
-  )
+  const { session, change } = plan;
+  if (failsOnlyOnRecord(plan.findings) && (await offerRepair(context, session, change.action)))
     plan = await makePlan(choiceFromFlags);
   const choiceFromPrompt = await askAboutManualChanges(context, plan.findings);
   if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);

@@ -117,13 +117,10 @@ function checksWith(status: Finding['status'], { findings }: DraftPlan): readonl
 }
 
 async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | Replan> {
-  const events = applyRelease(
-    plan.session.withConsent(consentGiven),
-    plan.change,
-    state.context.signal,
-  );
-  const title = plan.change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
-  const result = await follow(state, title, events, plan.change.ranBefore);
+  const { session, change } = plan;
+  const events = applyRelease(session.withConsent(consentGiven), change, state.context.signal);
+  const title = change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
+  const result = await follow(state, title, events, change.ranBefore);
   if (result.kind === 'ended') return result;
   const recovery = await recover(state, result);
   return recovery.kind === 'ended' ? recovery : replan(recovery.state);

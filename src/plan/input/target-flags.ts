@@ -71,3 +71,14 @@ function findBadNames(
   const command = typedCommand(commandTarget(invocation, corrected));
   return problems.with(-1, { ...lastProblem, next: `With a valid name: ${command}` });
 }
+
+/**
+ * An explicit namespace or release means that a second install is intended, so do not warn. The NAME
+ * of a helm-style command does not count: every such command has it, and helm would look for the
+ * release in the namespace of the context.
+ */
+export function isTargetTyped(invocation: Invocation): boolean {
+  const { flags, fromEnvironment, chart } = invocation;
+  const isTyped = (name: string) => flags.text(name) !== undefined && !fromEnvironment.has(name);
+  return isTyped('namespace') || (!chart && isTyped('release'));
+}

@@ -17,11 +17,7 @@ export interface CurrentState {
   readonly program: string;
 }
 
-/**
- * Refuses a saved plan that no longer fits the cluster.
- * @param problems those of {@link otherTarget}, of {@link findPlanDrift}, or of checks that fail now
- * @throws DeployError (3)
- */
+/** Exits with 3 if a saved plan is for another target, has drifted, or fails a check now. */
 export function refuseStalePlan(problems: readonly Problem[]): void {
   throwIfProblems(exitCodes.notReady, problems);
 }

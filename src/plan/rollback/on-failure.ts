@@ -1,5 +1,8 @@
+import type { SteppedPlan } from '../../apply/steps/step.ts';
+import { isHelm } from '../../apply/steps/step-kind.ts';
 import { isKeptOnUninstall, keyOf } from '../../cluster/objects/manifest.ts';
 import type { Preview } from '../../release/preview.ts';
+import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
 import type { InstallPlan } from '../../release/types.ts';
 import type { Tree } from '../../values/tree.ts';
 
@@ -16,8 +19,20 @@ const noUndo = (why: string): OnFailure => ({
   text: `the release stays as it is, because ${why}`,
 });
 
+/** @param revisions undefined for a first install */
+export function chooseOnFailure(
+  change: Extract<SteppedPlan, InstallPlan>,
+  preview: Preview,
+  revisions: Revisions | undefined,
+  kept: Tree | undefined,
+): OnFailure {
+  if (!revisions) return onFailedInstall(change, preview);
+  if (change.steps.some(isHelm)) return onFailedUpgrade(currentRevision(revisions), kept);
+  return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
+}
+
 /** A change without a new revision, such as a new API key or a repeated pull, cannot be undone. */
-export const withoutRevision = (replacesKey: boolean): OnFailure =>
+const withoutRevision = (replacesKey: boolean): OnFailure =>
   noUndo(replacesKey ? 'no rollback brings the old API key back' : 'this command adds no revision');
 
 /**
@@ -25,7 +40,7 @@ export const withoutRevision = (replacesKey: boolean): OnFailure =>
  * @param revision the revision that runs before the change, or else ran last
  * @param kept the manual changes that the change keeps: they run now, but that revision lacks them
  */
-export function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): OnFailure {
+function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): OnFailure {
   if (revision === undefined) return noUndo('no earlier revision is known to have run');
   const text = `roll back to revision ${revision}, unless that needs separate consent`;
   return { action: 'rollback', revision, kept, text };

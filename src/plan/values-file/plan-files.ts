@@ -6,7 +6,7 @@ import { skipArguments } from '../input/skips.ts';
 import { findCompleteFiles } from './edit-files.ts';
 import { comparedReleaseOf, describeUndone } from './edits.ts';
 import { compareUserFiles, type FilesReport } from './files-note.ts';
-import { type PlannedValuesFile, planValuesFile, type UpdatePolicy } from './values-file.ts';
+import { type PlannedValuesFile, planValuesFile } from './values-file.ts';
 import { wantsNoFile } from './values-path.ts';
 
 /** What an install or upgrade means for the user's `-f` files, and for the file that this program writes. */
@@ -22,23 +22,20 @@ export async function planFiles(
   request: PlanRequest,
 ): Promise<PlannedFiles> {
   const { session, values } = draft;
+  const { target } = session;
   const { input } = request;
   const record = draft.live ?? draft.copy;
   const live = record && comparedReleaseOf(session.releases, record, context.signal);
   const complete = await findCompleteFiles(context, draft, input);
   const editArguments = skipArguments(request.skips);
-  const policy = wantsNoFile(context) ? 'none' : narrowPolicy(request, draft);
+  const policy = narrowPolicy(request, draft);
+  const options = { live, complete, editArguments };
   const problems: Problem[] = [];
   const [written, undoneByHeader, report] = await Promise.all([
-    policy === 'none'
+    policy === 'none' || wantsNoFile(context)
       ? { file: undefined, notices: [], editFiles: complete }
-      : planValuesFile(context, session.target, input, values, problems, {
-          live,
-          complete,
-          editArguments,
-          policy,
-        }),
-    describeUndone(context, session.target, input, live, values),
+      : planValuesFile(context, target, input, values, problems, { ...options, policy }),
+    describeUndone(context, target, input, live, values),
     compareUserFiles(context, draft, request),
   ]);
   const undone = [...undoneByHeader, ...report.undone];
@@ -46,10 +43,8 @@ export async function planFiles(
 }
 
 /** Only a first install replaces a file, and a change on top of the live values needs no copy of it. */
-function narrowPolicy(
-  { valuesFile: policy, startsFromLive }: PlanRequest,
-  { live, copy, state }: Draft,
-): UpdatePolicy | 'none' {
+function narrowPolicy({ valuesFile: policy, startsFromLive }: PlanRequest, draft: Draft) {
+  const { live, copy, state } = draft;
   if (policy === 'replace-unapplied' && (live || copy || state.unrecorded)) return 'update';
   if (policy === 'update-with-copy' && (live || copy) && startsFromLive) return 'update';
   return policy;

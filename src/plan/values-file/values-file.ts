@@ -11,7 +11,6 @@ import { checksumsOf } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
-import type { ValuesInput } from '../input/values-input.ts';
 import { includesFile, isStream } from './edit-files.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
@@ -88,9 +87,14 @@ export async function planValuesFile(
 ): Promise<PlannedValuesFile> {
   const { path, notice } = await choosePath(context, target, name);
   const shown = shownPath(path, context.workingDirectory);
-  const destination = await classifyDestination(context, path, name, complete);
+  const isAmongGiven = await includesFile(context, complete, path);
+  let destination: Destination = 'usual';
+  if (namedPath(context) !== undefined) destination = 'named-by-user';
+  else if (name !== undefined) destination = 'named-by-caller';
+  else if (isAmongGiven && complete.length > 1) destination = 'one-of-several';
   const old = await readWritten(context, path);
   const inFile = old.document?.toTree();
+  const file = { target, path, shown, inFile, values, complete, editArguments };
 
   // These are the reasons to write no file.
   const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
@@ -103,29 +107,22 @@ export async function planValuesFile(
   if (destination === 'usual' && old.text.trim() !== '' && !old.document)
     return withoutFile(`${shown} is not a plain values file, so it is not updated.`);
   if (destination !== 'named-by-user') {
-    const file = { target, path, shown, inFile, values, complete, editArguments };
     const unwritten = await explainUnwritten(context, input, { ...file, isFirstInstall: !live });
     if (unwritten) return { ...withoutFile(), ...unwritten };
   }
   if (destination === 'one-of-several') return withoutFile(...describeHeldPasswords(shown, inFile));
 
   const { topmostFile } = input;
-  const change: WantedChange = {
-    target,
-    path,
-    shown,
-    live,
-    values,
-    isExact: destination !== 'usual',
-    isGiven: await includesFile(context, topmostFile ? [topmostFile.path] : [], path),
-    keepsRemoved: policy === 'update-with-copy',
-  };
-  let planned: PlannedText;
-  if (policy === 'replace-unapplied' && holdsOtherUnapplied(old, change))
-    planned = await planReplacement(change, topmostFile);
-  else if (old.document) planned = await planEdit(context, change, old.document, old.text);
-  else planned = planNewFile(context, change, topmostFile, old.text);
+  const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
+  const isExact = destination !== 'usual';
+  const keepsRemoved = policy === 'update-with-copy';
+  const change = { ...file, live, old, topmostFile, isGiven, isExact, keepsRemoved };
+  const planned = await planText(context, change, policy);
 
+  // The next edit goes to the given files, unless this change rewrites one of them.
+  let editFiles = complete;
+  if (complete.length === 0 || (isAmongGiven && !areEqual(inFile, values)))
+    editFiles = isStream(path) ? [] : [shown];
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
     file: { path, shown, keepsMode, ...planned.file },
@@ -135,57 +132,31 @@ export async function planValuesFile(
       ...(destination === 'named-by-user' ? [] : describeHeldPasswords(shown, planned.values)),
       ...(path === nullDevice ? [] : describeSuspected(shown, planned.values)),
     ],
-    editFiles: await chooseEditFiles(context, change, inFile, complete),
+    editFiles,
   };
 }
 
-async function classifyDestination(
-  context: CommandContext,
-  path: string,
-  name: string | undefined,
-  complete: readonly string[],
-): Promise<Destination> {
-  if (namedPath(context) !== undefined) return 'named-by-user';
-  if (name !== undefined) return 'named-by-caller';
-  if (complete.length > 1 && (await includesFile(context, complete, path))) return 'one-of-several';
-  return 'usual';
+interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
+  readonly live: LiveValues | undefined;
+  readonly path: string;
+  readonly old: WrittenFile;
 }
 
-type WantedChange = Omit<FileChange, 'checksums'> &
-  Pick<FileOptions, 'live'> & { readonly path: string };
-
-interface PlannedText {
-  /** The values that the file will hold. */
-  readonly values: Tree;
-  readonly notices: readonly string[];
-  readonly file: Omit<PlannedFile, 'path' | 'shown'>;
-}
-
-/** Whether the file holds values that were never applied, and that this change neither reads nor wants. */
-const holdsOtherUnapplied = (old: WrittenFile, { isGiven, values }: WantedChange): boolean =>
-  (isOnlySaved(old) || isUnowned(old)) && !isGiven && !areEqual(old.document?.toTree(), values);
-
-/** The next edit goes to the given files, unless this change rewrites one of them. */
-async function chooseEditFiles(
-  context: CommandContext,
-  { path, shown, values }: WantedChange,
-  inFile: Tree | undefined,
-  complete: readonly string[],
-): Promise<readonly string[]> {
-  const rewritesOne = !areEqual(inFile, values) && (await includesFile(context, complete, path));
-  if (complete.length > 0 && !rewritesOne) return complete;
-  return isStream(path) ? [] : [shown];
+/** @returns the file's text, the `values` that it will hold, and the notices about it */
+async function planText(context: CommandContext, change: WantedChange, policy: UpdatePolicy) {
+  const { old, isGiven, values } = change;
+  const isOtherChoice = !isGiven && !areEqual(old.document?.toTree(), values);
+  if (policy === 'replace-unapplied' && (isOnlySaved(old) || isUnowned(old)) && isOtherChoice)
+    return planReplacement(change);
+  return old.document ? planEdit(context, change, old.document) : planNewFile(context, change);
 }
 
 export const describeCopy = async (path: string, shown: string): Promise<string> =>
   `A copy stays in ${shown}.${await nextBackupNumber(path)}.`;
 
 /** Edits that the user saves during the review end up in the copy, too. */
-async function planReplacement(
-  wanted: WantedChange,
-  topmostFile: ValuesInput['topmostFile'],
-): Promise<PlannedText> {
-  const { target, path, shown, values } = wanted;
+async function planReplacement(wanted: WantedChange) {
+  const { target, path, shown, values, topmostFile } = wanted;
   const checksums = checksumsOf(values, undefined);
   const file = {
     text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
@@ -197,13 +168,9 @@ async function planReplacement(
 }
 
 /** A new file starts from the topmost given file. */
-function planNewFile(
-  context: CommandContext,
-  wanted: WantedChange,
-  topmostFile: ValuesInput['topmostFile'],
-  before: string,
-): PlannedText {
-  const { target, shown, live, values } = wanted;
+function planNewFile(context: CommandContext, wanted: WantedChange) {
+  const { target, shown, live, values, topmostFile } = wanted;
+  const before = wanted.old.text;
   const checksums = checksumsOf(live?.values ?? values, live?.revision);
   const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
   const change = { ...wanted, checksums: parseChecksums(before) ?? noChecksums };
@@ -211,13 +178,9 @@ function planNewFile(
 }
 
 /** An existing file is edited in place. */
-async function planEdit(
-  context: CommandContext,
-  wanted: WantedChange,
-  document: ValuesDocument,
-  before: string,
-): Promise<PlannedText> {
+async function planEdit(context: CommandContext, wanted: WantedChange, document: ValuesDocument) {
   const { target, path, shown, live, values, isGiven, isExact } = wanted;
+  const before = wanted.old.text;
   const compared = live && (await compareFile(shown, document, live));
   const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
   const change = { ...wanted, checksums };
@@ -248,13 +211,10 @@ async function planEdit(
 }
 
 /** Returns the functions with which the steps update the file, whose text may have changed since the review. */
-function laterUpdates(
-  context: CommandContext,
-  change: FileChange,
-): Pick<PlannedFile, 'markAsRunning' | 'revise'> {
+function laterUpdates(context: CommandContext, change: FileChange) {
   return {
-    markAsRunning: (current, revision) => markAsRunning(current, change, revision),
-    revise: (current) => {
+    markAsRunning: (current: string, revision: number) => markAsRunning(current, change, revision),
+    revise: (current: string) => {
       const edited = parseWritten(context, current);
       // The user may have taken a password out after the review's warning.
       if (!namedPath(context) && findNewPasswords(change.values, edited?.toTree()).length > 0)

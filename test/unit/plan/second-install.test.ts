@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { isTargetTyped } from '../../../src/plan/plan.ts';
+import { isTargetTyped } from '../../../src/plan/input/target-flags.ts';
 
 test.each([
   ['upgrade --install shop xerv/xerv', false],
@@ -9,5 +9,5 @@ test.each([
   ['install --release shop', true],
   ['install', false],
 ])('%s asks for a second install: %s', (line, isMeant) => {
-  expect(isTargetTyped({ invocation: parseInvocation(line.split(' '), {}) })).toBe(isMeant);
+  expect(isTargetTyped(parseInvocation(line.split(' '), {}))).toBe(isMeant);
 });

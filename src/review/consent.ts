@@ -13,8 +13,8 @@ import { concludeCancelled } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';
 
 /**
- * The proof of consent. Only code that has asked the user may use it: `askToChange`, `offerRepair`,
- * and the wizard after its review.
+ * The proof of consent. Only code that has asked the user may use it.
+ * test/unit/layers.test.ts lists the files that may import it.
  */
 export const consentGiven = {} as Consent;
 

@@ -26,14 +26,14 @@ const layers = [
 ];
 
 const source = join(import.meta.dirname, '../../src');
-const imports = readdirSync(source, { recursive: true, encoding: 'utf8' })
+const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
   .filter((file) => /\.tsx?$/.test(file))
-  .map((file) => file.replaceAll('\\', '/'))
-  .flatMap((from) =>
-    [...readFileSync(join(source, from), 'utf8').matchAll(/(?:from |import\()'([^']+)'/g)].map(
-      ([, name = '']) => ({ from, to: name.startsWith('.') ? posix.join(from, '..', name) : name }),
-    ),
-  );
+  .map((file) => file.replaceAll('\\', '/'));
+const imports = files.flatMap((from) =>
+  [...readFileSync(join(source, from), 'utf8').matchAll(/(?:from |import\()'([^']+)'/g)].map(
+    ([, name = '']) => ({ from, to: name.startsWith('.') ? posix.join(from, '..', name) : name }),
+  ),
+);
 
 test('everything in src belongs to a layer', () => {
   expect(readdirSync(source).toSorted()).toEqual(layers.toSorted());
@@ -62,6 +62,21 @@ test.each([
     /^ui\//,
     /^(node:|(files|cluster|facts|questions|apply|plan|review|commands)\/)/,
   ],
-])('%s', (_, files, forbidden) => {
-  expect(imports.filter(({ from, to }) => files.test(from) && forbidden.test(to))).toEqual([]);
+])('%s', (_, importers, forbidden) => {
+  expect(imports.filter(({ from, to }) => importers.test(from) && forbidden.test(to))).toEqual([]);
+});
+
+test('only files that ask the user can make a Consent', () => {
+  const matching = (pattern: RegExp) =>
+    files.filter((file) => pattern.test(readFileSync(join(source, file), 'utf8'))).toSorted();
+  expect(matching(/\bconsentGiven\b/)).toEqual([
+    'review/consent.ts',
+    'review/offer-repair.ts',
+    'wizard/home/restart.ts',
+    'wizard/home/roll-back.ts',
+    'wizard/home/uninstall.ts',
+    'wizard/review-plan.ts',
+  ]);
+  // A cast would get round the list.
+  expect(matching(/\bas Consent\b/)).toEqual(['review/consent.ts']);
 });

@@ -1,5 +1,11 @@
 export const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+export const withoutFullStop = (sentence: string): string => sentence.replace(/\.$/, '');
+
+/** Any sentence as a part of another one: it starts in lower case, and has no full stop. */
+export const asClause = (sentence: string): string =>
+  sentence.charAt(0).toLowerCase() + withoutFullStop(sentence).slice(1);
+
 /** `1 volume`, `3 volumes`. */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,5 +1,6 @@
 import type { ServerName } from './backends.ts';
 import { bundledServerVersion } from './bundled-chart.ts';
+import { joinWithAnd } from './text.ts';
 import { isInRange } from './versions.ts';
 
 interface Image {
@@ -137,7 +138,6 @@ export function limitsNote(values?: {
   if (largest === undefined) return '';
   const version = unknownVersion(values?.image);
   const newer = version ? ` XERV ${version} may have the same limits.` : '';
-  const rest =
-    others.length > 0 ? ` It also ${others.join(', ').replace(/, (?!.*,)/, ' and ')}.` : '';
+  const rest = others.length > 0 ? ` It also ${joinWithAnd(others)}.` : '';
   return `XERV ${bundledServerVersion} ${largest}.${rest}${newer}`;
 }

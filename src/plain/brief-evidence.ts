@@ -1,12 +1,13 @@
-import type { Diagnosis } from '../release/events.ts';
+import { type Diagnosis, nodeName } from '../release/events.ts';
 
 /** Returns the evidence for people, in which a failed pull does not repeat its image. JSON keeps the node's exact words. */
-export function briefEvidence({ cause, image, message, evidence }: Diagnosis): readonly string[] {
+export function briefEvidence(diagnosis: Diagnosis): readonly string[] {
+  const { cause, image, message, evidence, [nodeName]: node } = diagnosis;
   if (cause !== 'image-pull' || !image) return evidence;
   // The first line names the image and the node. The others quote the kubelet.
   const [place = '', ...quotes] = evidence;
   const briefPlace = message.includes(image)
-    ? place.replace(`image ${image}`, 'pull failed').replace(', ', ' ')
+    ? `pull failed${node ? ` on node ${node}` : ''}`
     : place;
   return [briefPlace, ...quotes.map((line) => withoutImage(line, image))];
 }

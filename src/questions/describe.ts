@@ -53,6 +53,8 @@ export interface ChangedRow {
   readonly before: string;
   /** Empty if choices only leave those that stay. */
   readonly after: string;
+  /** The ids of the questions whose answers differ. */
+  readonly answers?: readonly string[];
 }
 
 /** The text of a row, without its label. */
@@ -65,6 +67,8 @@ interface Row extends Pick<ChangedRow, 'id' | 'label'> {
   readonly has: (question: Question) => boolean;
   /** Its text if nothing is on. Without one, the row is left out then. */
   readonly off?: (values: Values) => string;
+  /** Set if XERV can run without the topic. */
+  readonly isOptional?: true;
 }
 
 const within =
@@ -82,27 +86,29 @@ const rows: readonly Row[] = [
       scalerOf(values) ? 'as many as the autoscaler wants' : `${values.replicaCount}`,
   },
   { id: 'volumes', label: 'Volumes', has: within('storage') },
-  { label: 'Mesh', has: within('mesh'), off: () => 'none' },
+  { label: 'Mesh', has: within('mesh'), off: () => 'none', isOptional: true },
   {
     label: 'Autoscaling',
     has: within('scaling'),
     off: ({ dispatch }) => (dispatch.backend === 'raft' ? 'none: Raft has fixed members' : 'none'),
+    isOptional: true,
   },
-  { label: 'Observability', has: within('observability'), off: () => 'none' },
+  { label: 'Observability', has: within('observability'), off: () => 'none', isOptional: true },
   { label: 'Access', has: within('network'), off: () => 'inside the cluster' },
   { id: 'image', label: 'Image', has: within('image') },
   { label: 'Resources', has: within('resources') },
 ];
 
+/** A topic in the review. It is unused if it is optional and turned off. */
+export type ReviewRow = Omit<SectionSummary, 'section'> & { readonly isUnused?: boolean };
+
 /** The choices as the review of an install shows them: one row for each topic, also for those that are off. */
-export function reviewRows(
-  values: Values,
-  texts?: Settings['texts'],
-): readonly Omit<SectionSummary, 'section'>[] {
+export function reviewRows(values: Values, texts?: Settings['texts']): readonly ReviewRow[] {
   const settings = { values, texts: { ...hostText(values), ...texts, ...metricsText(values) } };
-  return rows.flatMap(({ label, has, off }) => {
-    const text = join(answersOf(settings, has)) || off?.(values);
-    return text ? [{ label, text }] : [];
+  return rows.flatMap(({ label, has, off, isOptional }) => {
+    const text = join(answersOf(settings, has));
+    if (text) return [{ label, text }];
+    return off ? [{ label, text: off(values), ...(isOptional && { isUnused: true }) }] : [];
   });
 }
 
@@ -110,7 +116,7 @@ export function reviewRows(
 export function changedRows(before: Settings, after: Settings): readonly ChangedRow[] {
   const keyRows = keySourceRows(before, after);
   const isOwnRow = ({ id }: Question) => keyRows.length > 0 && id === keySource;
-  const topicRows = rows.flatMap(({ has, off, ...topic }) => {
+  const topicRows = rows.flatMap(({ has, off, isOptional: _, ...topic }) => {
     const isInTopic = (question: Question) => has(question) && !isOwnRow(question);
     const was = answersOf(before, isInTopic);
     const now = answersOf(after, isInTopic);
@@ -118,9 +124,16 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
       answers.size === 0
         ? (off?.(values) ?? 'none')
         : join(new Map([...answers].filter(([id, text]) => others.get(id) !== text)));
-    return areEqual([...was.keys()], [...now.keys()])
-      ? [...now].map(([id, text]) => ({ ...topic, before: was.get(id) ?? '', after: text }))
-      : [{ ...topic, before: differing(was, now, before), after: differing(now, was, after) }];
+    const row = (answers: string[], from: string, to: string) => ({
+      ...topic,
+      answers,
+      before: from,
+      after: to,
+    });
+    if (areEqual([...was.keys()], [...now.keys()]))
+      return [...now].map(([id, text]) => row([id], was.get(id) ?? '', text));
+    const answers = [...was.keys(), ...now.keys()].filter((id) => was.get(id) !== now.get(id));
+    return [row(answers, differing(was, now, before), differing(now, was, after))];
   });
   return [...topicRows, ...keyRows].filter((row) => row.before !== row.after);
 }

@@ -28,6 +28,8 @@ export interface ClaimState {
 
 /** Symbols, so that they stay out of JSON. */
 export const nodeArchitecture = Symbol('nodeArchitecture');
+export const nodeName = Symbol('nodeName');
+export const containerLog = Symbol('containerLog');
 export const containerValues = Symbol('containerValues');
 export const rejectedPipeline = Symbol('rejectedPipeline');
 export const readyFix = Symbol('readyFix');
@@ -70,8 +72,12 @@ export interface Diagnosis {
   readonly object: string;
   /** The image that cannot be pulled. */
   readonly image?: string;
+  /** The node that cannot pull the image. */
+  readonly [nodeName]?: string | null | undefined;
   /** The architecture of the node that cannot pull the image, such as `amd64`, if known. */
   readonly [nodeArchitecture]?: string | undefined;
+  /** The masked lines that a container has logged. `evidence` quotes them from the index `start` on. */
+  readonly [containerLog]?: { readonly start: number; readonly lines: readonly string[] };
   /** For a failure of an image or of memory. Undefined if a webhook has added the container. */
   readonly [containerValues]?: ContainerValues | undefined;
   /** If XERV has rejected the pipeline: its file, or words for it. */

@@ -2,6 +2,7 @@ import { counted, cut } from '../base/text.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { ReviewRow } from '../questions/describe.ts';
 import { blank, maxOnScreen, objectLines, onFailureLines, stepLines, volumeLines } from './rows.ts';
 import {
   atRiskLines,
@@ -30,7 +31,8 @@ export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
   return [
     ...effectLines(plan),
     ...(count > 0 ? [{ text, sign: 'warning' } as const] : passedLines(plan)),
-    ...foldUnused(choiceLines(plan)),
+    ...foldUnused(plan.review.choices),
+    ...pipelineLines(plan),
     ...(isBrief ? [...warnings.filter(({ sign }) => sign), ...values] : [...values, ...warnings]),
     ...labelled('In total', plan.review.totals ?? []),
     ...limitLines(plan),
@@ -50,10 +52,10 @@ function briefStepLines({ change: { steps, running }, preview }: Plan): readonly
 }
 
 /** Folds the topics that are turned off into one row. */
-function foldUnused(rows: readonly Line[]): readonly Line[] {
-  const unused = rows.filter(({ text }) => /^none(?::|$)/.test(text));
+function foldUnused(rows: readonly ReviewRow[]): readonly Line[] {
+  const unused = rows.filter(({ isUnused }) => isUnused);
   if (unused.length < 2) return rows;
-  const text = unused.map(({ label = '' }) => label.toLowerCase()).join(', ');
+  const text = unused.map(({ label }) => label.toLowerCase()).join(', ');
   return rows.flatMap((row) => {
     if (row === unused[0]) return [{ label: 'Not used', text }];
     return unused.includes(row) ? [] : [row];
@@ -65,7 +67,8 @@ const limitLines = ({ review: { limits } }: Plan) => labelled('Limits', limits ?
 /** A command's prompt follows this text, so the most important lines come last. */
 export function installLines(plan: Plan): readonly Line[] {
   return [
-    ...choiceLines(plan),
+    ...plan.review.choices,
+    ...pipelineLines(plan),
     ...valueLines(plan),
     ...labelled('In total', plan.review.totals ?? []),
     blank,
@@ -82,10 +85,8 @@ export function installLines(plan: Plan): readonly Line[] {
   ];
 }
 
-const choiceLines = ({ review: { choices }, preview }: Plan): readonly Line[] => [
-  ...choices.map(({ label, text }) => ({ label, text })),
-  ...labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []),
-];
+const pipelineLines = ({ preview }: Plan) =>
+  labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []);
 
 const valueLines = ({ review: { otherValues = [] } }: Plan, max?: number) =>
   labelled('Values', otherValues.length > 0 ? [cut(otherValues, max).join(', ')] : []);

@@ -1,7 +1,7 @@
 // `--rollback-on-failure` removes the pods of a failed change, so the advice must no longer name them.
-import type { Diagnosis } from '../release/events.ts';
+import { containerLog, type Diagnosis } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
-import { logMark } from '../release/rollout/causes/possible-cause.ts';
+import { quoteLog } from '../release/rollout/causes/possible-cause.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
 import { unpack } from '../shell/command.ts';
 
@@ -25,10 +25,7 @@ export function causeLines({ message, diagnoses, problems }: OutcomeEvent): stri
   const [cause] = [...diagnoses, ...problems];
   const details = cause && !message.includes(cause.message) ? [cause.message] : [];
   // The last line of a crashed container's log usually names the error.
-  const logged = diagnoses[0]?.evidence.findLast((line) => line.startsWith(logMark));
+  const logged = diagnoses[0]?.[containerLog]?.lines.slice(-1).map(quoteLog) ?? [];
   const values = diagnoses.slice(0, 1).flatMap(describeValues);
-  return [
-    `Cause: ${message}`,
-    ...[...details, ...(logged ? [logged] : []), ...values].map((line) => `  ${line}`),
-  ];
+  return [`Cause: ${message}`, ...[...details, ...logged, ...values].map((line) => `  ${line}`)];
 }

@@ -1,7 +1,8 @@
+import { briefEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLogText } from '../plain/log-lines.ts';
 import { createPalette } from '../plain/palette.ts';
-import { logMark } from '../release/rollout/causes/possible-cause.ts';
+import { containerLog, type Diagnosis } from '../release/events.ts';
 
 /** The palette for texts on a screen, which adds the colours itself. */
 export const noColors = createPalette({ colors: false, unicode: true });
@@ -15,10 +16,9 @@ const errorPatterns = [
   /\b(?:error|fatal|failed|denied|cannot)\b/i,
 ];
 
-function readLog(evidence: readonly string[]) {
-  const log = evidence
-    .filter((line) => line.startsWith(logMark))
-    .map((line) => formatLogText(line.slice(logMark.length), noColors))
+function readLog(diagnosis: Diagnosis) {
+  const log = (diagnosis[containerLog]?.lines ?? [])
+    .map((line) => formatLogText(line, noColors))
     // Timestamps are removed: the crash is recent, and they would take a third of the row.
     .map((line) => line.replace(/^\d{4}-\d\d-\d\dT\S+ +/, '').replaceAll(/\s+/g, ' '));
   const errorAt = errorPatterns
@@ -28,15 +28,16 @@ function readLog(evidence: readonly string[]) {
 }
 
 /** The last line of the log that reports an error. */
-export function errorLineOf(evidence: readonly string[]): string | undefined {
-  const { log, errorAt } = readLog(evidence);
+export function errorLineOf(diagnosis: Diagnosis): string | undefined {
+  const { log, errorAt } = readLog(diagnosis);
   return errorAt === undefined ? undefined : log[errorAt];
 }
 
 /** The evidence that fits on a small screen: what the cluster says, then the log around its last error. */
-export function evidenceLines(evidence: readonly string[]): readonly Line[] {
-  const statusLines = evidence.filter((line) => !line.startsWith(logMark));
-  const { log, errorAt } = readLog(evidence);
+export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
+  const { log, errorAt } = readLog(diagnosis);
+  const logStart = diagnosis[containerLog]?.start ?? 0;
+  const statusLines = briefEvidence(diagnosis).toSpliced(logStart, log.length);
   if (log.length === 0) return statusLines.slice(0, 3).map((text) => ({ text, tone: 'faint' }));
   const status = statusLines.slice(0, maxStatusLines).map((text) => cut(text, 1));
   const anchor = errorAt ?? log.length - 1;

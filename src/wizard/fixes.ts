@@ -1,3 +1,4 @@
+import { asClause } from '../base/text.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, withoutOr } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
@@ -161,7 +162,4 @@ function revertsAnswer(
   return changes.some(({ path }) => written.some((writtenPath) => overlap(path, writtenPath)));
 }
 
-function labelOf(fix: Remedy): string {
-  const label = (fix[withoutOr] ?? fix.text).replace(/\.$/, '');
-  return `${label.charAt(0).toLowerCase()}${label.slice(1)}`;
-}
+const labelOf = (fix: Remedy): string => asClause(fix[withoutOr] ?? fix.text);

@@ -1,6 +1,5 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
-import { briefEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
@@ -100,7 +99,7 @@ function failureLines({ event }: Failure): readonly Line[] {
     { text: message, sign: 'failed' },
     // Whether XERV is still up matters most, so it comes before the evidence.
     { text: state, tone: 'strong' },
-    ...evidenceLines(mainDiagnosis ? briefEvidence(mainDiagnosis) : []),
+    ...(mainDiagnosis ? evidenceLines(mainDiagnosis) : []),
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
     ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),
     ...problems.flatMap(({ why, next }): Line[] => [

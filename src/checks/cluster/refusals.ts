@@ -1,8 +1,7 @@
-import { counted } from '../../base/text.ts';
+import { asClause, counted } from '../../base/text.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { groupOf } from '../../cluster/api/resources.ts';
 import {
-  asClause,
   explainRefusal,
   type RefusalReason,
   readConflicts,

@@ -1,4 +1,5 @@
-import { asClause, explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
+import { asClause } from '../../base/text.ts';
+import { explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
 import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';

@@ -6,7 +6,13 @@ import { webhooks } from '../../facts/reads/webhooks.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
-import { controllerText, describeUpgrade, inspectCommand, restore } from '../shared/add-ons.ts';
+import {
+  controllerText,
+  describeAbsent,
+  describeUpgrade,
+  inspectCommand,
+  restore,
+} from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { injectionOf, revisionsText } from './istio-injector.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';
@@ -71,7 +77,7 @@ function judgeIstio(
   kinds: ValueOf<typeof apis> | undefined,
 ): CheckResult | readonly CheckResult[] {
   if (!served)
-    return fail('Istio is not installed.', {
+    return fail(describeAbsent('Istio'), {
       evidence: ['CRDs of networking.istio.io: none'],
       addOn: 'Istio',
       remedies: [installIstio(isAmbient(values) ? 'ambient' : 'default'), withoutMesh],

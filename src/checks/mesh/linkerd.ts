@@ -7,7 +7,7 @@ import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { findExposures } from '../network/exposures.ts';
 import { fail, pass, skip, warn } from '../results.ts';
-import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
+import { controllerText, describeAbsent, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
@@ -107,7 +107,7 @@ function judgeLinkerd(
   kinds: readonly string[] | undefined,
 ): CheckResult | readonly CheckResult[] {
   if (!served)
-    return fail('Linkerd is not installed.', {
+    return fail(describeAbsent('Linkerd'), {
       evidence: ['CRDs of linkerd.io and policy.linkerd.io: none'],
       addOn: 'Linkerd',
       remedies: [installLinkerd(kinds), withoutMesh],

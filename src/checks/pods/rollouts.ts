@@ -1,3 +1,4 @@
+import { withoutFullStop } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
@@ -48,7 +49,7 @@ export const stopFirst: Remedy = {
 /** Extends a fix that leaves no room for an extra pod while the running ones are replaced. */
 export function withStopFirst({ text, changes = [], [withoutOr]: alone }: Remedy) {
   const extend = (words: string) =>
-    words.replace(/\.$/, ', and stop a pod before its replacement starts.');
+    `${withoutFullStop(words)}, and stop a pod before its replacement starts.`;
   return {
     text: extend(text),
     ...(alone && { [withoutOr]: extend(alone) }),

@@ -10,7 +10,13 @@ import { getNode } from '../../values/tree.ts';
 import { isInCluster, judgeService } from '../network/service-address.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
-import { describeDown, describeUpgrade, inSetupOf, restore } from '../shared/add-ons.ts';
+import {
+  describeAbsent,
+  describeDown,
+  describeUpgrade,
+  inSetupOf,
+  restore,
+} from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { findMetricsApi, type MetricsApi, usesExternalMetrics } from './find-metrics-api.ts';
 import { givesOneNumber } from './promql.ts';
@@ -50,7 +56,7 @@ export const autoscalerChecks: readonly Check[] = [
     run: async (_, cluster) => {
       const { served } = await cluster.read(keda);
       if (served) return pass('Its CRDs are installed.');
-      return fail('KEDA is not installed.', {
+      return fail(describeAbsent('KEDA'), {
         evidence: ['keda.enabled: true', 'CRDs of keda.sh: none'],
         addOn: 'KEDA',
         remedies: [installKeda, kedaOff],

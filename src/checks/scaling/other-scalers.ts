@@ -100,12 +100,13 @@ function judgeOther(
     `${kind} ${name}: scales ${target}; ${owner ? `of release ${owner}` : 'of no helm release'}`,
   ];
   const source = keptBy ? `the Git repository of ${keptBy}` : owner && `helm release ${owner}`;
-  const remove: Remedy = source
-    ? { text: `Remove the other one from ${source}.` }
-    : {
-        text: 'Remove the other one.',
-        command: cmd`kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
-      };
+  const remove = (verb: string): Remedy =>
+    source
+      ? { text: `${verb} the other one from ${source}.` }
+      : {
+          text: `${verb} the other one.`,
+          command: cmd`kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
+        };
   if (section)
     return fail(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
       evidence,
@@ -114,20 +115,20 @@ function judgeOther(
           text: 'Keep it, and turn off the release’s own.',
           changes: [{ path: [section, 'enabled'], value: false }],
         },
-        { ...remove, text: remove.text.replace('Remove', 'Or remove') },
+        remove('Or remove'),
       ],
     });
   if (isVertical) return pass(`${kind} ${name} sets the requests of ${target}.`, { evidence });
   if (values.dispatch.backend === 'raft')
     return fail(`${kind} ${name} scales ${target}, whose raft members are fixed.`, {
       evidence,
-      remedies: [remove],
+      remedies: [remove('Remove')],
     });
   return warn(`${kind} ${name} scales ${target}; each upgrade resets the replicas.`, {
     evidence,
     remedies: [
       {
-        ...remove,
+        ...remove('Remove'),
         text: 'Let the release scale itself (autoscaling or keda), and remove the other one.',
       },
     ],

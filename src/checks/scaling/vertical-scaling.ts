@@ -6,6 +6,7 @@ import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
+import { describeAbsent } from '../shared/add-ons.ts';
 import type { Check, CheckResult } from '../types.ts';
 import {
   installVpa,
@@ -34,7 +35,7 @@ export const verticalScalingChecks: readonly Check[] = [
     run: async (_, cluster) => {
       const { served } = await cluster.read(vpa);
       if (served) return pass('Its CRDs are installed.');
-      return fail('The Vertical Pod Autoscaler is not installed.', {
+      return fail(describeAbsent(vpaName), {
         evidence: ['vpa.enabled: true', 'CRDs of autoscaling.k8s.io: none'],
         addOn: vpaName,
         remedies: [installVpa, vpaOff],

@@ -18,7 +18,7 @@ interface Rule {
 }
 
 const inNamespace = ({ namespace }: ReleaseContext) => (namespace ? ['-n', namespace] : []);
-const quotaMessage = (quota = '') => `Quota ${quota} has too little room.`.replace('  ', ' ');
+const quotaMessage = (quota = '') => `Quota${quota && ` ${quota}`} has too little room.`;
 const changeOrAsk = 'Change what the message names, or ask a cluster admin for an exemption.';
 
 /**
@@ -112,7 +112,7 @@ const refusals = {
   'namespace-terminating': {
     pattern: /(?:in namespace (\S+) )?because it is being terminated/,
     message: ([named = ''], { namespace = named }) =>
-      `The namespace ${namespace} is being deleted.`.replace('  ', ' '),
+      `The namespace${namespace && ` ${namespace}`} is being deleted.`,
     next: 'Wait until it is gone, or choose another one.',
   },
   forbidden: {
@@ -215,11 +215,6 @@ export function explainRefusal({ reason, names }: Refusal, context: ReleaseConte
     next,
     ...(command && { command: command(names, context) }),
   };
-}
-
-/** A sentence as the end of another one, without its full stop. */
-export function asClause(sentence: string): string {
-  return `${sentence.charAt(0).toLowerCase()}${sentence.slice(1, -1)}`;
 }
 
 interface FieldConflict {

@@ -86,13 +86,13 @@ const rules: readonly FailureRule[] = [
   {
     pattern:
       /path "[^"]*" not found|repo \S+ not found|chart "[^"]*" .*not found|failed to (?:download|fetch|authorize|resolve|perform "?\w+"? on source)|no such file or directory|invalid chart URL|not a valid chart repository/i,
-    message: (_, { chart }) => `The chart ${chart ?? ''} was not found.`.replace('  ', ' '),
+    message: (_, { chart }) => `The chart${chart ? ` ${chart}` : ''} was not found.`,
     next: 'Correct --chart; for a repository, run helm repo add and helm repo update first.',
   },
   {
     pattern:
       /Chart\.yaml file is missing|found in Chart\.yaml, but missing in charts|cannot load |validation: chart\.metadata|does not appear to be a gzipped archive|file '.*' is not a|apiVersion '.*' is not valid/,
-    message: (_, { chart }) => `The chart ${chart ?? ''} cannot be used.`.replace('  ', ' '),
+    message: (_, { chart }) => `The chart${chart ? ` ${chart}` : ''} cannot be used.`,
     next: 'Fix the chart, or use another one with --chart.',
   },
   {

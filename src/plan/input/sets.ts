@@ -11,6 +11,7 @@ import { type Layers, userValues } from '../../values/layers.ts';
 import { printPath, upToList } from '../../values/path.ts';
 import { applySets, listSetFiles, setKinds } from '../../values/set.ts';
 import { hasNode, type Path } from '../../values/tree.ts';
+import { findUnknownPaths } from '../../values/validate.ts';
 import type { ValueChoices } from './stack-layers.ts';
 
 /**
@@ -61,10 +62,13 @@ export function withCorrectedSets(
   const below = userValues(layers.filter(({ origin }) => origin.kind !== 'set'));
   const sets = correctSets(below, chosen.sets ?? []);
   if (!sets) {
+    const { where = '' } = lastProblem;
     const lacksList = editedLists(layers).some(
-      (list) => !hasNode(below, list) && lastProblem.message.startsWith(`${printPath(list)}[`),
+      (list) => !hasNode(below, list) && where.startsWith(`${printPath(list)}[`),
     );
-    if (!lacksList) return problems;
+    // An unknown key is wrong whatever the list holds.
+    const isUnknown = findUnknownPaths(userValues(layers)).map(printPath).includes(where);
+    if (!lacksList || isUnknown) return problems;
     const next = [lastProblem.next, adviseOnList(invocation)].filter(Boolean).join(' ');
     return problems.with(-1, { ...lastProblem, next });
   }

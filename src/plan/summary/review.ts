@@ -8,7 +8,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { blocksRollback } from '../../cluster/objects/immutable-fields.ts';
 import type { Manifest, ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CommandContext } from '../../command-context.ts';
-import type { ChangedRow, SectionSummary } from '../../questions/describe.ts';
+import type { ChangedRow, ReviewRow } from '../../questions/describe.ts';
 import { changesPods, type Preview } from '../../release/preview.ts';
 import { describeFailure } from '../../release/record/describe-state.ts';
 import {
@@ -44,7 +44,7 @@ import { describeInstall } from './install.ts';
 /** What the review says of a change. */
 export interface Review {
   /** The rows that open the review: the choices of an install, or the revision of a rollback. */
-  readonly choices: readonly Pick<SectionSummary, 'label' | 'text'>[];
+  readonly choices: readonly ReviewRow[];
   /** The settings that change, such as `Version`, `Replicas` and `Volumes`; empty for a first install. */
   readonly summary?: readonly ChangedRow[];
   /** The differences from the live values, without secrets. */

@@ -104,7 +104,7 @@ function faultsOf(status: ReleaseStatus): readonly Line[] {
   const isAlreadyShown = health === 'healthy' || !release;
   return [
     ...diagnoses.flatMap((diagnosis): Line[] => {
-      const error = errorLineOf(diagnosis.evidence);
+      const error = errorLineOf(diagnosis);
       return [
         // A pod that is still starting is no fault.
         { text: diagnosis.message, sign: health === 'failing' ? 'failed' : 'running' },

@@ -1,3 +1,4 @@
+import { describeAbsent } from '../../checks/shared/add-ons.ts';
 import type { Finding } from '../../checks/types.ts';
 import type { Line } from '../../plain/line.ts';
 import { questions } from '../../questions/catalogue.ts';
@@ -53,7 +54,7 @@ export async function postponedAddOns(
 
 /** Says how to install the add-on, after the check's message unless the title already says the same. */
 function addOnLines({ name, reason, text, command }: AddOn): readonly Line[] {
-  const isInTitle = reason.toLowerCase() === `${name} is not installed.`.toLowerCase();
+  const isInTitle = reason === describeAbsent(name);
   const advice: Line[] = isInTitle
     ? [{ text, sign: 'warning' }]
     : [{ text: reason, sign: 'warning' }, { text }];

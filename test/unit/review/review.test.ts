@@ -62,8 +62,8 @@ test('the wizard’s review shows failures, then the choices, then the warnings,
 test('the wizard’s review folds the topics that are off, and names new volumes once', () => {
   const choices = [
     { label: 'Volumes', text: '1Gi each' },
-    { label: 'Mesh', text: 'none' },
-    { label: 'Autoscaling', text: 'none: Raft has fixed members' },
+    { label: 'Mesh', text: 'none', isUnused: true },
+    { label: 'Autoscaling', text: 'none: Raft has fixed members', isUnused: true },
   ];
   const rowsWith = (fate: string) => {
     const preview = { ...plan.preview, data: [{ claim: 'data-0', size: '1Gi', fate }] };

@@ -1,11 +1,18 @@
 import { expect, test } from 'vitest';
-import { logMark } from '../../../src/release/rollout/causes/possible-cause.ts';
+import type { Diagnosis } from '../../../src/release/events.ts';
+import { evidenceWithLog } from '../../../src/release/rollout/causes/possible-cause.ts';
 import { errorLineOf, evidenceLines } from '../../../src/wizard/evidence.ts';
 
 const ended = 'container xerv ended: Error, exit code 1';
 const numbered = (text: string) => Array.from({ length: 9 }, (_, index) => `${text} ${index + 1}`);
-const evidenceOf = (...log: string[]) => [ended, ...log.map((line) => logMark + line)];
-const shown = (...log: string[]) => evidenceLines(evidenceOf(...log)).map(({ text }) => text);
+const crashWith = (...log: string[]): Diagnosis => ({
+  cause: 'crash-loop',
+  object: 'Pod xerv-0',
+  message: 'xerv-0 keeps restarting',
+  ...evidenceWithLog([ended], log, (line) => line),
+  next: '',
+});
+const shown = (...log: string[]) => evidenceLines(crashWith(...log)).map(({ text }) => text);
 
 test('shows the end of a long log', () => {
   const lines = shown(...numbered('INFO step'), 'ERROR disk is full');
@@ -29,7 +36,7 @@ test('a JSON line shows its level and message first', () => {
     message: 'no route',
     port: 1,
   };
-  expect(errorLineOf(evidenceOf(JSON.stringify(line)))).toBe('ERROR no route port=1');
+  expect(errorLineOf(crashWith(JSON.stringify(line)))).toBe('ERROR no route port=1');
 });
 
 test('long lines take no more rows than short ones', () => {
@@ -39,7 +46,17 @@ test('long lines take no more rows than short ones', () => {
   expect(lines.reduce((rows, line) => rows + Math.ceil(line.length / 76), 0)).toBe(7);
 });
 
+test('evidence that follows the log is shown above it', () => {
+  const crash = crashWith('ERROR disk is full');
+  const lines = evidenceLines({ ...crash, evidence: [...crash.evidence, 'the same with xerv-1'] });
+  expect(lines.map(({ text }) => text)).toEqual([
+    ended,
+    'the same with xerv-1',
+    '│ ERROR disk is full',
+  ]);
+});
+
 test('a message from the cluster is not treated as a log line', () => {
-  expect(errorLineOf([ended])).toBeUndefined();
+  expect(errorLineOf(crashWith())).toBeUndefined();
   expect(shown()).toEqual([ended]);
 });

@@ -21,8 +21,9 @@ import {
   containerFlag,
   type Explanation,
   eventsOfContainer,
+  evidenceWithLog,
   finalRestarts,
-  logEvidence,
+  logOf,
   oneLine,
   type PossibleCause,
   quoteEvent,
@@ -85,7 +86,7 @@ function memoryCause(
       cause: 'out-of-memory',
       object: `Pod ${pod.metadata.name}`,
       message: `${nameContainer(pod, name)} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
-      evidence: endEvidence(pod, status, context),
+      ...endEvidence(pod, status, context),
       [containerValues]: valuesOfContainer(pod, name, context),
       next: adviseMoreMemory(pod, name, context),
     },
@@ -135,7 +136,7 @@ function crashCause(
       cause: 'crash-loop',
       object: `Pod ${pod.metadata.name}`,
       message: `${nameContainer(pod, status.name)} ${why}`,
-      evidence: endEvidence(pod, status, context),
+      ...endEvidence(pod, status, context),
       ...advice,
     },
   };
@@ -173,8 +174,7 @@ export function explainExit(code: number): string {
   return String(code);
 }
 
-function endEvidence(pod: Pod, status: ContainerStatus, context: CauseContext): string[] {
-  const { snapshot, redact } = context;
+function endEvidence(pod: Pod, status: ContainerStatus, { snapshot, redact }: CauseContext) {
   const ended = lastEnd(status);
   const state = ended
     ? [
@@ -183,5 +183,5 @@ function endEvidence(pod: Pod, status: ContainerStatus, context: CauseContext): 
     : [];
   const reasons = /^(?:Unhealthy|Killing|FailedPostStartHook)$/;
   const events = eventsOfContainer(snapshot, pod, status.name, reasons).slice(-2).map(quoteEvent);
-  return [...state, ...events, ...logEvidence(snapshot, pod, status.name)].map(redact);
+  return evidenceWithLog([...state, ...events], logOf(snapshot, pod, status.name), redact);
 }

@@ -1,6 +1,6 @@
+import { asClause } from '../../../base/text.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import {
-  asClause,
   explainRefusal,
   type RefusalReason,
   readRefusal,

@@ -11,6 +11,7 @@ import {
   containerValues,
   type Diagnosis,
   nodeArchitecture,
+  nodeName,
 } from '../../events.ts';
 import { containerField } from '../pod-fields.ts';
 import { allContainersOf, containersOf, nameBriefly } from '../pod-state.ts';
@@ -151,6 +152,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           object: `Pod ${pod.metadata.name}`,
           image,
           [containerValues]: values,
+          [nodeName]: pod.spec.nodeName,
           [nodeArchitecture]: architectureOf(pod, context),
           message: `${nameBriefly(pod, status.name)} cannot start: ${kind.message(image)}`,
           evidence: [

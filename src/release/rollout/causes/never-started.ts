@@ -33,7 +33,7 @@ export function neverStartedCause(
   if (!error) return undefined;
   // The cause stands at the end of the message, which the evidence may cut.
   const said = context.redact(error.message ?? '').trim();
-  const { why, isFinal, fields, ...advice } = explain(said, pod, status.name, context);
+  const { why, isFinal, fields, missing, ...advice } = explain(said, pod, status.name, context);
   const container = containerField(pod, status.name, context.snapshot);
   // The node counts a failed start as a restart, and waits as after a crash.
   const afterCrash = status.restartCount >= finalRestarts ? 'now' : 'crash';
@@ -43,6 +43,7 @@ export function neverStartedCause(
     group: `config ${status.name} ${why}`,
     settles: isFinal ? 'now' : lasting,
     suspect: { pod, fields: fields.some(Boolean) ? fields : [container] },
+    missing,
     diagnosis: {
       cause: 'config',
       object: `Pod ${pod.metadata.name}`,
@@ -107,21 +108,25 @@ export function lastClause(said: string): string {
   return last ? ` (${last})` : '';
 }
 
+const kindOf = (said = '') => (said.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap');
+
 /** Explains a Secret or ConfigMap that does not exist, or lacks a key. */
 export function explainMissingObject(
   said: string,
   { target }: CauseContext,
-): Pick<Explanation, 'why' | 'next'> | undefined {
-  const [why, kind, name] = /(secret|configmap) "([^"]+)" not found/i.exec(said) ?? [];
+): Pick<Explanation, 'why' | 'next' | 'missing'> | undefined {
+  const [why, kind = '', name = ''] = /(secret|configmap) "([^"]+)" not found/i.exec(said) ?? [];
   if (why)
     return {
       why,
+      missing: { kind: kindOf(kind), name },
       next: `Create the ${kind} ${name} in namespace ${target.namespace}, or name another one; the pod then starts on its own.`,
     };
   const key = /couldn't find key (\S+) in (Secret|ConfigMap) [^/\s]*\/?(\S+)/i.exec(said);
   if (!key) return undefined;
   return {
     why: key[0],
+    missing: { kind: kindOf(key[2]), name: key[3] ?? '' },
     next: `Add the key ${key[1]} to the ${key[2]} ${key[3]}, or name another key in the values.`,
   };
 }

@@ -4,7 +4,7 @@ import type { Release } from '../../../cluster/types.ts';
 import type { CommandTarget } from '../../../shell/cluster-commands.ts';
 import type { Layers } from '../../../values/layers.ts';
 import type { Path, Tree } from '../../../values/tree.ts';
-import type { Diagnosis, readyFix } from '../../events.ts';
+import { containerLog, type Diagnosis, type readyFix } from '../../events.ts';
 import { logKey, type Snapshot } from '../snapshot.ts';
 import type { Unproven } from '../staying-up.ts';
 
@@ -66,6 +66,8 @@ export interface PossibleCause {
   readonly group: string;
   /** Set if a pod's specification may be at fault. `nameValues` then names the values. */
   readonly suspect?: Suspect | undefined;
+  /** The Secret or ConfigMap that does not exist, or lacks a key. */
+  readonly missing?: { readonly kind: 'Secret' | 'ConfigMap'; readonly name: string } | undefined;
   readonly diagnosis: Diagnosis;
 }
 
@@ -80,6 +82,7 @@ interface Suspect {
 /** What a node's words mean. */
 export interface Explanation
   extends Omit<Suspect, 'pod'>,
+    Pick<PossibleCause, 'missing'>,
     Pick<Diagnosis, 'next' | typeof readyFix> {
   /** The end of the diagnosis' sentence. `next` is empty if there is no advice but the values. */
   readonly why: string;
@@ -176,8 +179,17 @@ export function oneLine(text: string | null | undefined): string {
 export const containerFlag = (name: string): string[] =>
   name === xervContainer ? [] : ['-c', name];
 
-/** Marks the evidence that a container has logged. */
-export const logMark = 'log: ';
+export const quoteLog = (line: string): string => `log: ${line}`;
 
-export const logEvidence = ({ logs }: Snapshot, pod: Pod, container: string): string[] =>
-  (logs.get(logKey(pod.metadata.name, container)) ?? []).map((line) => logMark + line);
+export const logOf = ({ logs }: Snapshot, pod: Pod, container: string): readonly string[] =>
+  logs.get(logKey(pod.metadata.name, container)) ?? [];
+
+/** Masked evidence that ends with a container's log. */
+export const evidenceWithLog = (
+  statuses: readonly string[],
+  log: readonly string[],
+  redact: CauseContext['redact'],
+): Pick<Diagnosis, 'evidence' | typeof containerLog> => ({
+  evidence: [...statuses, ...log.map(quoteLog)].map(redact),
+  [containerLog]: { start: statuses.length, lines: log.map(redact) },
+});

@@ -35,11 +35,11 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
   if (failures.length === 0) return [];
   const { name, uid } = pod.metadata;
   const said = failures.map(({ message }) => oneLine(context.redact(message ?? '')));
-  const missing = explainMissingObject(said.join('\n'), context);
-  const lacksSandbox = !missing && failures.at(-1)?.reason === 'FailedCreatePodSandBox';
-  const { why, fields, isFinal, ...advice } = lacksSandbox
+  const ofMissing = explainMissingObject(said.join('\n'), context);
+  const lacksSandbox = !ofMissing && failures.at(-1)?.reason === 'FailedCreatePodSandBox';
+  const { why, fields, isFinal, missing, ...advice } = lacksSandbox
     ? explainSandbox(said.at(-1) ?? '', pod, context)
-    : { ...explainVolume(said, pod, context), ...missing };
+    : { ...explainVolume(said, pod, context), ...ofMissing };
   const failure = {
     cause: lacksSandbox ? 'no-sandbox' : 'unmounted-volume',
     settles: said.every((message) => mayPass.test(message)) ? 'never' : 'preparation',
@@ -51,6 +51,7 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
       group: missing ? `preparation ${why}` : cause,
       settles: isFinal ? 'now' : settles,
       suspect: { pod, fields },
+      missing,
       diagnosis: {
         cause,
         object: `Pod ${name}`,

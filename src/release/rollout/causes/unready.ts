@@ -15,7 +15,8 @@ import {
   containerFlag,
   type Explanation,
   eventsOfContainer,
-  logEvidence,
+  evidenceWithLog,
+  logOf,
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
@@ -31,7 +32,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
   const { why, next, ...suspect } = explainWait(pod, container, probes.at(-1)?.message, context);
   const logs = containersOf(pod)
     .filter((status) => (container ?? status.name) === status.name)
-    .flatMap((status) => logEvidence(snapshot, pod, status.name));
+    .flatMap((status) => logOf(snapshot, pod, status.name));
   return {
     key: `${uid}/unready`,
     group: `unready ${container} ${why}`,
@@ -41,7 +42,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
       cause: 'not-ready',
       object: `Pod ${name}`,
       message: `${container ? nameContainer(pod, container) : name} ${why}`,
-      evidence: [...probes.slice(-2).map(quoteEvent), ...logs].map(redact),
+      ...evidenceWithLog(probes.slice(-2).map(quoteEvent), logs, redact),
       next,
     },
   };

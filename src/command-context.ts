@@ -35,7 +35,7 @@ export interface CommandContext {
   readonly printYaml: (text: string) => void;
   /** Text for people on standard output, wrapped to the terminal's width. */
   readonly show: (text: string) => void;
-  /** The same on standard error, for warnings beside data. */
+  /** Text for people on standard error, for warnings beside data. */
   readonly showOnStderr: (text: string) => void;
   readonly ask: Ask;
   /** Aborts on Ctrl+C, SIGTERM and SIGHUP. */

@@ -81,7 +81,7 @@ function reachOf(line: string, { start, before }: FoundUrl, next: FoundUrl | und
   return shorter.find(isWholeUrl) ?? rest;
 }
 
-/** The same quote with as many backslashes, before punctuation: a password may hold one, too. */
+/** Finds the quote that ends a URL: escaped like the opening one, and before punctuation, because a password may hold a quote. */
 function closingQuote(quote: string): RegExp {
   return new RegExp(`(?<!\\\\)${quote.replaceAll('\\', '\\\\')}(?=[\\s,;:.)}>\\]\\\\]|$)`);
 }

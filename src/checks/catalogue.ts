@@ -9,7 +9,7 @@ import { namespaceCheck } from './cluster/namespace.ts';
 import { permissionCheck } from './cluster/permissions.ts';
 import { versionChecks } from './cluster/versions.ts';
 import { webhookChecks } from './cluster/webhooks.ts';
-import { countingProxies, optingOut, quotingProxies } from './mesh/against-defaults.ts';
+import { addMeshOptOut, blameNamedProxy, blameProxySize } from './mesh/against-defaults.ts';
 import { istioChecks } from './mesh/istio.ts';
 import { istioAmbientChecks } from './mesh/istio-ambient.ts';
 import { istioStrictChecks } from './mesh/istio-strict.ts';
@@ -62,7 +62,7 @@ import { volumeQuotaChecks } from './storage/volume-quota.ts';
 import { volumeSizeChecks } from './storage/volume-size.ts';
 import type { Check } from './types.ts';
 
-/** Every check, in the order of their ids. */
+/** Every check, in the order of their ids. The wrappers are for a mesh that the values do not select. */
 export const catalogue: readonly Check[] = [
   manualChangesCheck,
   ignoredValuesCheck,
@@ -81,8 +81,8 @@ export const catalogue: readonly Check[] = [
   ...cloudChecks,
   serviceNumbersCheck,
   addressFamilyCheck,
-  ...apiServerChecks.map(quotingProxies),
-  ...podSecurityChecks.map(quotingProxies),
+  ...apiServerChecks.map(blameNamedProxy),
+  ...podSecurityChecks.map(blameNamedProxy),
   ...clusterDomainChecks,
   ...backendChecks,
   ...raftChecks,
@@ -90,7 +90,7 @@ export const catalogue: readonly Check[] = [
   ...volumeSizeChecks,
   ...unitChecks,
   ...scalingChecks,
-  ...requestChecks.map(countingProxies),
+  ...requestChecks.map(blameProxySize),
   ...autoscalerChecks,
   kedaRedisCheck,
   ...metricsApiChecks,
@@ -101,13 +101,13 @@ export const catalogue: readonly Check[] = [
   ...telemetryChecks,
   ...verticalScalingChecks,
   ...verticalPolicyChecks,
-  ...istioChecks.map(optingOut),
+  ...istioChecks.map(addMeshOptOut),
   ...istioAmbientChecks,
   ...istioStrictChecks,
   ...istioTrafficChecks,
-  ...linkerdChecks.map(optingOut),
+  ...linkerdChecks.map(addMeshOptOut),
   ...linkerdCanaryChecks,
-  ...meshChecks.map(optingOut),
+  ...meshChecks.map(addMeshOptOut),
   ...callerChecks,
   keyInTransitCheck,
   ...networkChecks,
@@ -115,14 +115,14 @@ export const catalogue: readonly Check[] = [
   ingressCertificateCheck,
   ...gatewayChecks,
   ...networkPolicyChecks,
-  ...webhookChecks.map(quotingProxies),
-  ...capacityChecks.map(countingProxies),
+  ...webhookChecks.map(blameNamedProxy),
+  ...capacityChecks.map(blameProxySize),
   ...disruptionChecks,
   ...versionChecks,
   ...lowPortChecks,
   ...imageChecks,
-  countingProxies(podQuotaCheck),
-  ...limitRangeChecks.map(countingProxies),
+  blameProxySize(podQuotaCheck),
+  ...limitRangeChecks.map(blameProxySize),
   ...verticalMaximumChecks,
   ...volumeQuotaChecks,
 ].sort((one, other) => Number(one.id.slice(3)) - Number(other.id.slice(3)));

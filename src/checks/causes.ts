@@ -1,4 +1,4 @@
-import { about, type CheckId, type Finding } from './types.ts';
+import { type CheckId, type Finding, subjects } from './types.ts';
 
 /** A check, if its finding passes the test. */
 type Match = readonly [CheckId, ((finding: Finding) => boolean)?];
@@ -12,7 +12,7 @@ const quotes =
 const concerns =
   (...names: readonly string[]) =>
   (finding: Finding) =>
-    names.some((name) => finding[about]?.some((one) => `.${one}`.endsWith(`.${name}`)));
+    names.some((name) => finding[subjects]?.some((one) => `.${one}`.endsWith(`.${name}`)));
 
 /** The API server's refusal of a kind whose add-on is missing. Subgroups count. */
 const unserved = (...groups: readonly string[]): Match => ['XV-102', concerns(...groups)];

@@ -38,7 +38,7 @@ export const findingOutput = z.strictObject({
 export const targetOutput = z.strictObject({
   context: z.string(),
   server: z.string(),
-  /** The same for every user of the cluster. */
+  /** Identifies the cluster, whoever its user is. */
   identity: z.string(),
   /** The uid of the namespace kube-system; absent if the user may not read it. */
   uid: z.optional(z.string()),

@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
-import { type CheckResult, type Remedy, type Status, withoutOr } from './types.ts';
+import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
 
 type Details = Omit<CheckResult, 'status' | 'message'>;
 
@@ -16,7 +16,7 @@ export const skip = result('skip');
 export const unknown = result('unknown');
 
 /** The text of a fix that changes values and follows another one: `orElse('turn it off.')`. */
-export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [withoutOr]: text });
+export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [standaloneText]: text });
 
 /**
  * The result of a check that could not read the cluster. For the `catch` of one of several results.

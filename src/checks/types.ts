@@ -27,8 +27,8 @@ export interface ValueChange {
 }
 
 // These fields are only for the program. As symbols they stay out of JSON and facts files.
-export const withoutOr = Symbol('withoutOr');
-export const about = Symbol('about');
+export const standaloneText = Symbol('standaloneText');
+export const subjects = Symbol('subjects');
 export const withoutTypedName = Symbol('withoutTypedName');
 export const needsReuse = Symbol('needsReuse');
 export const dropsByNull = Symbol('dropsByNull');
@@ -46,8 +46,8 @@ export interface Remedy {
    */
   readonly command?: Command;
   readonly changes?: readonly ValueChange[];
-  /** An alternative's text as it reads alone, for the wizard's key. `orElse` sets it. */
-  readonly [withoutOr]?: string;
+  /** The text without its leading "Or", for the wizard's key. `orElse` sets it. */
+  readonly [standaloneText]?: string;
   /** Set if a `--set` that is added to the typed command would replace the live values. */
   readonly [needsReuse]?: true;
   /** Set if the live release holds a value to remove, so that only null removes it. */
@@ -76,7 +76,7 @@ export interface CheckResult {
   /** The add-on that is missing, in whole or in part. The first remedy says how to get it. */
   readonly addOn?: string;
   /** The API groups, kinds, values or objects (`Kind/name`) that it concerns, for other checks. */
-  readonly [about]?: readonly string[];
+  readonly [subjects]?: readonly string[];
   /** Set if a yes is enough for this result, although its check has `needsTypedName`. */
   readonly [withoutTypedName]?: true;
 }

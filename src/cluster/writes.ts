@@ -39,7 +39,7 @@ export const forbiddenWrites: Writes = {
   },
 };
 
-/** The same API, which notes each write that the server does not refuse. */
+/** Wraps an API so that it notes each write that the server does not refuse. */
 export function noteApiWrites(api: Api, writes: Writes): Api {
   const tracking = async <T>(what: string, send: () => Promise<ApiResult<T>>) => {
     const retract = writes.note(what);
@@ -58,7 +58,7 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
   };
 }
 
-/** The same `runInPod`, which notes each command that may write, unless the server refuses it. */
+/** Wraps `runInPod` so that it notes each command that may write, unless the server refuses it. */
 export function notePodWrites(runInPod: RunInPod, writes: Writes): RunInPod {
   return async (command, signal) => {
     if (command.readOnly) return runInPod(command, signal);
@@ -84,7 +84,7 @@ function objectAt(path: string, body?: unknown): string {
 export const isLostRace = ({ detail }: HelmFailure): boolean =>
   /release: already exists|another operation .* is in progress/.test(detail);
 
-/** The same helm, which notes each run unless it fails before its first write. */
+/** Wraps helm so that it notes each run, unless that fails before its first write. */
 export function noteHelmWrites(
   helm: Helm,
   releases: Pick<ReleaseStorage, 'history'>,

@@ -37,7 +37,7 @@ function formatClock(seconds: number): string {
 }
 
 /**
- * The same for a run that has nothing to change. While all is well, it says only that.
+ * Formats the events of a run that has nothing to change. While all is well, it says only that.
  * @param aside one more line, for the end
  */
 export function createQuietFormatter(

@@ -20,7 +20,7 @@ export function printOn(stream: Stream): (text: string) => void {
   return (text) => void stream.write(toTerminal(printCommands(text)));
 }
 
-/** The same for people: wrapped to the terminal's width, and in ASCII where it has no Unicode. */
+/** Writes text for people, with escape sequences made visible: wrapped to the terminal's width, and in ASCII where it has no Unicode. */
 export function sayOn(
   stream: Stream,
   { unicode, shell }: { readonly unicode: boolean; readonly shell?: Shell },
@@ -32,7 +32,7 @@ export function sayOn(
   };
 }
 
-/** The same for YAML. A pipe or a file gets it unchanged: outside of quotes, YAML has no escapes. */
+/** Writes YAML. A terminal gets escape sequences made visible. A pipe or a file gets it unchanged: outside of quotes, YAML has no escapes. */
 export function printYamlOn(stream: Stream): (text: string) => void {
   return (text) => void stream.write(stream.isTTY ? toTerminal(text) : text);
 }

@@ -35,7 +35,7 @@ export interface ChangeContext extends QuestionContext {
 }
 
 export interface QuestionOption {
-  /** The same text as for the flag. */
+  /** The answer, written as the flag takes it. */
   readonly value: string;
   readonly label: string;
   /** What the option means for the user, in a few words. */

@@ -45,7 +45,7 @@ export function kubectlCommand(target: CommandTarget, ...args: readonly string[]
   return join('kubectl', toCluster('kubectl', target), namespaceFlag(target), args);
 }
 
-/** The same for OpenShift's CLI, without a namespace. */
+/** A command of OpenShift's CLI that a user can paste. It names no namespace. */
 export function ocCommand(target: CommandTarget, ...args: readonly string[]): Command {
   return join('oc', args, toCluster('kubectl', target));
 }

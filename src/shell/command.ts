@@ -79,7 +79,7 @@ export function commandOf(program: string, ...args: readonly string[]): Command 
 }
 
 /**
- * The same as a template: cmd`kubectl delete pod/${name} ${flags}`. Only the template's own spaces
+ * Makes a command from a template: cmd`kubectl delete pod/${name} ${flags}`. Only the template's own spaces
  * separate words. A value stays within its word, and a list gives a word for each item.
  */
 export function cmd(

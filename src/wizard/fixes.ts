@@ -1,6 +1,6 @@
 import { asClause } from '../base/text.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
-import { type Finding, type Remedy, withoutOr } from '../checks/types.ts';
+import { type Finding, type Remedy, standaloneText } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import { recordedReason } from '../plan/finding-problems.ts';
 import { readRecords } from '../plan/rollback/history.ts';
@@ -162,4 +162,4 @@ function revertsAnswer(
   return changes.some(({ path }) => written.some((writtenPath) => overlap(path, writtenPath)));
 }
 
-const labelOf = (fix: Remedy): string => asClause(fix[withoutOr] ?? fix.text);
+const labelOf = (fix: Remedy): string => asClause(fix[standaloneText] ?? fix.text);

@@ -87,7 +87,7 @@ describeCluster('a release in a namespace that is being deleted', (cluster) => {
 });
 
 describeCluster('a release with an object that a finalizer holds', (cluster) => {
-  it('gets no tick for its removal', async () => {
+  it('is not reported as fully removed', async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     expect((await run(['install', '--yes'])).code).toBe(0);
     const hold = (finalizers: readonly string[]) =>

@@ -8,7 +8,7 @@ import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
-import { about, type Check, type CheckResult } from '../types.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
 import { type BackendInput, offerAnotherBackend } from './another-backend.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 
@@ -189,7 +189,7 @@ function describeSeparatePods(
       `${version ? `As far as we know, XERV ${version}` : `XERV ${bundledServerVersion}`} reports no work to KEDA, so ${min === 1 ? 'one replica stays' : `${min} replicas stay`}.`,
       {
         evidence,
-        [about]: ['keda.triggers'],
+        [subjects]: ['keda.triggers'],
         remedies: [
           {
             text: 'Scale on CPU usage instead.',

@@ -12,7 +12,7 @@ import { foreignObjectCheck } from '../release/ownership.ts';
 import { fail, pass, skip, unknown, warn } from '../results.ts';
 import { runCheck } from '../run.ts';
 import { objectShortages, type Quota, shortageText } from '../shared/quotas.ts';
-import { about, type Check, type CheckResult } from '../types.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
 import { namespaceCheck } from './namespace.ts';
 import { permissionCheck } from './permissions.ts';
 import {
@@ -91,7 +91,7 @@ async function checkDryRun(
     if (reportedElsewhere.has(reason)) return true;
     const found = (checksForReason[reason] ?? []).map(async (check) =>
       (await runCheck(check, input, cluster)).some(
-        ({ status, [about]: objects }) =>
+        ({ status, [subjects]: objects }) =>
           status === 'fail' && (!aboutObjects.has(check) || objects?.includes(object)),
       ),
     );

@@ -18,7 +18,7 @@ import { cmd } from '../../shell/command.ts';
 import { bundledServerIn } from '../../values/bundled-server.ts';
 import { correctName } from '../../values/target-names.ts';
 import { fail, orElse } from '../results.ts';
-import { about, type CheckResult, type Remedy } from '../types.ts';
+import { type CheckResult, type Remedy, subjects } from '../types.ts';
 
 /** The API server's answer to one object of the dry run. */
 export type DryRunResult = ValueOf<typeof dryRun>[number];
@@ -87,7 +87,7 @@ export function describeRefusal(
     });
   return fail(`${object}: ${asClause(why)}.`, {
     evidence: [message],
-    ...(reason === 'not-served' && { [about]: groups }),
+    ...(reason === 'not-served' && { [subjects]: groups }),
     remedies: [
       ...(reason === 'conflict' && /\.spec\.replicas\b/.test(message)
         ? replicaRemedies(object, input, live)

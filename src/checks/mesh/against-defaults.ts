@@ -29,7 +29,7 @@ function turnsOff({ changes = [] }: Remedy): 'mesh' | 'proxy' | undefined {
 }
 
 /** For a check whose fixes turn the selected mesh off: they also opt out of the defaults. */
-export const optingOut = (check: Check): Check => ({
+export const addMeshOptOut = (check: Check): Check => ({
   ...check,
   run: async (input, cluster) => {
     const results = [await check.run(input, cluster)].flat();
@@ -50,7 +50,7 @@ export const optingOut = (check: Check): Check => ({
 });
 
 /** For a check that counts the resources of injected proxies. */
-export const countingProxies = (check: Check): Check => ({
+export const blameProxySize = (check: Check): Check => ({
   ...check,
   run: async (input, cluster) => {
     const results = [await check.run(input, cluster)].flat();
@@ -79,7 +79,7 @@ export const countingProxies = (check: Check): Check => ({
 });
 
 /** For a check that quotes the API server, which names the injected container or its webhook. */
-export const quotingProxies = (check: Check): Check => ({
+export const blameNamedProxy = (check: Check): Check => ({
   ...check,
   run: async (input, cluster) => {
     const results = [await check.run(input, cluster)].flat();

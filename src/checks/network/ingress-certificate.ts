@@ -7,7 +7,7 @@ import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
-import { about, type Check, type CheckResult } from '../types.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
 import { findExposures } from './exposures.ts';
 import { controllerOf } from './ingress.ts';
 import {
@@ -88,7 +88,7 @@ const albWarning = () =>
 const noEntryWarning = () =>
   warn('Requests may travel unencrypted: the Ingress names no certificate.', {
     evidence: ['ingress.tls: not set'],
-    [about]: ['ingress.tls'],
+    [subjects]: ['ingress.tls'],
     remedies: [{ text: 'Name the Secret with your certificate: ingress.tls.' }],
   });
 

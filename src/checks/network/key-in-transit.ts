@@ -4,7 +4,7 @@ import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
 import { listAt, textAt } from '../shared/rendered.ts';
-import { about, type Check } from '../types.ts';
+import { type Check, subjects } from '../types.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 import { controllerOf } from './ingress.ts';
 import { hostsOf, ingressTls } from './ingress-tls.ts';
@@ -28,7 +28,9 @@ export const keyInTransitCheck: Check = {
     if (exposuresWithTls(false).length > 0)
       return warn('Without TLS, the API key can be read in transit.', {
         evidence: exposuresWithTls(false).map((text) => `${text}: no TLS`),
-        [about]: exposures.filter((_, index) => answers[index] === false).map(({ kind }) => kind),
+        [subjects]: exposures
+          .filter((_, index) => answers[index] === false)
+          .map(({ kind }) => kind),
         remedies: [{ text: 'Use an Ingress with a certificate, or a Gateway’s HTTPS listener.' }],
       });
     return exposuresWithTls(undefined).length > 0

@@ -18,7 +18,7 @@ interface LoadBalancer {
   readonly name: string;
   /** Where its connections come from, in words. */
   readonly source: string;
-  /** The same as ranges, if they are the same for every cluster. */
+  /** The address ranges of its connections, unless they differ from cluster to cluster. */
   readonly cidrs?: readonly string[];
 }
 

@@ -5,7 +5,7 @@ import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { DryRunResult } from '../cluster/refusals.ts';
-import { type Remedy, withoutOr } from '../types.ts';
+import { type Remedy, standaloneText } from '../types.ts';
 
 export type Rollouts = ValueOf<typeof rollouts>;
 
@@ -47,12 +47,12 @@ export const stopFirst: Remedy = {
 };
 
 /** Extends a fix that leaves no room for an extra pod while the running ones are replaced. */
-export function withStopFirst({ text, changes = [], [withoutOr]: alone }: Remedy) {
+export function withStopFirst({ text, changes = [], [standaloneText]: alone }: Remedy) {
   const extend = (words: string) =>
     `${withoutFullStop(words)}, and stop a pod before its replacement starts.`;
   return {
     text: extend(text),
-    ...(alone && { [withoutOr]: extend(alone) }),
+    ...(alone && { [standaloneText]: extend(alone) }),
     changes: [...changes, ...(stopFirst.changes ?? [])],
   };
 }

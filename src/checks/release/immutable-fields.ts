@@ -27,7 +27,7 @@ import {
   findEmptyStatefulSet,
   isUnbound,
 } from '../storage/empty-claims.ts';
-import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import {
   describeKept,
   describeMove,
@@ -80,10 +80,10 @@ async function findProblems(
     if (!empty)
       return {
         ...report('fail', problem, await fix(difference, input, cluster)),
-        [about]: [object],
+        [subjects]: [object],
       };
     const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(target, empty)}`;
-    return { ...report('fail', { ...problem, next }), [about]: [object, 'emptyClaims'] };
+    return { ...report('fail', { ...problem, next }), [subjects]: [object, 'emptyClaims'] };
   });
   const warnings = kept.flatMap((setting) => {
     if (refused.some((difference) => keptBy(difference) === setting)) return [];

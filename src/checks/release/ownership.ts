@@ -17,7 +17,7 @@ import { getNode, type Path } from '../../values/tree.ts';
 import { orPass, pass, report } from '../results.ts';
 import { listAt } from '../shared/rendered.ts';
 import type { Remedy } from '../types.ts';
-import { about, type Check, type CheckResult } from '../types.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
 import { type ExistingObject, findForeignObjects } from './foreign-objects.ts';
 import { takeOverCheck } from './take-over.ts';
 
@@ -52,7 +52,7 @@ function ownershipFailures(
         return {
           ...result,
           remedies: [...useExisting(one, input), ...remedies],
-          [about]: [keyOf(one.object)],
+          [subjects]: [keyOf(one.object)],
         };
       }),
   ];

@@ -25,7 +25,7 @@ export const textsAt = (value: unknown, ...path: readonly string[]): Record<stri
     ),
   );
 
-/** The same guess as Kubernetes makes (meta.UnsafeGuessKindToResource). */
+/** Guesses the plural of a kind as Kubernetes does (meta.UnsafeGuessKindToResource). */
 export function pluralOf(kind: string): string {
   const name = kind.toLowerCase();
   if (name.endsWith('s')) return `${name}es`;

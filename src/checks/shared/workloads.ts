@@ -31,7 +31,7 @@ export async function workloadsIn(
   });
 }
 
-/** The same, with the defaults that LimitRanges set for containers without resources. */
+/** The workloads with their mesh proxies, and with the defaults that LimitRanges set for containers without resources. */
 export async function workloadsWithDefaults(
   objects: CheckInput['objects'],
   cluster: ClusterReader,

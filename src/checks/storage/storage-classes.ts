@@ -20,7 +20,7 @@ import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
 import { textAt } from '../shared/rendered.ts';
-import { about, type Check, type CheckResult, type Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { adviseDeleting, findEmptyStatefulSet, isUnbound } from './empty-claims.ts';
 import { type WantedClaim, withoutFreeVolume } from './free-volumes.ts';
@@ -56,53 +56,50 @@ export async function storageProblems(
       optional(api.get(`${paths.claims(target.namespace)}/${name}`, persistentVolumeClaim)),
     ),
   ]);
-  const unseen = unanswered('the PVCs', live);
-  const missing = wanted.filter((_, index) => live[index]?.ok && !live[index].value);
-  const old = live.flatMap((found) => (found.ok && isUnbound(found.value) ? [found.value] : []));
-  if (missing.length === 0 && old.length === 0) return unseen;
-  const existing = unwrap(listed);
-  const added = ownOfKind(input, 'StorageClass', storageClass).filter(
-    ({ metadata }) => !existing.some((one) => one.metadata.name === metadata.name),
-  );
-  const classes = [...existing, ...added];
-  const used = new Set(missing.flatMap((claim) => classOf(claim, classes) ?? []));
-  const unbound = [...missing, ...old.map((claim) => toWanted(claim.metadata.name, claim))];
-  const classless = unbound.filter(
+  const unknowns = unanswered('the PVCs', live);
+  const newClaims = wanted.filter((_, index) => live[index]?.ok && !live[index].value);
+  const oldUnbound = live.flatMap((read) => (read.ok && isUnbound(read.value) ? [read.value] : []));
+  if (newClaims.length === 0 && oldUnbound.length === 0) return unknowns;
+
+  const classes = withOwnClasses(unwrap(listed), input);
+  const usedClasses = new Set(newClaims.flatMap((claim) => classOf(claim, classes) ?? []));
+  const needVolume = [...newClaims, ...oldUnbound.map((old) => toWanted(old.metadata.name, old))];
+  // A PVC whose class does not exist can still bind to a free volume. If none fits, it is stranded.
+  const withoutClass = needVolume.filter(
     (claim) => claim.storageClass !== '' && !classOf(claim, classes),
   );
   const listedVolumes =
-    classless.length > 0 ? await api.list(paths.volumes, persistentVolume) : undefined;
+    withoutClass.length > 0 ? await api.list(paths.volumes, persistentVolume) : undefined;
   const volumes = listedVolumes?.ok ? listedVolumes.value : [];
-  const lacking = withoutFreeVolume(classless, volumes, target.namespace);
-  const binding = classless.filter((claim) => !lacking.includes(claim)).map(({ name }) => name);
-  const waiting = old.filter(({ metadata }) => !binding.includes(metadata.name));
-  const others = await Promise.all([
-    ...[...used].map((one) => driverProblems(api, one, input).catch(unread)),
-    stuckProblems(api, waiting, classes, input).catch(unread),
+  const stranded = withoutFreeVolume(withoutClass, volumes, target.namespace);
+  const hasFreeVolume = ({ metadata }: PersistentVolumeClaim) =>
+    withoutClass.some((claim) => claim.name === metadata.name && !stranded.includes(claim));
+  const mayBeStuck = oldUnbound.filter((claim) => !hasFreeVolume(claim));
+
+  const otherProblems = await Promise.all([
+    ...[...usedClasses].map((used) => driverProblems(api, used, input).catch(unread)),
+    stuckProblems(api, mayBeStuck, classes, input).catch(unread),
     releasedProblems(
       api,
       [
-        ...unbound.flatMap((claim) => asStatic(claim, classes)),
-        ...(listedVolumes?.ok ? lacking.map(withClassName) : []),
+        ...needVolume.flatMap((claim) => asStatic(claim, classes)),
+        ...(listedVolumes?.ok ? stranded.map(withClassName) : []),
       ],
       target.namespace,
     ),
   ]);
   // The volumes that the user may not list could fit, but a ready pod must not depend on that.
-  const isUnseen = listedVolumes?.ok === false;
-  const risksOutage = isUnseen && (await stopsPod());
-  const status = isUnseen && !risksOutage ? 'unknown' : 'fail';
+  const areVolumesUnknown = listedVolumes?.ok === false;
+  const risksOutage = areVolumesUnknown && (await stopsPod());
+  const status = areVolumesUnknown && !risksOutage ? 'unknown' : 'fail';
   const fixes = [
     ...useAnotherClass(values, classes, liveClass),
-    ...(liveClass === undefined ? useFreeVolumes(input, lacking, volumes) : []),
+    ...(liveClass === undefined ? useFreeVolumes(input, stranded, volumes) : []),
     risksOutage ? skipIfVolumeFits : skipIfLater('XV-301'),
   ];
+  const newStranded = newClaims.filter((claim) => stranded.includes(claim));
   return [
-    ...classProblems(
-      missing.filter((claim) => lacking.includes(claim)),
-      classes,
-      values,
-    ).map((problem) =>
+    ...classProblems(newStranded, classes, values).map((problem) =>
       report(
         status,
         {
@@ -113,9 +110,15 @@ export async function storageProblems(
         fixes,
       ),
     ),
-    ...others.flat(),
-    ...unseen,
+    ...otherProblems.flat(),
+    ...unknowns,
   ];
+}
+
+function withOwnClasses(existing: readonly StorageClass[], input: Input): StorageClass[] {
+  const names = existing.map(({ metadata }) => metadata.name);
+  const own = ownOfKind(input, 'StorageClass', storageClass);
+  return [...existing, ...own.filter(({ metadata }) => !names.includes(metadata.name))];
 }
 
 const outageRisk = 'This change stops a ready pod, and the PersistentVolumes could not be listed.';
@@ -216,7 +219,7 @@ async function stuckProblems(
     why: [...new Set(stuck.map(({ why }) => why))].join('; '),
     next: `Make room for new PVCs, then run this again with a class that works.\n${adviseDeleting(input.target, empty)}`,
   });
-  return [{ ...failure, [about]: ['emptyClaims'] }];
+  return [{ ...failure, [subjects]: ['emptyClaims'] }];
 }
 
 /** Nothing, if a provisioner makes its volume. */
@@ -252,18 +255,18 @@ function wantedClaims(objects: readonly ManifestObject[]): WantedClaim[] {
 
 /** Reports the classes that new PVCs need and the cluster lacks. */
 function classProblems(
-  lacking: readonly WantedClaim[],
+  stranded: readonly WantedClaim[],
   classes: readonly StorageClass[],
   { dispatch }: CheckInput['values'],
 ): Problem[] {
   const names = classes.map(({ metadata }) => metadata.name);
   const flag = dispatch.backend === 'raft' ? '--storage-class' : '--persistence-class';
-  return [...new Set(lacking.map((claim) => claim.storageClass))].map((name) => {
+  return [...new Set(stranded.map((claim) => claim.storageClass))].map((name) => {
     const message = name
       ? `The cluster has no StorageClass ${name}.`
       : 'No StorageClass is named, and the cluster has no default.';
     if (names.length === 0) {
-      const claims = lacking.filter((claim) => claim.storageClass === name);
+      const claims = stranded.filter((claim) => claim.storageClass === name);
       return {
         message,
         why: `It has none, and no free PersistentVolume is known to fit ${claims.map((claim) => `${claim.name} (${claim.size})`).join(', ')}.`,

@@ -31,7 +31,7 @@ export const paths = {
 /** Query parameter `?labelSelector=…`. */
 export const byLabels = (selector: string) => `?labelSelector=${encodeURIComponent(selector)}`;
 
-/** The same, for all of these labels. */
+/** Query parameter that selects the objects that have all of these labels. */
 export const labelQuery = (labels: Readonly<Record<string, string>>) =>
   byLabels(labelPairs(labels).join(','));
 

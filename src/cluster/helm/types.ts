@@ -30,7 +30,7 @@ export interface HelmFailure {
     | 'not-found'
     | 'timeout'
     | 'cancelled'
-    /** The same command can succeed a moment later. */
+    /** A retry can succeed a moment later. */
     | 'transient'
     | 'other';
   /** What happened, for the user. */

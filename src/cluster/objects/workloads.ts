@@ -74,6 +74,6 @@ export type Workload = z.infer<typeof workload>;
 
 /** Any object, if only its metadata matters. */
 export const anyObject = z.looseObject({ metadata: objectMetadata });
-/** The same, with who set which fields. */
+/** Any object, if only its metadata and the managers of its fields matter. */
 export const managedObject = z.looseObject({ metadata: managedMetadata });
 export type Metadata = z.infer<typeof objectMetadata>;

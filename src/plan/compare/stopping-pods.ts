@@ -55,11 +55,11 @@ export function readWorkloadChanges(
       const after = stored && withinMaximum(stored, input.wanted);
       const read = await readWorkloadPods(api, namespace, workload, signal);
       const pods = read?.running ?? (live?.state === 'absent' ? [] : undefined);
-      const templates = await Promise.all(
-        (pods ?? []).map((pod) => readTemplate(api, namespace, pod, before, signal)),
-      );
+      const withTemplate = async (pod: Pod) =>
+        [pod, await readTemplate(api, namespace, pod, before, signal)] as const;
+      const templates = new Map(await Promise.all((pods ?? []).map(withTemplate)));
       const templateOf = (pod: Pod) =>
-        z.safeParse(podTemplate, templates[pods?.indexOf(pod) ?? -1]).data?.spec ?? pod.spec;
+        z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
       const change = { object, before, after, pods, templateOf, leftovers: read?.leftovers ?? [] };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [] };
       const wanted = comparable(getNode(after, templatePath));
@@ -67,7 +67,7 @@ export function readWorkloadChanges(
         ...change,
         surplus: pods.filter((pod) => isSurplus(pod, before, after)),
         outdated: pods.filter(
-          (pod, index) => isRolled(pod, after) && !areEqual(comparable(templates[index]), wanted),
+          (pod) => isRolled(pod, after) && !areEqual(comparable(templates.get(pod)), wanted),
         ),
       };
     }),

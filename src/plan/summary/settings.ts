@@ -55,7 +55,7 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
   };
 }
 
-/** The same, with the routes that the values lack, so that no row calls an exposed API internal. */
+/** Returns the settings of a release with the routes that the values lack, so that no row calls an exposed API internal. */
 export function settingsWithRoutes(
   { chart, current }: Pick<Draft, 'chart' | 'current'>,
   side: Rendered,

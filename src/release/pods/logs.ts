@@ -118,7 +118,7 @@ export async function streamLogs(
   };
 }
 
-/** The same as a list, for a request with a `tail`. */
+/** Reads the pods' logs into a list. The request's `tail` limits its length. */
 export async function readLogs(
   release: ReleasePods,
   request: LogRequest & { readonly tail: number },

@@ -78,7 +78,7 @@ export function findRunning(
   return { running: [...running.values()], recorded, foreign, unlisted };
 }
 
-/** The same, for a caller that has not listed the namespace yet. */
+/** Finds the objects that run for a release, for a caller that has not listed the namespace yet. */
 export async function readRunning(
   api: ReadApi,
   target: ReleaseName,

@@ -82,7 +82,7 @@ export async function readSnapshot(
     ),
   ]);
   const failure = [...workloads, ...named].find((result) => !result.ok);
-  if (failure && !failure.ok) return failure;
+  if (failure) return failure;
   const read = workloads.flatMap((result) => (result.ok ? [result.value] : []));
   return {
     ok: true,
@@ -120,8 +120,10 @@ async function readWorkload(
       ? api.list(`${paths.claims(namespace)}${query}`, persistentVolumeClaim, signal)
       : nothing,
   ]);
-  for (const result of [live, pods, sets, claims]) if (!result.ok) return result;
-  if (!live.ok || !pods.ok || !sets.ok || !claims.ok) return nothingRead;
+  if (!live.ok) return live;
+  if (!pods.ok) return pods;
+  if (!sets.ok) return sets;
+  if (!claims.ok) return claims;
   const owned = ownedBy(live.value, sets.value, pods.value);
   const replicas = wantedReplicas(live.value ?? object);
   return {
@@ -143,11 +145,6 @@ async function readWorkload(
     },
   };
 }
-
-const nothingRead: ApiResult<never> = {
-  ok: false,
-  failure: { kind: 'other', message: 'nothing could be read' },
-};
 
 /** Matches pods by owner reference, because other pods may have the same labels. */
 function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: readonly Pod[]) {

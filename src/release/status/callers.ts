@@ -55,7 +55,7 @@ export function callersOf(
   };
 }
 
-/** The same as a sentence, for the end of a change. */
+/** Says in a sentence who can call the API, for the end of a change. */
 export function describeCallers(
   objects: readonly ManifestObject[],
   pods: readonly XervPodSpec[] = [],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { byCause } from '../../../src/checks/causes.ts';
 import { orElse } from '../../../src/checks/results.ts';
-import { about, type CheckId, type Finding } from '../../../src/checks/types.ts';
+import { type CheckId, type Finding, subjects } from '../../../src/checks/types.ts';
 import { actionsFor } from '../../../src/wizard/fixes.ts';
 
 const failure = (check: CheckId, fields: Partial<Finding> = {}): Finding => ({
@@ -15,8 +15,8 @@ const failure = (check: CheckId, fields: Partial<Finding> = {}): Finding => ({
 
 test('a missing add-on explains only the refusals of its own API groups', () => {
   const cause = failure('XV-501');
-  const own = failure('XV-102', { [about]: ['networking.istio.io'] });
-  const other = failure('XV-102', { [about]: ['keda.sh'] });
+  const own = failure('XV-102', { [subjects]: ['networking.istio.io'] });
+  const other = failure('XV-102', { [subjects]: ['keda.sh'] });
   expect(byCause([own, other, cause])).toEqual([other, cause]);
 });
 

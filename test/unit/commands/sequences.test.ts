@@ -47,7 +47,7 @@ test('a failure after a repair does not claim that nothing was changed', async (
   );
 });
 
-test('helm’s lines mean what they mean to helm', async () => {
+test('helm-style command lines behave as they do in helm', async () => {
   const { run, write, directory } = await open();
   const line = 'shop xerv/xerv --yes';
   const labels = async () => JSON.parse(await run('get values shop -o json')).podLabels;

@@ -8,9 +8,9 @@ import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { openSession } from '../plan/session.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
 import { conclude } from '../release/outcome.ts';
+import { confirmUninstall, showUninstall } from '../review/confirm-uninstall.ts';
 import { askToChange, misnamedConsent, unconfirmed } from '../review/consent.ts';
 import { createReporter, reportAll } from '../review/report.ts';
-import { confirmUninstall, showUninstall } from '../review/uninstall.ts';
 
 /** `uninstall`: shows what it removes and what happens to the data, asks for consent, and removes it. */
 export async function uninstall(context: CommandContext): Promise<ExitCode> {

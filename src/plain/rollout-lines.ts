@@ -1,10 +1,10 @@
+import type { ClaimState, ReleaseEvent } from '../release/events.ts';
 import {
-  type ClaimState,
+  countRestarts,
+  describeReason,
   isOutdated,
   type PodState,
-  type ReleaseEvent,
-} from '../release/events.ts';
-import { countRestarts, describeReason } from '../release/rollout/pod-state.ts';
+} from '../release/rollout/pod-state.ts';
 import type { Sign } from './line.ts';
 import type { Palette } from './palette.ts';
 

@@ -18,7 +18,7 @@ import { writeValues } from '../apply/steps/write-values.ts';
 import { deleteEndedTrials, trialStep } from '../apply/trial/trial.ts';
 import type { PlannedObject } from '../release/preview.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
-import { rolloutSteps } from './rollout-steps.ts';
+import { rolloutSteps } from './choose-rollout-steps.ts';
 import type { StepsInput } from './steps-input.ts';
 
 /** Returns the steps of a change in their order, each with its reason. */

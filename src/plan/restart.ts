@@ -19,6 +19,7 @@ import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Target } from '../release/target.ts';
 import { kubectlCommand } from '../shell/cluster-commands.ts';
 import type { Tree } from '../values/tree.ts';
+import { watchStep } from './choose-rollout-steps.ts';
 import { secretSteps } from './choose-steps.ts';
 import { type Skips, skipFindings } from './input/skips.ts';
 import { readLiveState } from './live-state.ts';
@@ -28,7 +29,6 @@ import type { Plan } from './plan.ts';
 import { notInstalledProblem } from './record-problems.ts';
 import { checkRestart } from './restart-checks.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
-import { watchStep } from './rollout-steps.ts';
 import type { Session } from './session.ts';
 import { describeRegenerated, planGeneratedSecrets } from './values/generated-secrets.ts';
 

@@ -2,22 +2,8 @@ import type { Problem } from '../base/errors.ts';
 import type { Path, Scalar } from '../values/tree.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { AtRiskPipelines, Preview } from './preview.ts';
+import type { PodState } from './rollout/pod-state.ts';
 import type { Target } from './target.ts';
-
-/** A symbol, so that it stays out of JSON. */
-export const isOutdated = Symbol('isOutdated');
-
-export interface PodState {
-  readonly name: string;
-  readonly state: 'ready' | 'starting' | 'pending' | 'failing' | 'terminating';
-  /** Such as "image being pulled" or "CrashLoopBackOff", or the kubelet's own words. */
-  readonly reason: string;
-  readonly node?: string;
-  readonly restarts: number;
-  readonly ageSeconds: number;
-  /** Set if it runs an earlier revision, and is not stopping yet. */
-  readonly [isOutdated]?: true;
-}
 
 export interface ClaimState {
   readonly name: string;

@@ -4,7 +4,7 @@ import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { helmMayHaveChangedRelease, type StepContext } from '../apply/steps/step.ts';
 import { isHelm } from '../apply/steps/step-kind.ts';
-import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
+import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
@@ -14,16 +14,17 @@ import { findingProblems } from '../plan/finding-problems.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import type { Plan } from '../plan/plan.ts';
+import { planUninstall } from '../plan/plan-uninstall.ts';
 import type { OnFailure } from '../plan/rollback/on-failure.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
 import { findFault, revisionBefore } from '../plan/rollback/untouched.ts';
 import { type TypedName, typedNameFor, uninstallEffects } from '../plan/typed-name.ts';
-import { planUninstall } from '../plan/uninstall.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { type HeldOutcome, holdOutcome, type Outcome } from '../release/outcome.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
-import { uninstallLines } from './review.ts';
+import { showUninstall } from './confirm-uninstall.ts';
+import { uninstallLines } from './layout.ts';
 import {
   afterUndo,
   cancelledBeforeUndo,
@@ -34,7 +35,6 @@ import {
 } from './rollback-outcome.ts';
 import { showPlan } from './show-plan.ts';
 import { withoutPodAdvice } from './undone-cause.ts';
-import { showUninstall } from './uninstall.ts';
 
 interface FailedChange {
   readonly context: CommandContext;

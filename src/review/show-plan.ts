@@ -8,9 +8,9 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { formatChanges } from '../values/diff.ts';
+import { reviewLines } from './layout.ts';
 import { newWarningLines } from './nothing-to-do.ts';
 import { showReview } from './report.ts';
-import { reviewLines } from './review.ts';
 
 /** Shows the review of a command, as text or as events. */
 export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan): void {

@@ -6,10 +6,10 @@ import type { Folders } from '../wizard/paths.ts';
 import type { Reply, Ui } from '../wizard/ui.ts';
 import { Busy } from './Busy.tsx';
 import { Choice } from './Choice.tsx';
+import { Confirmation } from './Confirmation.tsx';
 import { WithHelp } from './Help.tsx';
 import { Look } from './Look.ts';
 import { Reader } from './Reader.tsx';
-import { Review } from './Review.tsx';
 import { Rollout } from './Rollout.tsx';
 import { Typing } from './Typing.tsx';
 import { useKeys } from './use-keys.ts';
@@ -87,7 +87,7 @@ export function openInkUi(options: InkUiOptions): Ui {
       ask((onReply) => <Choice screen={screen} folders={folders} onReply={onReply} />),
     type: (screen) =>
       ask((onReply) => <Typing screen={screen} folders={folders} onReply={onReply} />),
-    review: (screen) => ask((onReply) => <Review screen={screen} onReply={onReply} />),
+    review: (screen) => ask((onReply) => <Confirmation screen={screen} onReply={onReply} />),
     follow: async (title, events) => {
       const seen: ReleaseEvent[] = [];
       for (;;) {

@@ -9,7 +9,7 @@ import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
-import { uninstallFlow } from './home/uninstall.ts';
+import { uninstallFlow } from './home/uninstall-flow.ts';
 import { changeSetting } from './questions/settings.ts';
 import { isChangeable, isOutOfMemory, repairs } from './repairs.ts';
 import type { Ending, Failure } from './results.ts';

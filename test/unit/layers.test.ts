@@ -74,7 +74,7 @@ test('only files that ask the user can make a Consent', () => {
     'review/offer-repair.ts',
     'wizard/home/restart.ts',
     'wizard/home/roll-back.ts',
-    'wizard/home/uninstall.ts',
+    'wizard/home/uninstall-flow.ts',
     'wizard/review-plan.ts',
   ]);
   // A cast would get round the list.

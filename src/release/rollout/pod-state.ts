@@ -2,9 +2,24 @@ import { counted } from '../../base/text.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { isOutdated, type PodState } from '../events.ts';
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
+
+/** A symbol, so that it stays out of JSON. */
+export const isOutdated = Symbol('isOutdated');
+
+/** A pod's row on the rollout screen and in `status`. `plain/rollout-lines.ts` formats it. */
+export interface PodState {
+  readonly name: string;
+  readonly state: 'ready' | 'starting' | 'pending' | 'failing' | 'terminating';
+  /** Such as "image being pulled" or "CrashLoopBackOff", or the kubelet's own words. */
+  readonly reason: string;
+  readonly node?: string;
+  readonly restarts: number;
+  readonly ageSeconds: number;
+  /** Set if it runs an earlier revision, and is not stopping yet. */
+  readonly [isOutdated]?: true;
+}
 
 /** Waiting reasons of healthy pods. */
 const ordinaryWaits: Readonly<Record<string, string>> = {

@@ -1,10 +1,10 @@
 import { compareNames, counted } from '../../base/text.ts';
 import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects/objects.ts';
-import type { ClaimState, PodState } from '../events.ts';
+import type { ClaimState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
 import { findPreparationFailures } from './causes/preparation.ts';
 import { redactLine } from './diagnose.ts';
-import { describePod, secondsSince } from './pod-state.ts';
+import { describePod, type PodState, secondsSince } from './pod-state.ts';
 import {
   isCurrentPod,
   isObserved,

@@ -1,7 +1,8 @@
 import type { Problem } from '../../base/errors.ts';
 import type { Release } from '../../cluster/types.ts';
-import type { ClaimState, Diagnosis, PodState } from '../events.ts';
+import type { ClaimState, Diagnosis } from '../events.ts';
 import type { XervAnswer } from '../pods/ask-xerv.ts';
+import type { PodState } from '../rollout/pod-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseClaim } from '../volumes/claims.ts';
 import type { Health } from './health.ts';

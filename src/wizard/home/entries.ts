@@ -20,7 +20,7 @@ import { restartFlow } from './restart.ts';
 import { rollBack } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
 import { testAddress } from './test-address.ts';
-import { uninstallFlow } from './uninstall.ts';
+import { uninstallFlow } from './uninstall-flow.ts';
 import { upgradeFlow } from './upgrade.ts';
 
 /** The facts that decide which entries the menu offers. */

@@ -2,7 +2,7 @@ import { applyRelease } from '../../apply/apply.ts';
 import { makeRestartPlan } from '../../plan/restart.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
-import { reviewScreen } from '../../review/review.ts';
+import { reviewScreen } from '../../review/layout.ts';
 import { problemLines, problemsOf } from '../connect.ts';
 import { act, actionsFor, whyNotYet } from '../fixes.ts';
 import { follow } from '../follow.ts';

@@ -5,13 +5,13 @@ import { typedCommand } from '../../cli/own-command.ts';
 import { makeRollbackPlan } from '../../plan/rollback/rollback.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
-import { reviewScreen } from '../../review/review.ts';
+import { reviewScreen } from '../../review/layout.ts';
 import { problemLines } from '../connect.ts';
 import { contextFor } from '../context-for.ts';
-import { describeDetails, reviewWithDetails } from '../details.ts';
 import { act, actionsFor, whyNotYet } from '../fixes.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
+import { describeDetails, reviewWithDetails } from '../review-details.ts';
 import type { WizardState } from '../state.ts';
 import { writesMergedFile } from '../values-files.ts';
 

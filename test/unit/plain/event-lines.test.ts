@@ -6,7 +6,8 @@ import {
 } from '../../../src/plain/event-lines.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { createJsonReporter } from '../../../src/plain/reporter.ts';
-import { isOutdated, type PodState, type ReleaseEvent } from '../../../src/release/events.ts';
+import type { ReleaseEvent } from '../../../src/release/events.ts';
+import { isOutdated, type PodState } from '../../../src/release/rollout/pod-state.ts';
 
 const palette = createPalette({ colors: false, unicode: true });
 const pod = (state: PodState['state'], ageSeconds = 1): PodState => ({

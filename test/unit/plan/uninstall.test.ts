@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planUninstall } from '../../../src/plan/uninstall.ts';
+import { planUninstall } from '../../../src/plan/plan-uninstall.ts';
 import type { Target } from '../../../src/release/target.ts';
 import type { ReleaseReader } from '../../../src/release/types.ts';
 import { emptyApi } from '../../support/empty-api.ts';

@@ -5,7 +5,7 @@ import { formatPreview } from '../../../src/plain/preview-lines.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { mayBeEarlier } from '../../../src/plan/summary/earlier-warnings.ts';
 import type { Preview } from '../../../src/release/preview.ts';
-import { reviewLines, reviewScreen } from '../../../src/review/review.ts';
+import { reviewLines, reviewScreen } from '../../../src/review/layout.ts';
 
 const warning = (check: string, more: object = {}) =>
   ({ check, status: 'warn', message: `about ${check}`, ...more }) as Finding;

@@ -4,7 +4,7 @@ import type { Finding } from '../../../src/checks/types.ts';
 import { advise, startedAs } from '../../../src/cli/own-command.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/review.ts';
+import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/layout.ts';
 
 const finding = (check: string, status: string, more: object = {}) =>
   ({ check, status, message: `about ${check}`, ...more }) as Finding;

@@ -6,7 +6,7 @@ import {
   memberCounts,
 } from '../../../../src/apply/steps/scale-members.ts';
 import { Manifest, parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import type { PodState } from '../../../../src/release/events.ts';
+import type { PodState } from '../../../../src/release/rollout/pod-state.ts';
 import { makeSet } from '../../../support/snapshots.ts';
 
 describe('raft members', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { diffTrees } from '../../../src/values/diff.ts';
-import { describeDetails } from '../../../src/wizard/details.ts';
+import { describeDetails } from '../../../src/wizard/review-details.ts';
 
 test('the details of a change begin with that change, and end with its command', () => {
   const plan = {

@@ -1,20 +1,20 @@
 import type { KeptValues } from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
-import { uninstallRelease } from '../apply/uninstall/uninstall.ts';
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import type { Problem } from '../base/errors.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
+import { planUninstall } from '../plan/plan-uninstall.ts';
 import type { Consent, Session } from '../plan/session.ts';
 import { type PlannedEffects, uninstallEffects } from '../plan/typed-name.ts';
-import { planUninstall } from '../plan/uninstall.ts';
 import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice, type Outcome } from '../release/outcome.ts';
+import { uninstallLines } from './layout.ts';
 import { offerRepair, type RepairDialogue } from './offer-repair.ts';
 import { showReview } from './report.ts';
-import { uninstallLines } from './review.ts';
 
 export interface UninstallReview {
   readonly plan: UninstallPlan;

@@ -2,8 +2,8 @@ import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-p
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';
+import { confirmUninstall } from '../../review/confirm-uninstall.ts';
 import { consentGiven } from '../../review/consent.ts';
-import { confirmUninstall } from '../../review/uninstall.ts';
 import { problemLines } from '../connect.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';

@@ -9,7 +9,7 @@ import { TextInput } from './TextInput.tsx';
 import { actionsBeside } from './text-field.ts';
 import { useKeys } from './use-keys.ts';
 
-interface ReviewProps {
+interface ConfirmationProps {
   readonly screen: ReviewScreen;
   readonly onReply: (reply: Reply) => void;
 }
@@ -21,10 +21,10 @@ const reasonRows = 3;
 const roomyRows = 32;
 
 /**
- * Shows what will happen. The user agrees with y, or types a name where y is not enough; letters are
- * text then, and the other keys need Ctrl.
+ * Draws a review whose lines `review/layout.ts` has put in order. The user agrees with y, or types a
+ * name where y is not enough; letters are text then, and the other keys need Ctrl.
  */
-export function Review({ screen, onReply }: ReviewProps) {
+export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const { title, verb, refusal, typed, actions = [], endsWithRisks = false } = screen;
   const isTyping = refusal === undefined && typed !== undefined;
   const [isWrong, setIsWrong] = useState(false);

@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import { capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
 import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
@@ -14,6 +15,8 @@ export const warn = result('warn');
 export const fail = result('fail');
 export const skip = result('skip');
 export const unknown = result('unknown');
+
+export const describeAbsent = (addOn: string): string => `${capitalise(addOn)} is not installed.`;
 
 /** The text of a fix that changes values and follows another one: `orElse('turn it off.')`. */
 export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [standaloneText]: text });

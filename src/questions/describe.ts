@@ -54,7 +54,7 @@ export interface ChangedRow {
   /** Empty if choices only leave those that stay. */
   readonly after: string;
   /** The ids of the questions whose answers differ. */
-  readonly answers?: readonly string[];
+  readonly ids?: readonly string[];
 }
 
 /** The text of a row, without its label. */
@@ -124,16 +124,10 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
       answers.size === 0
         ? (off?.(values) ?? 'none')
         : join(new Map([...answers].filter(([id, text]) => others.get(id) !== text)));
-    const row = (answers: string[], from: string, to: string) => ({
-      ...topic,
-      answers,
-      before: from,
-      after: to,
-    });
-    if (areEqual([...was.keys()], [...now.keys()]))
-      return [...now].map(([id, text]) => row([id], was.get(id) ?? '', text));
-    const answers = [...was.keys(), ...now.keys()].filter((id) => was.get(id) !== now.get(id));
-    return [row(answers, differing(was, now, before), differing(now, was, after))];
+    const ids = [...was.keys(), ...now.keys()].filter((id) => was.get(id) !== now.get(id));
+    return areEqual([...was.keys()], [...now.keys()])
+      ? [...now].map(([id, to]) => ({ ...topic, ids: [id], before: was.get(id) ?? '', after: to }))
+      : [{ ...topic, ids, before: differing(was, now, before), after: differing(now, was, after) }];
   });
   return [...topicRows, ...keyRows].filter((row) => row.before !== row.after);
 }

@@ -58,9 +58,8 @@ export interface Diagnosis {
   readonly object: string;
   /** The image that cannot be pulled. */
   readonly image?: string;
-  /** The node that cannot pull the image. */
+  /** The node that cannot pull the image, and its architecture, such as `amd64`, if known. */
   readonly [nodeName]?: string | null | undefined;
-  /** The architecture of the node that cannot pull the image, such as `amd64`, if known. */
   readonly [nodeArchitecture]?: string | undefined;
   /** The masked lines that a container has logged. `evidence` quotes them from the index `start` on. */
   readonly [containerLog]?: { readonly start: number; readonly lines: readonly string[] };

@@ -70,8 +70,8 @@ export function changeLines(plan: Plan): readonly Line[] {
 function settingLines(plan: Plan, max?: number): readonly Line[] {
   const { choices, summary = [], otherValues = [], merge } = plan.review;
   const { pipeline, upgradeNotes = [] } = plan.preview;
-  const isForNewVolumes = ({ answers = [] }: ChangedRow) =>
-    answers.some((id) => id === 'storage-class' || id === 'persistence-class') &&
+  const isForNewVolumes = ({ ids = [] }: ChangedRow) =>
+    ids.some((id) => id === 'storage-class' || id === 'persistence-class') &&
     Boolean(plan.change.keptVolumes?.length);
   return [
     ...choices,

@@ -5,14 +5,8 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
-import {
-  controllerText,
-  describeAbsent,
-  describeUpgrade,
-  inspectCommand,
-  restore,
-} from '../shared/add-ons.ts';
+import { describeAbsent, fail, orElse, pass, skip, unknown, warn } from '../results.ts';
+import { controllerText, describeUpgrade, inspectCommand, restore } from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { injectionOf, revisionsText } from './istio-injector.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';

@@ -9,14 +9,8 @@ import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { isInCluster, judgeService } from '../network/service-address.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
-import { fail, orElse, pass, unknown, warn } from '../results.ts';
-import {
-  describeAbsent,
-  describeDown,
-  describeUpgrade,
-  inSetupOf,
-  restore,
-} from '../shared/add-ons.ts';
+import { describeAbsent, fail, orElse, pass, unknown, warn } from '../results.ts';
+import { describeDown, describeUpgrade, inSetupOf, restore } from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { findMetricsApi, type MetricsApi, usesExternalMetrics } from './find-metrics-api.ts';
 import { givesOneNumber } from './promql.ts';

@@ -5,8 +5,7 @@ import { vpa } from '../../facts/reads/vpa.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, orElse, pass, warn } from '../results.ts';
-import { describeAbsent } from '../shared/add-ons.ts';
+import { describeAbsent, fail, orElse, pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import {
   installVpa,

@@ -1,9 +1,6 @@
-import { capitalise } from '../../base/text.ts';
 import type { Controller } from '../../facts/reads/controllers.ts';
 import { type Command, cmd, inTurn } from '../../shell/command.ts';
 import type { Remedy } from '../types.ts';
-
-export const describeAbsent = (addOn: string): string => `${capitalise(addOn)} is not installed.`;
 
 /** Where a setting of an existing add-on belongs. An install with only that setting would drop all others. */
 export const inSetupOf = (addOn: string): string =>

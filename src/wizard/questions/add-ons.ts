@@ -1,4 +1,4 @@
-import { describeAbsent } from '../../checks/shared/add-ons.ts';
+import { describeAbsent } from '../../checks/results.ts';
 import type { Finding } from '../../checks/types.ts';
 import type { Line } from '../../plain/line.ts';
 import { questions } from '../../questions/catalogue.ts';

@@ -1,6 +1,6 @@
-import { findExposures } from '../checks/network/exposures.ts';
-import { withLeftRoutes } from '../checks/network/left-routes.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { findExposures } from '../facts/access/exposures.ts';
+import { withLeftRoutes } from '../facts/access/left-routes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { hasPipelines } from '../release/pods/ask-xerv.ts';

@@ -1,12 +1,12 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { pluralOf } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
-import { pluralOf } from '../shared/rendered.ts';
 import type { Check, CheckResult } from '../types.ts';
 
 type Webhook = ValueOf<typeof webhooks>[number];

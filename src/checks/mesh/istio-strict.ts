@@ -1,3 +1,4 @@
+import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
@@ -5,7 +6,6 @@ import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
-import { type Exposure, findExposures } from '../network/exposures.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';

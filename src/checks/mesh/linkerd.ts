@@ -1,11 +1,11 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { inboundPolicyAnnotation, linkerd } from '../../facts/reads/linkerd.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
-import { findExposures } from '../network/exposures.ts';
 import { describeAbsent, fail, pass, skip, warn } from '../results.ts';
 import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';

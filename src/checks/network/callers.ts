@@ -1,18 +1,25 @@
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { pod } from '../../cluster/objects/objects.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
+import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
+import {
+  describeOpenForeignRoute,
+  findOpenForeignRoutes,
+} from '../../facts/access/foreign-routes.ts';
+import {
+  describeUnlisted,
+  findForeignRoutes,
+  withLeftRoutes,
+} from '../../facts/access/left-routes.ts';
+import { hasApiKey, knownAddresses, loginOf, runsXerv } from '../../facts/access/protection.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import { pass, unknown, warn } from '../results.ts';
-import { listAt } from '../shared/rendered.ts';
 import { type Check, type CheckResult, type Remedy, withoutTypedName } from '../types.ts';
-import { type Exposure, findExposures } from './exposures.ts';
-import { describeOpenForeignRoute, findOpenForeignRoutes } from './foreign-routes.ts';
-import { describeUnlisted, findForeignRoutes, withLeftRoutes } from './left-routes.ts';
-import { hasApiKey, knownAddresses, loginOf, runsXerv } from './protection.ts';
 
 /** Checks of API access from outside the cluster. */
 export const callerChecks: readonly Check[] = [

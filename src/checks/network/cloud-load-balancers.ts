@@ -1,13 +1,13 @@
 import * as z from 'zod/mini';
+import { textAt } from '../../cluster/objects/rendered.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
 import { warn } from '../results.ts';
-import { textAt } from '../shared/rendered.ts';
 import type { CheckResult } from '../types.ts';
-import { findExposures } from './exposures.ts';
 
 const targetType = 'alb.ingress.kubernetes.io/target-type';
 const probePath = 'alb.ingress.kubernetes.io/healthcheck-path';

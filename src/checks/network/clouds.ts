@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { readNodePage } from '../../facts/reads/node-page.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
@@ -8,7 +9,6 @@ import { contains } from '../../values/address-ranges.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { clusterAddress } from './address-family.ts';
 

@@ -1,4 +1,5 @@
 import { labelPairs } from '../../cluster/api/paths.ts';
+import { listenerText, type Route, rejectionOf } from '../../facts/access/listeners.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
@@ -15,7 +16,6 @@ import {
   judgeAwsGateway,
   judgeGkeGateway,
 } from './cloud-load-balancers.ts';
-import { listenerText, type Route, rejectionOf } from './listeners.ts';
 
 type Gateways = ValueOf<typeof gateways>;
 type Gateway = Gateways['gateways'][number];

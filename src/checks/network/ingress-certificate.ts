@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { findMaker, issuerAnnotation } from '../../facts/own-objects.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
@@ -8,7 +9,6 @@ import { cmd } from '../../shell/command.ts';
 import { pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
-import { findExposures } from './exposures.ts';
 import { controllerOf } from './ingress.ts';
 import {
   certificateArn,

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { albDefaults } from './cloud-load-balancers.ts';
 
 export const certificateArn = 'alb.ingress.kubernetes.io/certificate-arn';

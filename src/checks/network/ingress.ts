@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
@@ -6,7 +7,6 @@ import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts
 import { orElse, pass, warn } from '../results.ts';
 import type { Check, Remedy } from '../types.ts';
 import { judgeAlb, judgeGkeIngress } from './cloud-load-balancers.ts';
-import { type Exposure, findExposures } from './exposures.ts';
 import { ingressClassOf } from './ingress-tls.ts';
 
 const isExposedBy = (kind: Exposure['kind']) => (input: Pick<CheckInput, 'objects'>) =>

@@ -1,15 +1,15 @@
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
+import { listenersFor } from '../../facts/access/listeners.ts';
+import { hasApiKey } from '../../facts/access/protection.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import { type Check, subjects } from '../types.ts';
-import { type Exposure, findExposures } from './exposures.ts';
 import { controllerOf } from './ingress.ts';
 import { hostsOf, ingressTls } from './ingress-tls.ts';
-import { listenersFor } from './listeners.ts';
-import { hasApiKey } from './protection.ts';
 
 export const keyInTransitCheck: Check = {
   id: 'XV-719',

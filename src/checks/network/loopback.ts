@@ -1,7 +1,7 @@
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { hostOf } from '../../values/addresses.ts';
 import { warn } from '../results.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import type { CheckResult, Remedy } from '../types.ts';
 
 const loopback = /^(localhost\.?|127(\.\d+){1,3}|0\.0\.0\.0|\[::1?\])(:\d+)?$/i;

@@ -1,3 +1,4 @@
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
@@ -7,7 +8,6 @@ import { getNode, type TreeNode } from '../../values/tree.ts';
 import { warn } from '../results.ts';
 import type { CheckResult, Remedy } from '../types.ts';
 import { gkeGatewayController } from './cloud-load-balancers.ts';
-import { findExposures } from './exposures.ts';
 import { parentsOf } from './gateway.ts';
 import { classNameOf, findClass, isServedByGke } from './ingress.ts';
 

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { listOf, objectMetadata } from '../../cluster/objects/parts.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
@@ -9,7 +10,6 @@ import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
 import { pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
-import { findExposures } from './exposures.ts';
 
 const interceptionMode = 'sidecar.istio.io/interceptionMode';
 

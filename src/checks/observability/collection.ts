@@ -1,3 +1,4 @@
+import { mapAt, textsAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { monitors } from '../../facts/reads/monitors.ts';
@@ -9,7 +10,6 @@ import { servicesOf } from '../../values/addresses.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { fail, pass, warn } from '../results.ts';
-import { mapAt, textsAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
   isCollected,

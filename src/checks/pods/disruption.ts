@@ -3,6 +3,7 @@ import { counted } from '../../base/text.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
@@ -10,7 +11,6 @@ import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { orElse, pass, warn } from '../results.ts';
-import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Budget = CheckInput['values']['podDisruptionBudget'];

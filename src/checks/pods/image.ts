@@ -1,4 +1,5 @@
 import { counted } from '../../base/text.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
@@ -12,7 +13,6 @@ import { isImageName, splitTag } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult } from '../types.ts';
 

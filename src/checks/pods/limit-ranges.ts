@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
@@ -9,7 +10,6 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { amountText, bytesText, roundAmount } from '../shared/amounts.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import {
   hasPods,
   isMeshProxy,

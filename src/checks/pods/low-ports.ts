@@ -1,10 +1,10 @@
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { mayRunOn } from '../../facts/scheduling/nodes.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, orElse, pass, unknown, unread, warn } from '../results.ts';
-import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 
 /** Lower ports need root or NET_BIND_SERVICE. */

@@ -1,3 +1,4 @@
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
@@ -5,7 +6,6 @@ import { server } from '../../facts/reads/server.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
-import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult, ValueChange } from '../types.ts';
 

@@ -1,7 +1,7 @@
+import { mapAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { getNode } from '../../values/tree.ts';
-import { mapAt } from '../shared/rendered.ts';
 
 export const testContainer = 'test';
 export const testResources = ['tests', 'resources'];

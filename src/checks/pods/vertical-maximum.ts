@@ -1,3 +1,4 @@
+import { mapAt } from '../../cluster/objects/rendered.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
@@ -11,7 +12,6 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { pass, unknown, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
 import { withoutScopes } from '../shared/quotas.ts';
-import { mapAt } from '../shared/rendered.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult } from '../types.ts';
 

@@ -9,13 +9,13 @@ import {
 } from '../../cluster/objects/object-owner.ts';
 import type { Metadata } from '../../cluster/objects/objects.ts';
 import { describeHandOver, describeOwner, type Unrecorded } from '../../cluster/objects/owner.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
 import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { runningXerv } from '../../facts/reads/change.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { orPass, pass, report } from '../results.ts';
-import { listAt } from '../shared/rendered.ts';
 import type { Remedy } from '../types.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
 import { type ExistingObject, findForeignObjects } from './foreign-objects.ts';

@@ -1,3 +1,4 @@
+import { textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { servedMetrics } from '../../facts/reads/served-metrics.ts';
@@ -7,7 +8,6 @@ import { cmd, inTurn } from '../../shell/command.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { ownMetrics } from '../observability/collected-metrics.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
-import { textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import {
   findMetricsApi,

@@ -1,3 +1,4 @@
+import { mapAt } from '../../cluster/objects/rendered.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
@@ -8,7 +9,6 @@ import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { isLinkerdInjected } from '../mesh/selected-mesh.ts';
 import { fail, pass } from '../results.ts';
-import { mapAt } from '../shared/rendered.ts';
 import { resourcesPathOf, workloadsWithDefaults } from '../shared/workloads.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import { scaledResources } from './scaled-resources.ts';

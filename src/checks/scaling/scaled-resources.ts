@@ -1,6 +1,6 @@
+import { textAt } from '../../cluster/objects/rendered.ts';
 import { scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { textAt } from '../shared/rendered.ts';
 
 /** A setting that scales replicas on CPU or memory usage. */
 interface ScaledResource {

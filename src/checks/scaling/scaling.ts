@@ -1,11 +1,11 @@
 import { serverNames } from '../../base/backends.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { findExposures } from '../network/exposures.ts';
 import { fail, pass, warn } from '../results.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const off = (section: 'keda' | 'autoscaling'): Remedy => ({

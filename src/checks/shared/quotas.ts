@@ -1,5 +1,6 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { pluralOf, textAt } from '../../cluster/objects/rendered.ts';
 import type { quotas } from '../../facts/reads/quotas.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { sumOf } from '../../facts/scheduling/pods.ts';
@@ -7,7 +8,6 @@ import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
 import { amountText } from './amounts.ts';
-import { pluralOf, textAt } from './rendered.ts';
 
 export type Quota = ValueOf<typeof quotas>[number];
 

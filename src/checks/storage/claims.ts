@@ -1,10 +1,10 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 
 /** A PVC that does not exist yet. */
 export interface NewClaim {

@@ -1,10 +1,10 @@
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
+import { textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
-import { textAt } from '../shared/rendered.ts';
 
 /** Whether the change is known to stop a ready pod of XERV, even if no new pod ever starts. */
 export async function stopsReadyPod(

@@ -11,6 +11,7 @@ import {
   type StorageClass,
   storageClass,
 } from '../../cluster/objects/objects.ts';
+import { textAt } from '../../cluster/objects/rendered.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -19,7 +20,6 @@ import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
-import { textAt } from '../shared/rendered.ts';
 import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { adviseDeleting, findEmptyStatefulSet, isUnbound } from './empty-claims.ts';

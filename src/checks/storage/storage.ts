@@ -1,4 +1,5 @@
 import { hasFeature } from '../../base/xerv-features.ts';
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -6,7 +7,6 @@ import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, pass, warn } from '../results.ts';
 import { looksLikeProduction } from '../shared/production.ts';
-import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { Check, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { liveVolume } from './possible-volumes.ts';

@@ -1,14 +1,14 @@
-import { findExposures } from '../../checks/network/exposures.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import {
   describeLeftRoute,
   describeUnlisted,
   findForeignRoutes,
   findLeftRoutes,
-} from '../../checks/network/left-routes.ts';
-import { advise, ownCommand } from '../../cli/own-command.ts';
-import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
-import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
+} from '../../facts/access/left-routes.ts';
 import type { ChangePlan } from '../../release/types.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';

@@ -1,10 +1,10 @@
 import { counted } from '../../base/text.ts';
-import { findExposures } from '../../checks/network/exposures.ts';
-import { findForeignRoutes, findLeftRoutes } from '../../checks/network/left-routes.ts';
-import { hasApiKey, loginOf } from '../../checks/network/protection.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
+import { findForeignRoutes, findLeftRoutes } from '../../facts/access/left-routes.ts';
+import { hasApiKey, loginOf } from '../../facts/access/protection.ts';
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
 import { isExposed } from '../../questions/network.ts';
 import { describeRequest } from '../../questions/resources.ts';

@@ -1,5 +1,5 @@
-import type { ApiService } from '../../checks/network/exposures.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
+import type { ApiService } from '../../facts/access/exposures.ts';
 import { joinUrls, type Urls } from './served-urls.ts';
 
 /** The live state of one external address of the API. */

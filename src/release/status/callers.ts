@@ -1,18 +1,18 @@
 import steps from '../../../charts/xerv/files/next-steps.json' with { type: 'json' };
-import { findExposures } from '../../checks/network/exposures.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import {
   describeOpenForeignRoute,
   findOpenForeignRoutes,
-} from '../../checks/network/foreign-routes.ts';
+} from '../../facts/access/foreign-routes.ts';
 import {
   allRequireApiKey,
   knownAddresses,
   loginOf,
   podTemplatesOf,
   type XervPodSpec,
-} from '../../checks/network/protection.ts';
-import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+} from '../../facts/access/protection.ts';
 
 /** Who may call the API of a release. */
 export interface Callers {

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Exposure, findApi, findExposures } from '../../checks/network/exposures.ts';
-import { mountsOf } from '../../checks/network/mounts.ts';
-import { listAt } from '../../checks/shared/rendered.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
+import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
+import { mountsOf } from '../../facts/access/mounts.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { requestWithKey } from '../pods/request-command.ts';
 import { apiPortOf } from '../pods/xerv-address.ts';

@@ -1,6 +1,6 @@
-import { findExposures } from '../../checks/network/exposures.ts';
-import { allRequireApiKey } from '../../checks/network/protection.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
+import { allRequireApiKey } from '../../facts/access/protection.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Addresses } from './read-addresses.ts';
 import { podsOf, runningSpecs } from './status-pods.ts';

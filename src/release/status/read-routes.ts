@@ -1,8 +1,4 @@
 import * as z from 'zod/mini';
-import type { Exposure } from '../../checks/network/exposures.ts';
-import { listenersFor } from '../../checks/network/listeners.ts';
-import { mountsOf } from '../../checks/network/mounts.ts';
-import { listAt } from '../../checks/shared/rendered.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import {
   condition,
@@ -11,6 +7,10 @@ import {
   optionalText,
   text,
 } from '../../cluster/objects/parts.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
+import type { Exposure } from '../../facts/access/exposures.ts';
+import { listenersFor } from '../../facts/access/listeners.ts';
+import { mountsOf } from '../../facts/access/mounts.ts';
 import { gatewayObject, toGateway } from '../../facts/reads/gateways.ts';
 import { getNode } from '../../values/tree.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';

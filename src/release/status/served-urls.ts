@@ -1,9 +1,9 @@
 import { ingressTls } from '../../checks/network/ingress-tls.ts';
-import { matchesPattern } from '../../checks/network/listeners.ts';
-import type { Mount } from '../../checks/network/mounts.ts';
-import { listAt, textAt } from '../../checks/shared/rendered.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Metadata } from '../../cluster/objects/objects.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { matchesPattern } from '../../facts/access/listeners.ts';
+import type { Mount } from '../../facts/access/mounts.ts';
 import { getNode } from '../../values/tree.ts';
 
 /** The URLs of an object, each without a trailing slash. A wildcard host keeps its `*`. */

@@ -1,11 +1,11 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
-import { describeLeftRoute, findLeftRoutes } from '../../checks/network/left-routes.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
+import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
 import type { Tree } from '../../values/tree.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';

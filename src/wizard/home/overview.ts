@@ -1,4 +1,3 @@
-import { withLeftRoutes } from '../../checks/network/left-routes.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -6,6 +5,7 @@ import { anyObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
+import { withLeftRoutes } from '../../facts/access/left-routes.ts';
 import {
   type OwnPipeline,
   pipelineSourceOf,

@@ -1,5 +1,5 @@
 import { isGuardedByIstio } from '../../checks/network/callers.ts';
-import { loginAnnotation } from '../../checks/network/protection.ts';
+import { loginAnnotation } from '../../facts/access/protection.ts';
 import { isExposed } from '../../questions/network.ts';
 import { splitList } from '../../questions/parse.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';

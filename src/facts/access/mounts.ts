@@ -1,6 +1,6 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import { getNode } from '../../values/tree.ts';
-import { listAt, mapAt, textAt } from '../shared/rendered.ts';
 import type { ApiService, Exposure } from './exposures.ts';
 import { followPath, type PathRule, type Reach } from './path-rules.ts';
 

@@ -1,8 +1,8 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
 import { getNode } from '../../values/tree.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import type { Exposure } from './exposures.ts';
 import { findForeignRoutes } from './left-routes.ts';
 import { knownAddresses, loginOf, podTemplatesOf } from './protection.ts';

@@ -1,6 +1,6 @@
-import type { gateways } from '../../facts/reads/gateways.ts';
-import { selectorText, selects } from '../../facts/reads/selectors.ts';
-import type { ValueOf } from '../../facts/reads.ts';
+import type { gateways } from '../reads/gateways.ts';
+import { selectorText, selects } from '../reads/selectors.ts';
+import type { ValueOf } from '../reads.ts';
 
 type Gateway = ValueOf<typeof gateways>['gateways'][number];
 type Listener = Gateway['listeners'][number];

@@ -1,7 +1,7 @@
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
-import { listAt, textAt } from '../shared/rendered.ts';
 import type { Exposure } from './exposures.ts';
 
 /** What protects the API. It is read from the objects, because values can promise what no object does. */

@@ -2,8 +2,8 @@ import * as z from 'zod/mini';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { service } from '../../cluster/objects/objects.ts';
 import { isCanary } from '../../cluster/objects/xerv-workloads.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
 import { getNode } from '../../values/tree.ts';
+import type { CheckInput } from '../check-input.ts';
 
 /** A rendered object that makes the API reachable from outside the cluster. */
 export interface Exposure {

@@ -1,8 +1,8 @@
 import { ownLabels } from '../../base/labels.ts';
 import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listAt, textsAt } from '../../cluster/objects/rendered.ts';
 import { getNode } from '../../values/tree.ts';
-import { listAt, textsAt } from '../shared/rendered.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 import { mountsOf } from './mounts.ts';
 

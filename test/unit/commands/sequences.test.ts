@@ -90,3 +90,12 @@ test.each(['token', 'sig'])('no fix of check -o json repeats the %s of a URL', a
   expect(text).toContain('Use a scheme');
   expectNoSecret(text, 'hunter2');
 });
+
+test('an incomplete item of --set gets the advice on lists, and an unknown key does not', async () => {
+  const { run } = await open();
+  const advice = 'To change an item in the list';
+  expect(await run('render --set extraEnv[0].value=x', 2)).toContain(advice);
+  const unknown = await run('render --set ingress.hosts[0].host=a,ingress.hosts[0].bogus=1', 2);
+  expect(unknown).toContain('Unknown value ingress.hosts[0].bogus');
+  expect(unknown).not.toContain(advice);
+});

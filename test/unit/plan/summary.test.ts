@@ -210,3 +210,18 @@ test.each([true, false])('the review and the menu agree on metrics.enabled=%s', 
   expect(menu).toBe(review);
   expect(review?.includes('no metrics')).toBe(!enabled);
 });
+
+test('only optional topics that are off count as unused', () => {
+  const rows = reviewRows(typed({}));
+  const unused = rows.filter(({ isUnused }) => isUnused);
+  expect(unused.map(({ label }) => label)).toEqual(['Mesh', 'Autoscaling']);
+  expect(unused).toEqual(rows.filter(({ text }) => text.startsWith('none')));
+});
+
+test('a changed row names the questions whose answers differ', () => {
+  const raft = (storage: Tree) => ({ values: typed({ dispatch: { backend: 'raft' }, storage }) });
+  const idsOf = (before: Tree, after: Tree) =>
+    changedRows(raft(before), raft(after)).map(({ ids }) => ids);
+  expect(idsOf({}, { class: 'fast' })).toEqual([['storage-class']]);
+  expect(idsOf({ class: 'fast' }, { class: 'fast', size: '99Gi' })).toEqual([['storage-size']]);
+});

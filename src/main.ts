@@ -160,6 +160,8 @@ async function loadCommand(
 ): Promise<(context: CommandContext, openUi: () => Promise<Ui>) => Promise<ExitCode>> {
   if (usesWizard) return (await import('./wizard/wizard.ts')).wizard;
   if (command === 'completion') return (await import('./commands/completion.ts')).completion;
+  // Scripts run `check` often, and it starts faster without the other commands.
+  if (command === 'check') return (await import('./commands/check.ts')).check;
   return (await import('./commands/catalogue.ts')).commands[command];
 }
 

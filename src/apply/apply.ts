@@ -24,7 +24,7 @@ export type AfterSteps = (
 ) => AsyncGenerator<ReleaseEvent, HeldOutcome>;
 
 /**
- * Runs the steps of a confirmed install, upgrade or rollback. While helm runs, an abort sends it
+ * Runs the steps of a confirmed install, upgrade, rollback or restart. While helm runs, an abort sends it
  * SIGTERM. After that, an abort only stops the watch. This function throws only for bugs.
  * @returns how the change ended, after it has yielded the outcome event
  */
@@ -70,8 +70,9 @@ async function* runSteps(
   depsClearingMark: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
+    // A watch may still be marking the revision as one that ran.
     await change.progress.marking;
-    // An abort counts only between steps, so that every write gets its answer.
+    // This loop heeds an abort only between steps, so that every write gets its answer. helm and the watch react themselves.
     const cancellation = findCancellation(change, steps.slice(index));
     if (cancellation) return yield* endEarly(change, cancellation);
 

@@ -73,6 +73,7 @@ export function parseInvocation(
     parseArguments(args, environment, program, hasChart, isPreset);
   const { invocation: typed, isCutByNpm, guesses: typedGuesses } = parse(given);
   if (isCutByNpm || (typed.chart && typed.problems.length === 0)) return typed;
+  // Correct common slips, such as a split --set or --json, and parse again to suggest the right command.
   const joined = joinSplitSets(given);
   const args = joined.filter((argument) => argument !== '--json');
   const hasJson = args.length < joined.length;
@@ -148,6 +149,7 @@ function parseArguments(
     const content = findHiddenContent(String(values.get('values-out')?.at(-1)));
     if (content) problems.push(content);
   }
+  // Only `typed` gets this flag, so that printed commands keep the live values: see `isReuseImplied`.
   if (chart && impliesReuse(command, values)) typed.set('reuse-values', [true]);
   const invocation = {
     command,

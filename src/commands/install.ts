@@ -31,7 +31,7 @@ export async function upgrade(context: CommandContext): Promise<ExitCode> {
   return changeRelease(context, context.flags.isOn('install') ? 'install' : 'upgrade');
 }
 
-/** Plans the change, asks for consent, and applies it. Writes nothing before the consent, not even a file. */
+/** Plans the change, asks for consent, and applies it. If the cluster stays as it is, it asks nothing. */
 async function changeRelease(
   context: CommandContext,
   action: InstallPlan['action'],
@@ -63,7 +63,7 @@ async function changeRelease(
 const isEmptyFile = ({ values, origin }: Layer): boolean =>
   origin.kind === 'file' && Object.keys(values).length === 0;
 
-/** An `install` without values, or a call with only flags, drops the live values. Users rarely mean that. */
+/** Warns if live values are dropped by `install` without values, or by flags without a command, which mean `install`. */
 async function describeReset(
   context: CommandContext,
   { change, review }: Plan,

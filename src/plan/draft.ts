@@ -44,7 +44,7 @@ import { type LiveValueOverrides, readLiveValueOverrides } from './values/live-v
 /** The values for this cluster before rendering, and the release that they would change. */
 export interface Draft {
   readonly session: Session;
-  /** Reads the cluster as it was when the draft was made. */
+  /** Reads each path once, and then repeats that answer. */
   readonly api: ReadApi;
   readonly manualChanges?: ManualChoice | undefined;
   readonly skips?: Skips | undefined;
@@ -126,7 +126,7 @@ export async function makeDraft(
   const isAbsent = state.namespace === 'absent';
   const api = isAbsent ? withoutNamespace(liveState.api, target.namespace) : liveState.api;
 
-  // Stack the user's values. Only the bundled chart gets more layers, because we know its values.
+  // Stack the user's values. Only the bundled chart gets live overrides and KEDA's access, because we know its values.
   const chartDefaults = metadata.defaults;
   const { chosen, wanted } = stackOnRelease(request, chartDefaults, live, copy);
   const given = userValues(wanted.filter(({ origin }) => origin.kind !== 'live'));
@@ -226,6 +226,7 @@ async function moveSecrets(
   { history, unrecorded }: TargetState,
   signal: AbortSignal,
 ) {
+  // The first pass finds the Secrets. The second puts their real names into the layers.
   const unnamed = extractSecrets(layers, (backend) => backend);
   const running = {
     values: liveRelease(history?.newest)?.values as Tree | undefined,

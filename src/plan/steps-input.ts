@@ -38,6 +38,6 @@ export interface StepsInput {
   readonly raft: Workload | undefined;
   /** Workloads that need a restart for a new password or API key. */
   readonly restarts: readonly RunningWorkload[];
-  /** The check that runs again before each step that applies objects or stops pods. */
+  /** Checks that the review still holds. It runs before the first step, and after each trial. */
   readonly precondition: NonNullable<Step['precondition']>;
 }

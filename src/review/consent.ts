@@ -19,7 +19,7 @@ import type { Target } from '../release/target.ts';
 export const consentGiven = {} as Consent;
 
 /**
- * Asks before a change. Dangerous changes need a typed name (`typedNameFor`). `--yes` answers all others.
+ * Asks before a change. A danger or a production target needs a typed name (`typedNameFor`). `--yes` is enough unless there is a danger.
  * `--confirm` names the release and so consents to every change.
  * @param shown the checks and the preview that the user has seen
  * @returns undefined without consent

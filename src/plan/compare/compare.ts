@@ -104,12 +104,12 @@ export async function compareWithLive(
   const mayStop = smallClaims.length > 0 || disruption.some(({ restarts }) => restarts > 0);
   const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
   const stopping = [...Object.values(stops), ...restarts.map(({ pods }) => pods)].flat();
-  const pods = hasUnknownPods ? undefined : [...new Set(stopping)];
+  const stoppingIfKnown = hasUnknownPods ? undefined : [...new Set(stopping)];
   const xervPods = workloads
     .flatMap((workload) => workload.pods ?? [])
     .filter((pod) => !bundledServerOf(pod));
   const [pipelines, { trials, untried }] = await Promise.all([
-    planPipelines(access, plan, { stopping: pods, running: xervPods }, signal),
+    planPipelines(access, plan, { stopping: stoppingIfKnown, running: xervPods }, signal),
     planTrials(api, target, isChange ? findTrials(plan, workloads, objects) : [], signal),
   ]);
   const { atRisk, change } = pipelines;

@@ -89,11 +89,11 @@ interface Planned {
 
 /** Adds to the preview what the values files and helm's history say. */
 export function completePreview({ draft, files, install, compared, revisions }: Planned): Preview {
-  const { forgotten, merge } = files;
+  const { forgotten: forgottenFiles, merge } = files;
   const workingRevision = revisions && lastWorkingRevision(revisions);
   return {
     ...compared.preview,
-    ...(forgotten && { forgottenFiles: forgotten }),
+    ...(forgottenFiles && { forgottenFiles }),
     ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
     upgradeNotes: notesOf(draft, install.manifest),
     ...wayBackOf(draft, install.manifest.objects, workingRevision, compared.steps.some(isHelm)),

@@ -68,7 +68,7 @@ type Destination =
   | 'named-by-user'
   /** The option `name` names the file. It gets all values, unless that would add a password. */
   | 'named-by-caller'
-  /** The usual file is one of several given files. Merging the others into it would hide their later edits. */
+  /** The usual file is one of several given files that make all values. Merging the others into it would hide their later edits. */
   | 'one-of-several'
   /** The usual file gets only the values that change, unless that would add a password. */
   | 'usual';
@@ -87,11 +87,11 @@ export async function planValuesFile(
 ): Promise<PlannedValuesFile> {
   const { path, notice } = await choosePath(context, target, name);
   const shown = shownPath(path, context.workingDirectory);
-  const isAmongGiven = await includesFile(context, complete, path);
+  const isAmongComplete = await includesFile(context, complete, path);
   let destination: Destination = 'usual';
   if (namedPath(context) !== undefined) destination = 'named-by-user';
   else if (name !== undefined) destination = 'named-by-caller';
-  else if (isAmongGiven && complete.length > 1) destination = 'one-of-several';
+  else if (isAmongComplete && complete.length > 1) destination = 'one-of-several';
   const old = await readWritten(context, path);
   const inFile = old.document?.toTree();
   const file = { target, path, shown, inFile, values, complete, editArguments };
@@ -113,15 +113,15 @@ export async function planValuesFile(
   if (destination === 'one-of-several') return withoutFile(...describeHeldPasswords(shown, inFile));
 
   const { topmostFile } = input;
-  const isGiven = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
+  const isTopmostFile = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
   const isExact = destination !== 'usual';
   const keepsRemoved = policy === 'update-with-copy';
-  const change = { ...file, live, old, topmostFile, isGiven, isExact, keepsRemoved };
+  const change = { ...file, live, old, topmostFile, isGiven: isTopmostFile, isExact, keepsRemoved };
   const planned = await planText(context, change, policy);
 
   // The next edit goes to the given files, unless this change rewrites one of them.
   let editFiles = complete;
-  if (complete.length === 0 || (isAmongGiven && !areEqual(inFile, values)))
+  if (complete.length === 0 || (isAmongComplete && !areEqual(inFile, values)))
     editFiles = isStream(path) ? [] : [shown];
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {

@@ -60,7 +60,10 @@ describeCluster('the home of a running release', (cluster) => {
     const wizard = runWizard(place, ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-crash-loop']);
     await wizard.open('Review my changes');
     await wizard.on(/\by upgrade/, 'y');
-    const failure = await wizard.on(/Upgrading XERV failed[\s\S]*Leave it/, 'down', 'down', 'down');
+    const failure = await wizard.on(
+      /Upgrading XERV failed[\s\S]*Leave it/,
+      ...Array(4).fill('down'),
+    );
     expect(failure).toMatch(error);
     await wizard.on(/❯ Logs/, 'enter');
     expect(await wizard.on(/ended with exit code 1/, 'escape')).toMatch(error);

@@ -39,9 +39,9 @@ export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
   const logStart = diagnosis[containerLog]?.start ?? 0;
   const statusLines = briefEvidence(diagnosis).toSpliced(logStart, log.length);
   if (log.length === 0) return statusLines.slice(0, 3).map((text) => ({ text, tone: 'faint' }));
-  const status = statusLines.slice(0, maxStatusLines).map((text) => cut(text, 1));
+  const status = statusLines.slice(0, maxStatusLines).map((text) => fitRows(text, 1));
   const anchor = errorAt ?? log.length - 1;
-  const shown = log.map((text, index) => cut(text, index === anchor ? 3 : 1));
+  const shown = log.map((text, index) => fitRows(text, index === anchor ? 3 : 1));
   const anchorRows = Math.ceil((shown[anchor]?.length ?? 0) / (room.columns - 10));
   const neighbours = Math.max(0, room.rows - status.length - anchorRows);
   // The lines after the error get the space first, because a panic prints its reason there.
@@ -58,7 +58,7 @@ export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
   ];
 }
 
-function cut(text: string, rows: number): string {
+export function fitRows(text: string, rows: number): string {
   // Wrapping between words leaves the end of a row empty.
   const length = rows === 1 ? room.columns : rows * (room.columns - 10);
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;

@@ -88,7 +88,11 @@ const repairEntries: readonly Entry[] = [
       label,
       hint,
       isNewer,
-      isOffered: (situation) => needsRepair(situation) && situation.status.diagnoses.some(isFor),
+      // Beside the row for the user's changes, one more would push the cause off a small screen.
+      isOffered: (situation) =>
+        needsRepair(situation) &&
+        situation.status.diagnoses.some(isFor) &&
+        !(isNewer && situation.hasDraft),
       blocked: whyNoChange,
       keepsDraft: true,
       run: async (state, { status }) => {

@@ -11,7 +11,7 @@ import { countRestarts, describeReason, type PodState } from '../../release/roll
 import type { Health } from '../../release/status/health.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
-import { errorLineOf } from '../evidence.ts';
+import { errorLineOf, fitRows } from '../evidence.ts';
 import type { Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
 import { isStopped, type ReleaseOverview } from './overview.ts';
@@ -104,11 +104,13 @@ function faultsOf(status: ReleaseStatus): readonly Line[] {
   return [
     ...diagnoses.flatMap((diagnosis): Line[] => {
       const error = errorLineOf(diagnosis);
+      // On a small screen, the message gets one row, so that the error stays in sight.
+      const text = error ? fitRows(diagnosis.message, 1) : diagnosis.message;
       return [
         // A pod that is still starting is no fault.
-        { text: diagnosis.message, sign: health === 'failing' ? 'failed' : 'running' },
+        { text, sign: health === 'failing' ? 'failed' : 'running' },
         ...(error ? [{ text: `│ ${error}` }] : []),
-        ...describeValues(diagnosis).map((text) => ({ text })),
+        ...describeValues(diagnosis).map((line) => ({ text: line })),
       ];
     }),
     ...problems.map(({ message }): Line => ({ text: message, sign: 'failed' })),

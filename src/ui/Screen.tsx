@@ -126,16 +126,22 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
     if (isAtEnd !== undefined) onEndVisible?.(isAtEnd);
   }, [isAtEnd, onEndVisible]);
 
+  // Keys can arrive faster than React draws, so each one moves on from the newest position.
+  // A key that reaches the end stays there: the end can still move, as when a hint appears below the content.
+  const scrollBy = (step: number) =>
+    setScroll((from) => {
+      const to = Math.max(0, Math.min(last, from) + step);
+      return last > 0 && to >= last ? Infinity : Math.min(last, to);
+    });
   useKeys(
     (_, key) => {
       if (follow && !key.pageDown && !key.pageUp && !key.home && !key.end) return;
       setPagedAt(follow?.top);
-      if (key.downArrow) setScroll(Math.min(last, offset + 1));
-      if (key.upArrow) setScroll(Math.max(0, offset - 1));
-      if (key.pageDown) setScroll(Math.min(last, offset + room));
-      if (key.pageUp) setScroll(Math.max(0, offset - room));
+      if (key.downArrow) scrollBy(1);
+      if (key.upArrow) scrollBy(-1);
+      if (key.pageDown) scrollBy(room);
+      if (key.pageUp) scrollBy(-room);
       if (key.home) setScroll(0);
-      // The end can still move, as when a hint below the content appears.
       if (key.end) setScroll(Infinity);
     },
     isHelp ? 'help' : 'screen',

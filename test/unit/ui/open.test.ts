@@ -81,15 +81,19 @@ test('a list masks a password in the field under the cursor, and drops it when t
   expect(await reply).toEqual({ kind: 'chosen', value: 'other' });
 });
 
-test('End scrolls to the end of a review', async () => {
+test.each([
+  ['End scrolls', end],
+  ['Page Down keys that arrive together scroll', '\u001b[6~'.repeat(5)],
+  ['Down keys that arrive together scroll', '\u001b[B'.repeat(60)],
+])('%s to the end of a review', async (_, keys) => {
   const { ui, stdin, untilDrawn } = openScreens();
-  const lines = Array.from({ length: 30 }, (_, row) => ({ text: `row ${row}` }));
+  const lines = Array.from({ length: 60 }, (_, row) => ({ text: `row ${row}` }));
   void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, endsWithRisks: true });
   await untilDrawn('Scroll to the end');
 
-  stdin.write(end);
+  stdin.write(keys);
 
-  await untilDrawn('row 29');
+  await untilDrawn('row 59');
   await untilDrawn('y upgrade');
 });
 

@@ -13,13 +13,13 @@ import { clearingMark, markUntouched } from './mark-untouched.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
-import { newProgress, type Step, type StepContext, type SteppedPlan } from './steps/step.ts';
+import { type Attempt, newProgress, type Step, type SteppedChange } from './steps/step.ts';
 import { isHelm, reachesPods } from './steps/step-kind.ts';
 import { readEarlierPods } from './watched-pods.ts';
 
 /** Runs after the steps and before the outcome is reported. Returns that outcome, or a new one. */
 export type AfterSteps = (
-  change: StepContext,
+  attempt: Attempt,
   ended: HeldOutcome,
 ) => AsyncGenerator<ReleaseEvent, HeldOutcome>;
 
@@ -30,66 +30,66 @@ export type AfterSteps = (
  */
 export async function* applyRelease(
   deps: ReleaseWriter,
-  plan: SteppedPlan,
+  change: SteppedChange,
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const [conflict, depsClearingMark, earlierPods] = await Promise.all([
-    findConflictWithSteps(deps, plan, plan.steps),
-    clearingMark(deps, plan),
-    readEarlierPods(deps, plan),
+    findConflictWithSteps(deps, change, change.steps),
+    clearingMark(deps, change),
+    readEarlierPods(deps, change),
   ]);
   if (conflict)
     return yield* concludeConflict(
       deps,
-      `The ${plan.action} was not started`,
+      `The ${change.action} was not started`,
       conflict,
       'Nothing was changed on disk or in the cluster.',
     );
 
-  const change: StepContext = {
+  const attempt: Attempt = {
     deps,
-    plan,
+    change,
     signal,
     reservation: newReservation(),
     progress: { ...newProgress(), earlierPods },
   };
-  const outcomeOfSteps = yield* holdOutcome(runSteps(change, plan.steps, depsClearingMark));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(attempt, change.steps, depsClearingMark));
 
-  const ended = await markUntouched(change, outcomeOfSteps);
-  await endReservations(change);
-  const { event, exitCode } = afterSteps ? yield* afterSteps(change, ended) : ended;
-  yield await withSavedPipelines(withNewApiKey(event, change), change);
+  const ended = await markUntouched(attempt, outcomeOfSteps);
+  await endReservations(attempt);
+  const { event, exitCode } = afterSteps ? yield* afterSteps(attempt, ended) : ended;
+  yield await withSavedPipelines(withNewApiKey(event, attempt), attempt);
   return { outcome: event.outcome, exitCode };
 }
 
 /** @param depsClearingMark is for all steps but the trial, which leaves the release as it is: see {@link clearingMark} */
 async function* runSteps(
-  change: StepContext,
+  attempt: Attempt,
   steps: readonly Step[],
   depsClearingMark: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
     // A watch may still be marking the revision as one that ran.
-    await change.progress.marking;
+    await attempt.progress.marking;
     // This loop heeds an abort only between steps, so that every write gets its answer. helm and the watch react themselves.
-    const cancellation = findCancellation(change, steps.slice(index));
-    if (cancellation) return yield* endEarly(change, cancellation);
+    const cancellation = findCancellation(attempt, steps.slice(index));
+    if (cancellation) return yield* endEarly(attempt, cancellation);
 
     const isTrial = step.kind === 'trial';
-    const end = yield* runStep(change, step, isTrial ? change.deps : depsClearingMark);
-    if (end) return yield* endEarly(change, end);
+    const end = yield* runStep(attempt, step, isTrial ? attempt.deps : depsClearingMark);
+    if (end) return yield* endEarly(attempt, end);
 
     // A trial takes time, in which someone else may have changed the release.
-    const conflict = isTrial && (await findConflictWithSteps(change.deps, change.plan, steps));
-    if (conflict) return yield* endEarly(change, { kind: 'conflict-after-trial', conflict });
+    const conflict = isTrial && (await findConflictWithSteps(attempt.deps, attempt.change, steps));
+    if (conflict) return yield* endEarly(attempt, { kind: 'conflict-after-trial', conflict });
   }
-  return yield* concludeRollout(change);
+  return yield* concludeRollout(attempt);
 }
 
 /** After helm's last run, an abort no longer ends the change here: the remaining steps handle it. */
 function findCancellation(
-  { signal, progress }: StepContext,
+  { signal, progress }: Attempt,
   remainingSteps: readonly Step[],
 ): EarlyEnd | undefined {
   if (!signal.aborted) return undefined;
@@ -100,16 +100,16 @@ function findCancellation(
 
 /** @returns undefined if the change continues with the next step */
 async function* runStep(
-  change: StepContext,
+  attempt: Attempt,
   step: Step,
   deps: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, EarlyEnd | undefined> {
-  const problem = await reserveSecrets(change, step.reserves ?? []);
+  const problem = await reserveSecrets(attempt, step.reserves ?? []);
   if (problem) return { kind: 'secret-missing', problem };
 
   yield stepEvent(step.name, 'started');
-  if (reachesPods(step)) change.progress.reachedPods = true;
-  const running = step.run({ ...change, deps });
+  if (reachesPods(step)) attempt.progress.reachedPods = true;
+  const running = step.run({ ...attempt, deps });
   const result = running instanceof Promise ? await running : yield* running;
   if (result === undefined) yield stepEvent(step.name, 'done', step.doneText);
   else if (result.kind === 'unfinished') yield stepEvent(step.name, 'unfinished');

@@ -17,40 +17,41 @@ import {
 } from '../release/status/next-steps.ts';
 import { objectProblems, readObjectStates } from '../release/status/object-states.ts';
 import { type Addresses, readAddresses } from '../release/status/read-addresses.ts';
-import type { ChangePlan } from '../release/types.ts';
+import type { Change } from '../release/types.ts';
 import { areEqual } from '../values/tree.ts';
 import { describeResult } from './describe-result.ts';
 import { writableRecord } from './follow-rollout.ts';
 import { concludeReplaced, findReplacement } from './own-revision.ts';
-import type { StepContext } from './steps/step.ts';
+import type { Attempt } from './steps/step.ts';
 import { describeRestarts } from './watched-pods.ts';
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
-export async function* concludeRollout(change: StepContext): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, progress } = change;
-  const { target, manifest } = plan;
+export async function* concludeRollout(attempt: Attempt): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { deps, change, progress } = attempt;
+  const { target, manifest } = change;
   const { objects } = manifest;
   const [replacement, states, addresses, outdated] = await Promise.all([
     // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
-    findReplacement(change),
+    findReplacement(attempt),
     readObjectStates(deps.api, target, objects),
     readAddresses(deps.api, target.namespace, objects),
-    findOutdated(deps.api, target, { manifest, inputDigests: plan.live?.inputDigests }),
+    findOutdated(deps.api, target, { manifest, inputDigests: change.live?.inputDigests }),
     progress.marking,
   ]);
-  if (replacement) return yield* concludeReplaced(change, replacement);
+  if (replacement) return yield* concludeReplaced(attempt, replacement);
   const problems = objectProblems(states, target);
   if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
-      message: `The ${plan.action} is done, but not all of it is in the cluster.`,
+      message: `The ${change.action} is done, but not all of it is in the cluster.`,
       state: `Release ${target.release} is deployed in namespace ${target.namespace}.`,
       problems,
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
-  const record = writableRecord(change);
+  const record = writableRecord(attempt);
   if (record) await deps.releases.noteInputs(record, outdated.digests);
-  const { editedPipeline = [], leftBehind = [] } = plan;
-  const isOutdated = outdated.isOutdated || editedPipeline.length > 0 || plan.valuesFile?.hasEdits;
+  const { editedPipeline = [], leftBehind = [] } = change.notes;
+  const isOutdated =
+    outdated.isOutdated || editedPipeline.length > 0 || change.valuesFile?.hasEdits;
   const upToDate = isOutdated ? [] : ['Already up to date.'];
   const deployed = `Release ${target.release} is deployed in namespace ${target.namespace}.`;
   const notices = [
@@ -60,41 +61,41 @@ export async function* concludeRollout(change: StepContext): AsyncGenerator<Rele
   ];
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
-    withLeftRoutes(plan, objects),
+    withLeftRoutes(change, objects),
     running.map(({ spec }) => spec),
   );
-  const shortfall = await awaitAutoscaler(change);
+  const shortfall = await awaitAutoscaler(attempt);
   if (shortfall)
     yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
   return yield* concludeDone({
     message: [
-      ...(deps.writes.any() ? describeResult(plan) : upToDate),
-      doneMessage(progress.rollout, shortfall) + describeRestarts(change),
+      ...(deps.writes.any() ? describeResult(change) : upToDate),
+      doneMessage(progress.rollout, shortfall) + describeRestarts(attempt),
     ].join(' '),
     state: [deployed, ...callers].join(' '),
-    next: [...notices, ...nextSteps(change, addresses)],
+    next: [...notices, ...nextSteps(attempt, addresses)],
     xerv: progress.xervAnswers,
-    brief: briefOutcome(plan, addresses, deployed, callers, notices),
+    brief: briefOutcome(change, addresses, deployed, callers, notices),
   });
 }
 
 /** Returns a shorter outcome for a user who already runs XERV: it lists only new addresses and commands. */
 function briefOutcome(
-  plan: ChangePlan,
+  change: Change,
   addresses: Addresses,
   deployed: string,
   callers: readonly string[],
   notices: readonly string[],
 ) {
-  const { action, target, live, ranBefore, manifest, blockedPaths: closed } = plan;
+  const { action, target, live, ranBefore, manifest, notes } = change;
   if (!live || (action === 'upgrade' && ranBefore === undefined)) return undefined;
-  const reachability = { closed, addresses };
+  const reachability = { closed: notes.blockedPaths, addresses };
   const before = live.manifest.objects;
   const after = manifest.objects;
   const changedAddresses = newAddresses(before, after, target, reachability);
   const addressLines = [
     ...changedAddresses,
-    ...(changedAddresses.length > 0 ? testAddress(plan) : []),
+    ...(changedAddresses.length > 0 ? testAddress(change) : []),
     ...(firstRequest(before, target, reachability).length > 0
       ? []
       : firstRequest(after, target, reachability)),
@@ -109,11 +110,11 @@ function briefOutcome(
 /** A running KEDA writes the status of a new ScaledObject within this time. */
 const kedaSeconds = 3;
 
-async function awaitAutoscaler({ deps, plan, progress, signal }: StepContext) {
+async function awaitAutoscaler({ deps, change, progress, signal }: Attempt) {
   if (!progress.rollout) return undefined;
   for (let waited = 0; ; waited += 1) {
     const pods = { wanted: progress.rollout.wanted, now: deps.now() };
-    const shortfall = await findShortfall(deps.api, plan.target, plan.manifest.objects, pods);
+    const shortfall = await findShortfall(deps.api, change.target, change.manifest.objects, pods);
     if (shortfall?.state !== 'unseen' || waited >= kedaSeconds || signal.aborted) return shortfall;
     await deps.sleep(1000, signal);
   }
@@ -131,32 +132,33 @@ function doneMessage(rollout: RolloutState | undefined, shortfall: Shortfall | u
 const maxCommands = 4;
 
 function nextSteps(
-  { plan, progress }: Pick<StepContext, 'plan' | 'progress'>,
+  { change, progress }: Pick<Attempt, 'change' | 'progress'>,
   addresses: Addresses,
 ): string[] {
-  const { target, manifest, blockedPaths: closed, atRisk } = plan;
+  const { target, manifest, atRisk } = change;
+  const closed = change.notes.blockedPaths;
   const hasRunBefore = atRisk !== undefined || hasPipelines(progress.xervAnswers ?? []);
   const startCommands =
     progress.rollout && progress.rollout.wanted > 0
       ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: hasRunBefore })
       : [];
-  const standardCommands = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(plan)];
+  const standardCommands = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(change)];
   return [
     ...describeAddresses(manifest.objects, target, { closed, addresses }),
     ...startCommands.slice(0, maxCommands - standardCommands.length),
-    ...testAddress(plan),
+    ...testAddress(change),
     ...standardCommands,
   ];
 }
 
 /** Suggests the test of the address. Only the user starts it, because it contacts an outside address. */
-function testAddress({ target, manifest }: ChangePlan): string[] {
+function testAddress({ target, manifest }: Change): string[] {
   if (findExposures(manifest.objects).length === 0) return [];
   return [row('Test the address', ownCommand(target, 'status', '--probe'))];
 }
 
-function afterAnEdit(plan: StepContext['plan']): string[] {
-  const { target, editFiles = [], editArguments = [], nextEdit } = plan;
+function afterAnEdit({ target, notes }: Change): string[] {
+  const { editFiles = [], editArguments = [], nextEdit } = notes;
   if (nextEdit) return [row('After an edit', nextEdit)];
   if (editFiles.length === 0) return [];
   const files = editFiles.flatMap((file) => ['-f', file]);

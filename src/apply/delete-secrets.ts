@@ -6,9 +6,9 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
 import type { ReleaseName } from '../release/target.ts';
-import type { ChangePlan, ReleaseReader, ReleaseWriter } from '../release/types.ts';
+import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { reservationsOf } from './reserve-secrets.ts';
-import { type StepContext, type StepResult, unfinished } from './steps/step.ts';
+import { type Attempt, type StepResult, unfinished } from './steps/step.ts';
 
 /** What became of a Secret. It is `left` if a request failed. */
 type Fate = 'removed' | 'used' | 'reserved' | 'left';
@@ -89,7 +89,7 @@ const maxNewRevisions = 2;
  */
 export async function findSupersededSecrets(
   releases: ReleaseReader['releases'],
-  { target, manifest, live }: Pick<ChangePlan, 'target' | 'manifest' | 'live'>,
+  { target, manifest, live }: Pick<Change, 'target' | 'manifest' | 'live'>,
   ourSecrets: readonly string[],
   historyLimit = defaultLimit,
 ): Promise<string[]> {
@@ -102,7 +102,7 @@ export async function findSupersededSecrets(
 
 /** After a successful change, deletes each reviewed Secret that is now unused. */
 export async function* removeSupersededSecrets(
-  { deps, plan: { target }, reservation }: StepContext,
+  { deps, change: { target }, reservation }: Attempt,
   names: readonly string[],
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const { removed, used, reserved, left } = await deleteUnusedSecrets(deps, target, names, {

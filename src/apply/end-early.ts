@@ -12,7 +12,7 @@ import type { PlannedSecret } from '../values/secrets.ts';
 import { deleteUnusedSecrets, type SecretFates } from './delete-secrets.ts';
 import type { Conflict } from './find-conflict.ts';
 import { restoreStatefulSets } from './steps/replace-stateful-set.ts';
-import type { StepContext, StepEnd } from './steps/step.ts';
+import type { Attempt, StepEnd } from './steps/step.ts';
 
 /** The reason why a change ends before its last step. */
 export type EarlyEnd =
@@ -26,45 +26,45 @@ export type EarlyEnd =
 
 type Ending = AsyncGenerator<ReleaseEvent, Outcome>;
 
-export async function* endEarly(change: StepContext, end: EarlyEnd): Ending {
+export async function* endEarly(attempt: Attempt, end: EarlyEnd): Ending {
   switch (end.kind) {
     case 'concluded':
       return end.outcome;
     case 'cancelled-before-helm':
-      return yield* cancelBeforeHelm(change);
+      return yield* cancelBeforeHelm(attempt);
     case 'cancelled-halfway':
-      return yield* cancelHalfway(change);
+      return yield* cancelHalfway(attempt);
     case 'secret-missing':
-      return yield* failBeforeHelm(change, end.problem);
+      return yield* failBeforeHelm(attempt, end.problem);
     case 'trial-failed':
-      return yield* failInTrial(change, end.diagnoses);
+      return yield* failInTrial(attempt, end.diagnoses);
     case 'conflict-after-trial':
-      return yield* failAfterTrial(change, end.conflict);
+      return yield* failAfterTrial(attempt, end.conflict);
     case 'helm-failed':
-      return yield* failInHelm(change, end.failure);
+      return yield* failInHelm(attempt, end.failure);
     case 'step-failed':
-      if (isDeployed(change)) return yield* failAfterHelm(change, end.problem);
-      return yield* failBeforeHelm(change, end.problem);
+      if (isDeployed(attempt)) return yield* failAfterHelm(attempt, end.problem);
+      return yield* failBeforeHelm(attempt, end.problem);
   }
 }
 
 /** A change without a helm step, such as a restart, counts as deployed once its pods are ready. */
-const isDeployed = ({ progress }: StepContext): boolean =>
+const isDeployed = ({ progress }: Attempt): boolean =>
   progress.startedHelm || progress.rollout !== undefined;
 
 /** A restart never runs helm, so its messages do not mention helm. */
-const beforeHelm = ({ plan }: StepContext) =>
-  plan.action === 'restart' ? '' : ' before helm was started';
+const beforeHelm = ({ change }: Attempt) =>
+  change.action === 'restart' ? '' : ' before helm was started';
 
-async function* cancelBeforeHelm(change: StepContext): Ending {
-  const undone = await undoSteps(change);
+async function* cancelBeforeHelm(attempt: Attempt): Ending {
+  const undone = await undoSteps(attempt);
   return yield* concludeCancelled({
-    message: `Cancelled${beforeHelm(change)}.`,
-    state: describeUnapplied(change, undone),
+    message: `Cancelled${beforeHelm(attempt)}.`,
+    state: describeUnapplied(attempt, undone),
   });
 }
 
-function cancelHalfway({ plan: { target }, progress }: StepContext): Ending {
+function cancelHalfway({ change: { target }, progress }: Attempt): Ending {
   return concludeCancelled({
     message: 'Stopped before all pods were added.',
     state: `Release ${target.release} is deployed at revision ${progress.halfwayRevision}.`,
@@ -72,21 +72,21 @@ function cancelHalfway({ plan: { target }, progress }: StepContext): Ending {
   });
 }
 
-async function* failBeforeHelm(change: StepContext, problem: Problem): Ending {
-  const undone = await undoSteps(change);
-  return yield* concludeFailed(change.deps.writes.any(), {
-    message: `The ${change.plan.action} stopped${beforeHelm(change)}.`,
-    state: describeUnapplied(change, undone),
+async function* failBeforeHelm(attempt: Attempt, problem: Problem): Ending {
+  const undone = await undoSteps(attempt);
+  return yield* concludeFailed(attempt.deps.writes.any(), {
+    message: `The ${attempt.change.action} stopped${beforeHelm(attempt)}.`,
+    state: describeUnapplied(attempt, undone),
     problems: [problem],
   });
 }
 
-async function* failInTrial(change: StepContext, diagnoses: readonly Diagnosis[]): Ending {
-  const { deps, plan, progress } = change;
+async function* failInTrial(attempt: Attempt, diagnoses: readonly Diagnosis[]): Ending {
+  const { deps, change, progress } = attempt;
   progress.failedTrial = true;
-  const { secrets } = await undoSteps(change);
-  const untouched = plan.live
-    ? `XERV was not touched: release ${plan.target.release} is still at revision ${plan.live.revision}.`
+  const { secrets } = await undoSteps(attempt);
+  const untouched = change.live
+    ? `XERV was not touched: release ${change.target.release} is still at revision ${change.live.revision}.`
     : 'XERV was not touched.';
   return yield* concludeFailed(deps.writes.any(), {
     message: `The trial failed: ${diagnoses[0]?.message}`,
@@ -95,17 +95,17 @@ async function* failInTrial(change: StepContext, diagnoses: readonly Diagnosis[]
   });
 }
 
-async function* failAfterTrial(change: StepContext, conflict: Conflict): Ending {
-  const { secrets } = await undoSteps(change);
-  return yield* concludeFailed(change.deps.writes.any(), {
-    message: `The ${change.plan.action} stopped after its trial: ${conflict.why}.`,
+async function* failAfterTrial(attempt: Attempt, conflict: Conflict): Ending {
+  const { secrets } = await undoSteps(attempt);
+  return yield* concludeFailed(attempt.deps.writes.any(), {
+    message: `The ${attempt.change.action} stopped after its trial: ${conflict.why}.`,
     state: ['This command has not touched XERV.', ...describeSecrets(secrets)].join(' '),
     problems: [conflict.problem],
   });
 }
 
 /** Undoes nothing, because the release is deployed and only a later step has failed. */
-function failAfterHelm({ deps, plan: { action, target } }: StepContext, problem: Problem): Ending {
+function failAfterHelm({ deps, change: { action, target } }: Attempt, problem: Problem): Ending {
   return concludeFailed(deps.writes.any(), {
     message: `The ${action} is not finished: ${problem.message}`,
     state: `Release ${target.release} is deployed.`,
@@ -114,14 +114,14 @@ function failAfterHelm({ deps, plan: { action, target } }: StepContext, problem:
   });
 }
 
-async function* failInHelm(change: StepContext, failure: HelmFailure): Ending {
-  const { deps, plan, progress } = change;
-  const release = await readReleaseAfterHelm(change);
+async function* failInHelm(attempt: Attempt, failure: HelmFailure): Ending {
+  const { deps, change, progress } = attempt;
+  const release = await readReleaseAfterHelm(attempt);
   if (release.kind === 'untouched') progress.helmChangedNothing = true;
   // helm may have started pods from the reviewed revision, so that revision protects its Secrets, too.
-  const undone = await undoSteps(change, plan.live?.revision);
-  const state = describeAfterHelm(change, release, undone);
-  const next = adviseAfterHelm(change, release, failure);
+  const undone = await undoSteps(attempt, change.live?.revision);
+  const state = describeAfterHelm(attempt, release, undone);
+  const next = adviseAfterHelm(attempt, release, failure);
   if (failure.kind === 'cancelled')
     return yield* concludeCancelled({
       message: 'Cancelled while helm was running; helm was asked to stop.',
@@ -129,9 +129,9 @@ async function* failInHelm(change: StepContext, failure: HelmFailure): Ending {
       next,
     });
   const advice = [failure.next];
-  if (failure.command) advice.push(onCluster(plan.target, failure.command));
+  if (failure.command) advice.push(onCluster(change.target, failure.command));
   return yield* concludeFailed(deps.writes.any(), {
-    message: `The ${plan.action} failed: ${failure.message}`,
+    message: `The ${change.action} failed: ${failure.message}`,
     state,
     problems: [{ message: failure.message, why: failure.detail, next: advice.join('\n') }],
     next,
@@ -145,23 +145,23 @@ type ReleaseAfterHelm =
   | { readonly kind: 'unreadable'; readonly why: string };
 
 /** Reads helm's record, because helm's error does not say what helm has changed. */
-async function readReleaseAfterHelm({ deps, plan }: StepContext): Promise<ReleaseAfterHelm> {
-  const { namespace, release: name } = plan.target;
+async function readReleaseAfterHelm({ deps, change }: Attempt): Promise<ReleaseAfterHelm> {
+  const { namespace, release: name } = change.target;
   const read = await deps.releases.history({ namespace, name });
   if (!read.ok) return { kind: 'unreadable', why: read.failure.message };
-  if (isUntouched(read.value, plan.live)) return { kind: 'untouched' };
+  if (isUntouched(read.value, change.live)) return { kind: 'untouched' };
   return { kind: 'changed', history: read.value };
 }
 
 function describeAfterHelm(
-  change: StepContext,
+  attempt: Attempt,
   release: ReleaseAfterHelm,
   undone: UndoResult,
 ): string {
-  const { target, ranBefore } = change.plan;
+  const { target, ranBefore } = attempt.change;
   switch (release.kind) {
     case 'untouched':
-      return describeUnapplied(change, undone);
+      return describeUnapplied(attempt, undone);
     case 'changed':
       return [describeState(release.history, target, ranBefore), ...undone.statefulSets].join(' ');
     case 'unreadable':
@@ -170,22 +170,22 @@ function describeAfterHelm(
 }
 
 function adviseAfterHelm(
-  { plan }: StepContext,
+  { change }: Attempt,
   release: ReleaseAfterHelm,
   failure: HelmFailure,
 ): string[] {
   if (release.kind === 'untouched') return [];
-  const { target, ranBefore } = plan;
+  const { target, ranBefore } = change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const advice = [`See the state: ${ownCommand(target, 'status')}`];
   // helm's record does not show that a rollback was cancelled, so `recoveryCommands` cannot offer
   // to finish it. That works only if helm has not pruned the revision to restore.
   const canFinishRollback =
-    plan.action === 'rollback' &&
+    change.action === 'rollback' &&
     failure.kind === 'cancelled' &&
-    history?.revisions.some(({ revision }) => revision === plan.revision);
+    history?.revisions.some(({ revision }) => revision === change.revision);
   if (canFinishRollback)
-    advice.push(`Finish it: ${ownCommand(target, 'rollback', String(plan.revision))}`);
+    advice.push(`Finish it: ${ownCommand(target, 'rollback', String(change.revision))}`);
   return [...advice, ...recoveryCommands(history, target, ranBefore)];
 }
 
@@ -205,13 +205,13 @@ interface UndoResult {
  * @param firstRevision the oldest revision whose pods may have started with the new Secrets
  */
 async function undoSteps(
-  change: StepContext,
-  firstRevision = (change.plan.live?.revision ?? 0) + 1,
+  attempt: Attempt,
+  firstRevision = (attempt.change.live?.revision ?? 0) + 1,
 ): Promise<UndoResult> {
-  const { deps, plan, reservation, progress } = change;
-  const statefulSets = await restoreStatefulSets(change);
+  const { deps, change, reservation, progress } = attempt;
+  const statefulSets = await restoreStatefulSets(attempt);
   const candidates = progress.podsNeedCreatedSecrets ? [] : progress.createdSecrets;
-  const secrets = await deleteUnusedSecrets(deps, plan.target, candidates, {
+  const secrets = await deleteUnusedSecrets(deps, change.target, candidates, {
     ignoredReservations: [reservation],
     firstRevision,
   });
@@ -219,26 +219,26 @@ async function undoSteps(
 }
 
 /** Describes what remains of a change that has made no new revision. */
-function describeUnapplied(change: StepContext, { secrets, statefulSets }: UndoResult): string {
-  const { deps, plan, progress } = change;
-  const sentences = [describeRevision(change)];
+function describeUnapplied(attempt: Attempt, { secrets, statefulSets }: UndoResult): string {
+  const { deps, change, progress } = attempt;
+  const sentences = [describeRevision(attempt)];
   if (deps.writes.any()) sentences.push(deps.writes.describe());
   sentences.push(...describeSecrets(secrets), ...statefulSets);
   if (progress.createdNamespace)
-    sentences.push(`Namespace ${plan.target.namespace} was created and stays.`);
-  if (plan.valuesFile && progress.wroteValuesFile) {
-    const removedInputs = plan.secrets.filter(
+    sentences.push(`Namespace ${change.target.namespace} was created and stays.`);
+  if (change.valuesFile && progress.wroteValuesFile) {
+    const removedInputs = change.secrets.filter(
       ({ name, pending }) => !pending.isGenerated && secrets.removed.includes(name),
     );
     sentences.push(
-      `${plan.valuesFile.shown} contains the new values, but they are not applied.`,
+      `${change.valuesFile.shown} contains the new values, but they are not applied.`,
       ...removedInputs.map(askForInputAgain),
     );
   }
   return sentences.join(' ');
 }
 
-function describeRevision({ deps, plan: { target, live } }: StepContext): string {
+function describeRevision({ deps, change: { target, live } }: Attempt): string {
   if (!live) return `No release ${target.release} was created.`;
   return `Release ${target.release} is ${deps.writes.any() ? 'still' : 'unchanged'} at revision ${live.revision}.`;
 }

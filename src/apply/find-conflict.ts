@@ -4,7 +4,7 @@ import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import type { ApiFailure, Release } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
-import type { ChangePlan, ReleaseReader, ReleaseWriter } from '../release/types.ts';
+import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import type { Step } from './steps/step.ts';
 
 /** The reason why a change must not start. */
@@ -30,7 +30,7 @@ const connectionFailures: readonly ApiFailure['kind'][] = [
  */
 export async function findConflict(
   { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
-  { target, live, copy }: Pick<ChangePlan, 'target' | 'live' | 'copy'>,
+  { target, live, copy }: Pick<Change, 'target' | 'live' | 'copy'>,
   { allowMissing = false } = {},
 ): Promise<Conflict | undefined> {
   const { namespace, release: name } = target;
@@ -59,13 +59,13 @@ export async function findConflict(
 /** Works like {@link findConflict}, and also reports the first step whose precondition no longer holds. */
 export async function findConflictWithSteps(
   deps: ReleaseWriter,
-  plan: ChangePlan,
+  change: Change,
   steps: readonly Step[],
 ): Promise<Conflict | undefined> {
   // The two checks run in parallel. A changed release is reported at once, because the preconditions
   // ask pods that may never answer.
   const outdated = findOutdatedStep(deps, steps);
-  return (await findConflict(deps, plan)) ?? (await outdated);
+  return (await findConflict(deps, change)) ?? (await outdated);
 }
 
 async function findOutdatedStep(

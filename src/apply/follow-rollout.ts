@@ -7,7 +7,7 @@ import { rollBackTo } from '../release/record/describe-state.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
-import type { ChangePlan } from '../release/types.ts';
+import type { Change } from '../release/types.ts';
 import {
   concludeReplaced,
   findReplacement,
@@ -16,12 +16,7 @@ import {
   ownRevision,
 } from './own-revision.ts';
 import { probeVolume, type VolumeProbe } from './probe-volume.ts';
-import {
-  concluded,
-  helmMayHaveChangedRelease,
-  type StepContext,
-  type StepEnd,
-} from './steps/step.ts';
+import { type Attempt, concluded, helmMayHaveChangedRelease, type StepEnd } from './steps/step.ts';
 import { mustStayUp, readAdviceContext } from './watched-pods.ts';
 
 /**
@@ -30,23 +25,23 @@ import { mustStayUp, readAdviceContext } from './watched-pods.ts';
  *   and marks the revision as one that ran.
  */
 export async function* watchPods(
-  change: StepContext,
+  attempt: Attempt,
   { isLast = true, act }: Pick<WatchOptions, 'act'> & { readonly isLast?: boolean } = {},
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { deps, plan, signal, progress } = change;
-  const { target } = plan;
-  const adviceContext = await readAdviceContext(change);
-  const guard = guardRevision(change);
+  const { deps, change, signal, progress } = attempt;
+  const { target } = change;
+  const adviceContext = await readAdviceContext(attempt);
+  const guard = guardRevision(attempt);
   let replacement: string | undefined;
   const watched = yield* watchRollout(
     deps,
     {
       ...adviceContext,
-      shape: releaseShape(plan.manifest.objects),
-      timeoutSeconds: plan.timeoutSeconds,
-      secrets: plan.secrets.map(({ pending }) => pending.material.reveal()),
+      shape: releaseShape(change.manifest.objects),
+      timeoutSeconds: change.timeoutSeconds,
+      secrets: change.secrets.map(({ pending }) => pending.material.reveal()),
       act,
-      mustStayUp: (pod, status) => isLast && mustStayUp(change, pod, status),
+      mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),
       isReplaced: async (snapshot) => {
         replacement = await guard(snapshot);
         return replacement !== undefined;
@@ -58,7 +53,7 @@ export async function* watchPods(
   // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
   const answers = isComplete ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
   const checkRevision = async () => {
-    if (watched.kind !== 'unwatchable') replacement ??= await findReplacement(change);
+    if (watched.kind !== 'unwatchable') replacement ??= await findReplacement(attempt);
   };
   const [probe] = await Promise.all([
     isComplete ? probeVolume(deps, adviceContext, watched.pods, signal) : undefined,
@@ -67,12 +62,12 @@ export async function* watchPods(
   // The probe may have failed because someone replaced the revision while it ran.
   if (probe && probe.kind !== 'writable') await checkRevision();
   const result = isComplete && probe ? yield* failIfUnwritable(watched, probe, signal) : watched;
-  if (replacement) return concluded(yield* concludeReplaced(change, replacement));
+  if (replacement) return concluded(yield* concludeReplaced(attempt, replacement));
   if (result.kind !== 'ready') {
     const mark = watched.kind === 'ready' ? 'unwritable' : 'failed';
-    return concluded(yield* concludeUnready(change, result, mark));
+    return concluded(yield* concludeUnready(attempt, result, mark));
   }
-  if (isLast) progress.marking = markRevision(change, 'ran');
+  if (isLast) progress.marking = markRevision(attempt, 'ran');
   progress.rollout = result.state;
   progress.pods = result.pods;
   if (answers) progress.xervAnswers = await answers;
@@ -81,12 +76,12 @@ export async function* watchPods(
 
 /** @param failureMark the mark that the revision gets if its rollout has failed or timed out */
 async function* concludeUnready(
-  change: StepContext,
+  attempt: Attempt,
   result: Exclude<WatchResult, { kind: 'ready' }>,
   failureMark: RevisionMark,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan } = change;
-  const { target } = plan;
+  const { deps, change } = attempt;
+  const { target } = change;
   const status = `See the state: ${ownCommand(target, 'status')}`;
   switch (result.kind) {
     case 'stopped':
@@ -103,29 +98,32 @@ async function* concludeUnready(
       });
     case 'failing':
     case 'timeout':
-      await markRevision(change, failureMark);
+      await markRevision(attempt, failureMark);
       return yield* concludeFailed(deps.writes.any(), {
-        message: failureMessage(result, plan),
-        state: `${describeServing(result.state)}${noRollback(plan)}`,
+        message: failureMessage(result, change),
+        state: `${describeServing(result.state)}${noRollback(change)}`,
         diagnoses: result.diagnoses,
-        next: [status, ...rollbackAdvice(change)],
+        next: [status, ...rollbackAdvice(attempt)],
       });
   }
 }
 
 /** Returns the record that this change may mark. A command that changes nothing has no consent to write. */
-export function writableRecord(change: StepContext): RevisionName | undefined {
-  const changeRevision = ownRevision(change);
-  if (!changeRevision || !(helmMayHaveChangedRelease(change.progress) || change.deps.writes.any()))
+export function writableRecord(attempt: Attempt): RevisionName | undefined {
+  const changeRevision = ownRevision(attempt);
+  if (
+    !changeRevision ||
+    !(helmMayHaveChangedRelease(attempt.progress) || attempt.deps.writes.any())
+  )
     return undefined;
-  const { namespace, release: name } = change.plan.target;
+  const { namespace, release: name } = attempt.change.target;
   return { namespace, name, revision: changeRevision.revision };
 }
 
-async function markRevision(change: StepContext, mark: RevisionMark): Promise<void> {
-  const record = writableRecord(change);
+async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void> {
+  const record = writableRecord(attempt);
   // A restart keeps manual changes, so its pods say nothing about the revision.
-  if (record && change.plan.action !== 'restart') await change.deps.releases.mark(record, mark);
+  if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
 }
 
 /** XERV becomes ready even if it cannot write its data, so the probe of its volume has the last word. */
@@ -152,7 +150,7 @@ function describeServing(state: RolloutState | undefined): string {
 
 function failureMessage(
   result: Extract<WatchResult, { kind: 'failing' | 'timeout' }>,
-  { timeoutSeconds }: ChangePlan,
+  { timeoutSeconds }: Change,
 ): string {
   const [diagnosis] = result.diagnoses;
   if (result.kind === 'failing') return `The rollout failed: ${diagnosis?.message ?? 'see below'}`;
@@ -160,10 +158,10 @@ function failureMessage(
   return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
 }
 
-function rollbackAdvice(change: StepContext): string[] {
-  const { action, target, live, ranBefore } = change.plan;
+function rollbackAdvice(attempt: Attempt): string[] {
+  const { action, target, live, ranBefore } = attempt.change;
   // If the change made no new revision, the revision that ran before is the one that fails now.
-  if (ranBefore !== undefined && ranBefore === ownRevision(change)?.revision) return [];
+  if (ranBefore !== undefined && ranBefore === ownRevision(attempt)?.revision) return [];
   if (action === 'rollback' || action === 'restart') return [];
   if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
   return [

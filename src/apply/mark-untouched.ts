@@ -2,14 +2,14 @@ import { exitCodes } from '../base/exit-codes.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
-import { helmMayHaveChangedRelease, type StepContext } from './steps/step.ts';
+import { type Attempt, helmMayHaveChangedRelease } from './steps/step.ts';
 
 /**
  * Marks helm's newest record if an upgrade exits with 4, but has left the pods and the revision as they
  * were. Scripts run `rollback` after that exit code, and the mark tells it that there is nothing to undo.
  */
 export async function markUntouched(
-  { deps: { releases }, plan, progress }: StepContext,
+  { deps: { releases }, change, progress }: Attempt,
   ended: HeldOutcome,
 ): Promise<HeldOutcome> {
   const hasTouched =
@@ -17,12 +17,12 @@ export async function markUntouched(
     progress.createdRevision ||
     progress.reachedPods ||
     progress.replacedApiKey;
-  if (plan.action !== 'upgrade' || ended.exitCode !== exitCodes.applyFailed || hasTouched)
+  if (change.action !== 'upgrade' || ended.exitCode !== exitCodes.applyFailed || hasTouched)
     return ended;
-  const release = { namespace: plan.target.namespace, name: plan.target.release };
+  const release = { namespace: change.target.namespace, name: change.target.release };
   // After a conflict, someone else has made the newest revision. A rollback must not undo that either.
   const read = await releases.history(release);
-  const newest = read.ok ? read.value?.newest : plan.live;
+  const newest = read.ok ? read.value?.newest : change.live;
   if (newest) await releases.mark({ ...release, revision: newest.revision }, 'untouched');
   return { ...ended, event: { ...ended.event, untouched: true } };
 }
@@ -34,7 +34,7 @@ export async function markUntouched(
  */
 export async function clearingMark(
   deps: ReleaseWriter,
-  { live }: StepContext['plan'],
+  { live }: Attempt['change'],
 ): Promise<ReleaseWriter> {
   if (!live) return deps;
   const { api, releases } = deps;

@@ -5,23 +5,25 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
-import { type CreatedRevision, helmMayHaveChangedRelease, type StepContext } from './steps/step.ts';
+import { type Attempt, type CreatedRevision, helmMayHaveChangedRelease } from './steps/step.ts';
 
 /**
  * Returns the revision that the change has created, or else the reviewed revision.
  * It is undefined if helm may have created a revision whose number is unknown.
  */
-export function ownRevision({ plan, progress }: StepContext): CreatedRevision | undefined {
-  return progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : plan.live);
+export function ownRevision({ change, progress }: Attempt): CreatedRevision | undefined {
+  return (
+    progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : change.live)
+  );
 }
 
 /** Returns a sentence that says what has replaced the change's revision, if anything has. */
-export async function findReplacement(change: StepContext): Promise<string | undefined> {
-  const changeRevision = ownRevision(change);
+export async function findReplacement(attempt: Attempt): Promise<string | undefined> {
+  const changeRevision = ownRevision(attempt);
   if (!changeRevision) return undefined;
-  const { namespace, release: name } = change.plan.target;
+  const { namespace, release: name } = attempt.change.target;
   const release = { namespace, name, expected: changeRevision.revision };
-  const read = await change.deps.releases.history(release, change.signal);
+  const read = await attempt.deps.releases.history(release, attempt.signal);
   return read.ok ? describeReplacement(name, changeRevision, read.value) : undefined;
 }
 
@@ -45,18 +47,18 @@ function describeReplacement(
  * Whether a rollback would undo this change and no other. The answer is false if that is unknown.
  * @param goal the revision to roll back to, or 0 for an uninstall
  */
-export async function isOnlyChange(change: StepContext, goal: number): Promise<boolean> {
-  const { deps, plan, progress } = change;
-  const changeRevision = ownRevision(change);
+export async function isOnlyChange(attempt: Attempt, goal: number): Promise<boolean> {
+  const { deps, change, progress } = attempt;
+  const changeRevision = ownRevision(attempt);
   if (!changeRevision || progress.foundConflict) return false;
   const read = await deps.releases.history({
-    namespace: plan.target.namespace,
-    name: plan.target.release,
+    namespace: change.target.namespace,
+    name: change.target.release,
   });
-  if (!read.ok || describeReplacement(plan.target.release, changeRevision, read.value))
+  if (!read.ok || describeReplacement(change.target.release, changeRevision, read.value))
     return false;
   // A rollout that was unfinished at the review may have succeeded since.
-  const reviewed = plan.live?.revision ?? 0;
+  const reviewed = change.live?.revision ?? 0;
   return !read.value?.ranRevisions.some((revision) => revision > goal && revision <= reviewed);
 }
 
@@ -68,10 +70,10 @@ const recordPauseMilliseconds = 2000;
  * revision or pod template, that function says so in a sentence.
  */
 export function guardRevision(
-  change: StepContext,
+  attempt: Attempt,
 ): (snapshot: Snapshot) => Promise<string | undefined> {
-  const { deps, plan } = change;
-  const planned = allWorkloadsOf(plan.manifest.objects);
+  const { deps, change } = attempt;
+  const planned = allWorkloadsOf(change.manifest.objects);
   const templates = new Map<string, string>();
   let readAt = deps.now();
   return async ({ workloads }) => {
@@ -81,32 +83,32 @@ export function guardRevision(
       if (!templates.has(name)) templates.set(name, templateKey(live));
       return (
         templates.get(name) !== templateKey(live) ||
-        (plan.action !== 'restart' && hasManualImage(live, object))
+        (change.action !== 'restart' && hasManualImage(live, object))
       );
     });
     if (!edited && deps.now() - readAt < recordPauseMilliseconds) return undefined;
     readAt = deps.now();
     return (
-      (await findReplacement(change)) ??
+      (await findReplacement(attempt)) ??
       (edited && `Someone changed the pod template of ${edited.kind} ${edited.name} meanwhile.`)
     );
   };
 }
 
 /** Says that a failed change stays. A failed rollback gets no such sentence, which would mislead. */
-export const noRollback = ({ action }: Pick<StepContext['plan'], 'action'>): string =>
+export const noRollback = ({ action }: Pick<Attempt['change'], 'action'>): string =>
   action === 'rollback' ? '' : ' Nothing was rolled back.';
 
 /** Ends a change that someone else has replaced. It offers no rollback, which would undo their change. */
 export function concludeReplaced(
-  change: StepContext,
+  attempt: Attempt,
   replacement: string,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { deps, plan, progress } = change;
+  const { deps, change, progress } = attempt;
   progress.foundConflict = true;
   return concludeFailed(deps.writes.any(), {
-    message: `The ${plan.action} did not finish. ${replacement}`,
-    state: `The cluster may no longer have this change.${noRollback(plan)}`,
-    next: [`See the state: ${ownCommand(plan.target, 'status')}`],
+    message: `The ${change.action} did not finish. ${replacement}`,
+    state: `The cluster may no longer have this change.${noRollback(change)}`,
+    next: [`See the state: ${ownCommand(change.target, 'status')}`],
   });
 }

@@ -8,7 +8,7 @@ import { paths } from '../cluster/api/paths.ts';
 import { reservationManager } from '../cluster/objects/field-managers.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { ObjectMetadata } from '../cluster/types.ts';
-import type { StepContext } from './steps/step.ts';
+import type { Attempt } from './steps/step.ts';
 
 const prefix = ownAnnotations.reservationPrefix;
 
@@ -21,8 +21,8 @@ const revisionsUntilExpiry = 3;
 /** Returns a new annotation key for a command. The annotation holds the revision that it started from. */
 export const newReservation = (): string => `${prefix}${randomBytes(4).toString('hex')}`;
 
-export const reservationAnnotation = ({ reservation, plan }: StepContext) => ({
-  [reservation]: String(plan.live?.revision ?? 0),
+export const reservationAnnotation = ({ reservation, change }: Attempt) => ({
+  [reservation]: String(change.live?.revision ?? 0),
 });
 
 /** @param revision the release's newest revision. Without it, expired reservations count, too. */
@@ -40,28 +40,28 @@ export function reservationsOf({ annotations }: ObjectMetadata, revision?: numbe
  * @returns a problem if a Secret is gone
  */
 export async function reserveSecrets(
-  change: StepContext,
+  attempt: Attempt,
   names: readonly string[],
 ): Promise<Problem | undefined> {
   for (const name of names) {
-    const answer = await annotate(change, name, reservationAnnotation(change));
+    const answer = await annotate(attempt, name, reservationAnnotation(attempt));
     if (!answer.ok && answer.failure.kind === 'not-found')
       return {
         message: `Secret ${name} was deleted after you reviewed this.`,
         why: 'New pods cannot start without it.',
         next: 'Run the command again.',
       };
-    if (answer.ok) change.progress.reservedSecrets.add(name);
+    if (answer.ok) attempt.progress.reservedSecrets.add(name);
   }
   return undefined;
 }
 
-export async function endReservations(change: StepContext): Promise<void> {
-  const names = [...change.progress.reservedSecrets];
-  await Promise.all(names.map((name) => annotate(change, name, { [change.reservation]: null })));
+export async function endReservations(attempt: Attempt): Promise<void> {
+  const names = [...attempt.progress.reservedSecrets];
+  await Promise.all(names.map((name) => annotate(attempt, name, { [attempt.reservation]: null })));
 }
 
-function annotate({ deps, plan }: StepContext, name: string, annotations: object) {
-  const path = `${paths.secrets(plan.target.namespace)}/${name}?fieldManager=${reservationManager}`;
+function annotate({ deps, change }: Attempt, name: string, annotations: object) {
+  const path = `${paths.secrets(change.target.namespace)}/${name}?fieldManager=${reservationManager}`;
   return deps.api.patch(path, { metadata: { annotations } }, anyObject);
 }

@@ -17,7 +17,7 @@ import {
 } from '../values/secrets.ts';
 import { getNode, type Tree } from '../values/tree.ts';
 import { reservationAnnotation } from './reserve-secrets.ts';
-import type { StepContext } from './steps/step.ts';
+import type { Attempt } from './steps/step.ts';
 
 /** Labels of the Secrets that this program creates. */
 function secretLabels(release: string): Readonly<Record<string, string>> {
@@ -81,13 +81,13 @@ export function isOurs({ labels }: Pick<ObjectMetadata, 'labels'>, release: stri
  * a node caches an immutable Secret even after its deletion, and would give new pods the old password.
  */
 export async function createSecret(
-  change: StepContext,
+  attempt: Attempt,
   { name, pending }: PlannedSecret,
 ): Promise<ApiResult<unknown>> {
-  const { namespace, release } = change.plan.target;
+  const { namespace, release } = attempt.change.target;
   const annotations = {
     ...(pending.backend === 'pipeline' && (await fileAnnotations(pending.pipeline.file))),
-    ...reservationAnnotation(change),
+    ...reservationAnnotation(attempt),
   };
   const body = {
     apiVersion: 'v1',
@@ -97,7 +97,7 @@ export async function createSecret(
     immutable: !pending.isGenerated,
     stringData: contentOf(pending, namespace),
   };
-  return retry(() => change.deps.api.post(paths.secrets(namespace), body, anyObject), isBusy);
+  return retry(() => attempt.deps.api.post(paths.secrets(namespace), body, anyObject), isBusy);
 }
 
 /** The Secret of a URL also holds the URL's parts, because KEDA does not accept a URL. */

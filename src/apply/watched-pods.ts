@@ -9,14 +9,14 @@ import type { AdviceContext, FailingValues } from '../release/rollout/causes/pos
 import { containersOf } from '../release/rollout/pod-state.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
-import type { ChangePlan, ReleaseReader } from '../release/types.ts';
+import type { Change, ReleaseReader } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
-import type { StepContext } from './steps/step.ts';
+import type { Attempt } from './steps/step.ts';
 
 /** Reads the release's pods. A pod that cannot be read counts as new, and so gets watched. */
 export async function readEarlierPods(
   { api }: ReleaseReader,
-  { target, live, unrecorded }: ChangePlan,
+  { target, live, unrecorded }: Change,
 ): Promise<readonly Pod[]> {
   if (!live && !unrecorded) return [];
   const query = labelQuery({ [releaseLabel]: target.release });
@@ -24,43 +24,43 @@ export async function readEarlierPods(
   return pods.ok ? pods.value : [];
 }
 
-const isNewPod = ({ progress }: StepContext, { metadata }: Pod): boolean =>
+const isNewPod = ({ progress }: Attempt, { metadata }: Pod): boolean =>
   !progress.earlierPods?.some((one) => one.metadata.uid === metadata.uid);
 
 /** Whether a container must stay up. A command that repeats a failed change also answers for that one's pods. */
-export function mustStayUp(change: StepContext, pod: Pod, status: ContainerStatus): boolean {
-  const { ranBefore, live } = change.plan;
+export function mustStayUp(attempt: Attempt, pod: Pod, status: ContainerStatus): boolean {
+  const { ranBefore, live } = attempt.change;
   const hasYetToRun = ranBefore !== live?.revision;
-  return isNewPod(change, pod) || (hasYetToRun && isBetweenCrashes(status, change.deps.now()));
+  return isNewPod(attempt, pod) || (hasYetToRun && isBetweenCrashes(status, attempt.deps.now()));
 }
 
 /** Returns what the diagnoses of a change need to name its values, and the commands that correct them. */
-export async function readAdviceContext(change: StepContext): Promise<AdviceContext> {
-  const { target, live } = change.plan;
+export async function readAdviceContext(attempt: Attempt): Promise<AdviceContext> {
+  const { target, live } = attempt.change;
   return {
     target,
     isFirstInstall: !live,
-    wasUp: (change.progress.earlierPods ?? [])
+    wasUp: (attempt.progress.earlierPods ?? [])
       .filter(isPodReady)
       .some(({ spec }) => spec.containers.some(({ name }) => name === xervContainer)),
-    failing: await readValues(change),
-    isNewPod: (pod) => isNewPod(change, pod),
+    failing: await readValues(attempt),
+    isNewPod: (pod) => isNewPod(attempt, pod),
   };
 }
 
-async function readValues({ deps, plan, signal }: StepContext): Promise<FailingValues | undefined> {
-  const { live, layers } = plan;
-  if (plan.action === 'restart') return live && { values: live.values as Tree, ran: live };
-  const ran = await readRevision(deps, live, plan.ranBefore, signal);
-  if (plan.action !== 'rollback') return { values: plan.values, layers, ran };
-  const restored = await readRevision(deps, live, plan.revision, signal);
+async function readValues({ deps, change, signal }: Attempt): Promise<FailingValues | undefined> {
+  const { live, notes } = change;
+  if (change.action === 'restart') return live && { values: live.values as Tree, ran: live };
+  const ran = await readRevision(deps, live, change.ranBefore, signal);
+  if (change.action !== 'rollback') return { values: change.values, layers: notes.layers, ran };
+  const restored = await readRevision(deps, live, change.revision, signal);
   return restored && { values: restored.values as Tree, ran };
 }
 
 /** Such as ", after 2 restarts of container helper". It is empty if no new pod has restarted. */
-export function describeRestarts(change: StepContext): string {
+export function describeRestarts(attempt: Attempt): string {
   const restarts = new Map<string, number>();
-  const pods = (change.progress.pods ?? []).filter((pod) => isNewPod(change, pod));
+  const pods = (attempt.progress.pods ?? []).filter((pod) => isNewPod(attempt, pod));
   for (const { name, restartCount } of pods.flatMap(containersOf))
     if (restartCount > 0) restarts.set(name, (restarts.get(name) ?? 0) + restartCount);
   const counts = [...restarts].map(

@@ -9,7 +9,7 @@ import { listPaths } from '../plan/values-file/list-paths.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
 import { readOwnFile } from '../plan/values-file/written-file.ts';
 import { writesToCluster } from '../release/preview.ts';
-import type { InstallPlan } from '../release/types.ts';
+import type { InstallChange } from '../release/types.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
@@ -34,7 +34,7 @@ export async function upgrade(context: CommandContext): Promise<ExitCode> {
 /** Plans the change, asks for consent, and applies it. If the cluster stays as it is, it asks nothing. */
 async function changeRelease(
   context: CommandContext,
-  action: InstallPlan['action'],
+  action: InstallChange['action'],
 ): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...misnamedConsent(context)];
   const request = await readRequest(context, problems);

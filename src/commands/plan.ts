@@ -41,7 +41,8 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
-    const { values, leftBehind = [] } = plan.change;
+    const { values } = plan.change;
+    const { leftBehind = [] } = plan.change.notes;
     warnOfIgnoredChoices(context, { ...request, values, findings: plan.findings });
     const edits = await describeOwnFile(context, session, values);
     const { undone = [], merge } = plan.review;
@@ -73,7 +74,7 @@ function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolea
     ...(taken.length > 0
       ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
       : []),
-    ...[review.risks, review.undoNotes, review.outdated, change.editedPipeline].flatMap(
+    ...[review.risks, review.undoNotes, review.outdated, change.notes.editedPipeline].flatMap(
       (texts = []) => texts.flatMap((text) => ['', text]),
     ),
     '',

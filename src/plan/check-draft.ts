@@ -22,7 +22,7 @@ import {
   unwrap,
 } from '../facts/reads.ts';
 import type { ReleaseName } from '../release/target.ts';
-import type { ChangePlan, Chart } from '../release/types.ts';
+import type { Change, Chart } from '../release/types.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
@@ -65,7 +65,7 @@ export interface CheckDraftOptions {
 export async function checkDraft(
   context: CommandContext,
   draft: Draft,
-  action: ChangePlan['action'],
+  action: Change['action'],
   { dryRun = true, checks, revision }: CheckDraftOptions = {},
 ): Promise<CheckReport> {
   const { signal } = context;
@@ -130,7 +130,7 @@ export function releaseReaders(
   draft: Pick<Draft, 'api' | 'state' | 'chartName'> & {
     readonly session: Pick<Session, 'target' | 'releases' | 'now' | 'contextNamespace'>;
   },
-  action: ChangePlan['action'],
+  action: Change['action'],
   objects: readonly ManifestObject[],
   signal: AbortSignal,
 ): FactReaders {
@@ -217,7 +217,7 @@ export function checksFor({ bundled }: Chart): readonly Check[] {
 function toCheckInput(
   draft: Draft,
   objects: readonly ManifestObject[],
-  action: ChangePlan['action'],
+  action: Change['action'],
 ): CheckInput {
   const { session, state, effective, live, chart } = draft;
   return {

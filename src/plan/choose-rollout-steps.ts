@@ -43,12 +43,12 @@ export function* rolloutSteps(given: StepsInput): Iterable<Step> {
 
 /** Yields the usual rollout: Raft gets its new number of members, then helm runs once. */
 function* oneRevisionSteps(input: RolloutInput, scaling: readonly Step[]): Iterable<Step> {
-  const { plan, objects, stops } = input;
+  const { change, objects, stops } = input;
   yield* scaling;
   yield* stepsJustBeforeHelm(input);
   yield* finalHelmSteps(input, {
-    name: `${helmCommand(plan)} (${tally(objects)})`,
-    why: `creates revision ${(plan.live?.revision ?? 0) + 1}`,
+    name: `${helmCommand(change)} (${tally(objects)})`,
+    why: `creates revision ${(change.live?.revision ?? 0) + 1}`,
     stops: podNames(scaling.length > 0 ? stops.outdated : [...stops.outdated, ...stops.surplus]),
   });
   yield* replacePodsSteps(input);
@@ -63,31 +63,31 @@ function* twoRevisionSteps(
   scaling: readonly Step[],
   replicas: number,
 ): Iterable<Step> {
-  const { plan, objects, stops, raft } = input;
+  const { change, objects, stops, raft } = input;
   yield* stepsJustBeforeHelm(input);
   yield {
     kind: 'guided',
-    name: `${helmCommand(plan)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
+    name: `${helmCommand(change)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
     why: 'new pods join by the new rules only when the running ones have them, too',
     writes: true,
     stops: podNames(stops.outdated),
     members: applyEffect(raft, replicas),
-    run: (change) => changePodsFirst(change, replicas),
+    run: (attempt) => changePodsFirst(attempt, replicas),
   };
   yield* replacePodsSteps(input);
   yield {
     kind: 'watch',
-    name: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(plan.timeoutSeconds)})`,
+    name: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(change.timeoutSeconds)})`,
     why: 'others join only when all are ready',
     doneText: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
     writes: false,
     members: { kind: 'wait' },
-    run: (change) => watchPods(change, { isLast: false }),
+    run: (attempt) => watchPods(attempt, { isLast: false }),
   };
   yield* scaling;
   yield* finalHelmSteps(input, {
-    name: `${helmCommand(plan)} with all replicas`,
-    why: `creates revision ${(plan.live?.revision ?? 0) + 2}`,
+    name: `${helmCommand(change)} with all replicas`,
+    why: `creates revision ${(change.live?.revision ?? 0) + 2}`,
     stops: [],
   });
 }
@@ -105,15 +105,15 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
       writes: true,
       stops: podNames(input.stops.surplus),
       members: { kind: 'scale', replicas: members.after },
-      run: (change) => scaleMembers(change, input.raft),
+      run: (attempt) => scaleMembers(attempt, input.raft),
     },
   ];
 }
 
 /** Yields the changes that helm cannot make itself, and that must precede its first run. */
 function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
-  const { plan, handOvers } = input;
-  const forKeda = autoscalersForKeda(plan.recorded, plan.manifest.objects);
+  const { change, handOvers } = input;
+  const forKeda = autoscalersForKeda(change.recorded, change.manifest.objects);
   if (forKeda.length > 0)
     yield {
       kind: 'guided',
@@ -131,16 +131,16 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       writes: true,
       run: handOverReplicas,
     };
-  if (plan.unrecorded && !input.serverSide && input.objects.some(losesFields))
+  if (change.unrecorded && !input.serverSide && input.objects.some(losesFields))
     yield {
       kind: 'restart-pods',
       name: 'remove the fields that the new manifest lacks',
       why: 'before helm 3, which removes only what its record has',
       writes: true,
       stops: podNames(input.stops.outdated),
-      run: (change) => applyTakenObjects(change, input.objects),
+      run: (attempt) => applyTakenObjects(attempt, input.objects),
     };
-  if (plan.copy !== undefined)
+  if (change.copy !== undefined)
     yield {
       kind: 'supporting',
       name: 'remove helm’s record, which was copied from another namespace',
@@ -183,20 +183,20 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
 
 /** Yields the run of helm that completes the change, and the description of a rollback. */
 function* finalHelmSteps(
-  { plan, isChange, raft, precondition }: StepsInput,
+  { change, isChange, raft, precondition }: StepsInput,
   shown: Pick<Step, 'name' | 'why' | 'stops'>,
 ): Iterable<Step> {
   if (!isChange) return;
   const members = applyEffect(raft, wantedReplicas(raft));
   yield { kind: 'helm', ...shown, writes: true, members, precondition, run: runHelm };
-  const { description } = plan;
-  if (plan.action === 'rollback' && description !== undefined)
+  const { description } = change;
+  if (change.action === 'rollback' && description !== undefined)
     yield {
       kind: 'supporting',
       name: 'record the description',
       why: 'helm rollback cannot set one',
       writes: true,
-      run: (change) => recordDescription(change, description),
+      run: (attempt) => recordDescription(attempt, description),
     };
 }
 
@@ -215,7 +215,7 @@ function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInpu
 
 /** Yields the steps that end when the pods are ready and the volumes have grown. */
 function* waitingSteps(input: RolloutInput): Iterable<Step> {
-  const { plan, smallClaims, stops, precondition } = input;
+  const { change, smallClaims, stops, precondition } = input;
   if (input.handOvers.length === 0 && startsFromZero(input))
     yield {
       kind: 'guided',
@@ -225,7 +225,7 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
       run: startFirstPods,
     };
   yield* pullAgainSteps(input.retriedPods ?? []);
-  yield watchStep(plan.timeoutSeconds);
+  yield watchStep(change.timeoutSeconds);
   if (smallClaims.length > 0)
     yield {
       kind: 'guided',
@@ -254,15 +254,15 @@ const podNames = (pods: readonly Pod[]): string[] => [
   ...new Set(pods.map(({ metadata }) => metadata.name)),
 ];
 
-const helmCommand = ({ action, target }: StepsInput['plan']): string =>
+const helmCommand = ({ action, target }: StepsInput['change']): string =>
   `helm ${action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
 
 const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect | undefined =>
   raft && { kind: 'apply', replicas, spec: raft.spec };
 
 /** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
-function neededHandOvers({ plan, live }: StepsInput) {
-  const handOvers = findHandOvers(replicasBefore(plan), plan.manifest.objects);
+function neededHandOvers({ change, live }: StepsInput) {
+  const handOvers = findHandOvers(replicasBefore(change), change.manifest.objects);
   return handOvers.filter(({ kind, name, to }) => {
     const replicas = live(`${kind}/${name}`)?.spec.replicas;
     // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
@@ -271,8 +271,8 @@ function neededHandOvers({ plan, live }: StepsInput) {
 }
 
 /** Finds the change in the number of Raft members, unless helm should make it at once. */
-function membersToMove({ plan, live, stops }: StepsInput, interimReplicas: number | undefined) {
-  const members = findMemberChange(plan.manifest.objects, (name) => live(`StatefulSet/${name}`));
+function membersToMove({ change, live, stops }: StepsInput, interimReplicas: number | undefined) {
+  const members = findMemberChange(change.manifest.objects, (name) => live(`StatefulSet/${name}`));
   if (!members || members.after < members.before || interimReplicas !== undefined) return members;
   // After a failed rollout, new members would start from the broken template.
   // So helm repairs the template and adds the members in one step.
@@ -280,12 +280,12 @@ function membersToMove({ plan, live, stops }: StepsInput, interimReplicas: numbe
 }
 
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
-function startsFromZero({ plan, live }: StepsInput): boolean {
-  const wanted = plan.manifest.objects;
+function startsFromZero({ change, live }: StepsInput): boolean {
+  const wanted = change.manifest.objects;
   const has = (objects: readonly ManifestObject[], kind: string) =>
     objects.some((object) => object.kind === kind);
   return (
-    has(plan.recorded, 'ScaledObject') &&
+    has(change.recorded, 'ScaledObject') &&
     has(wanted, 'HorizontalPodAutoscaler') &&
     workloadsOf(wanted).some(({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0)
   );

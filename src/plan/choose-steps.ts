@@ -23,8 +23,8 @@ import type { StepsInput } from './steps-input.ts';
 
 /** Returns the steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
-  const { plan, ownSecrets } = input;
-  const pipelines = pipelineSteps(plan.target, input.pipelines);
+  const { change, ownSecrets } = input;
+  const pipelines = pipelineSteps(change.target, input.pipelines);
   const steps = [
     ...openingSteps(input),
     ...pipelines.before,
@@ -36,11 +36,11 @@ export function chooseSteps(input: StepsInput): Step[] {
   ];
   return withReservations(
     steps,
-    ownSecrets.filter((name) => plan.manifest.text.includes(name)),
+    ownSecrets.filter((name) => change.manifest.text.includes(name)),
   );
 }
 
-function* openingSteps({ trials, plan: { valuesFile } }: StepsInput): Iterable<Step> {
+function* openingSteps({ trials, change: { valuesFile } }: StepsInput): Iterable<Step> {
   yield* trials.map(trialStep);
   if (valuesFile !== undefined)
     yield {
@@ -54,16 +54,16 @@ function* openingSteps({ trials, plan: { valuesFile } }: StepsInput): Iterable<S
 
 /** Yields the steps that prepare the namespace, the live objects and the Secrets for helm. */
 function* preparingSteps(input: StepsInput): Iterable<Step> {
-  const { plan } = input;
-  if (plan.createNamespace)
+  const { change } = input;
+  if (change.createNamespace)
     yield {
       kind: 'supporting',
-      name: `create namespace ${plan.target.namespace}`,
+      name: `create namespace ${change.target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
       writes: true,
       run: createNamespace,
     };
-  if (plan.takesOver)
+  if (change.takesOver)
     yield {
       kind: 'supporting',
       name: 'take over the objects that no helm release manages',
@@ -71,10 +71,10 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       writes: true,
       run: takeOverObjects,
     };
-  if (plan.claimsToKeep.length > 0)
+  if (change.claimsToKeep.length > 0)
     yield {
       kind: 'supporting',
-      name: `mark ${plan.claimsToKeep.join(', ')} to be kept`,
+      name: `mark ${change.claimsToKeep.join(', ')} to be kept`,
       why: 'before helm, which would delete the PVCs and their data',
       writes: true,
       run: keepClaims,
@@ -90,26 +90,26 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
   yield* deleteLeftovers(input.leftovers);
   // An ended trial pod does no harm, so a command that changes nothing else leaves it alone.
   if (input.isChange) yield* deleteEndedTrials(input.endedTrials);
-  yield* secretSteps(plan.secrets.filter(({ exists }) => !exists));
-  yield* plan.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey);
+  yield* secretSteps(change.secrets.filter(({ exists }) => !exists));
+  yield* change.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey);
 }
 
 /** Yields the steps that complete helm's record, so that helm can roll back to it. */
-function* rollbackRecordSteps({ plan, objects }: StepsInput): Iterable<Step> {
-  if (plan.action !== 'rollback') return;
-  const kept = keptObjects(plan.live, objects);
+function* rollbackRecordSteps({ change, objects }: StepsInput): Iterable<Step> {
+  if (change.action !== 'rollback') return;
+  const kept = keptObjects(change.live, objects);
   if (kept.length > 0)
     yield {
       kind: 'supporting',
       name: `add ${kept.join(', ')} to helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
       writes: true,
-      run: (change) => recordKeptObjects(change, kept),
+      run: (attempt) => recordKeptObjects(attempt, kept),
     };
-  if (plan.lacksReplicas)
+  if (change.lacksReplicas)
     yield {
       kind: 'supporting',
-      name: `add the number of pods to helm’s record of revision ${plan.revision}`,
+      name: `add the number of pods to helm’s record of revision ${change.revision}`,
       why: 'a later change left it to an autoscaler and took it out',
       writes: true,
       run: recordReplicas,
@@ -124,7 +124,7 @@ function deleteSupersededSteps({ superseded }: StepsInput): Step[] {
       name: `delete Secret ${superseded.join(', ')}, if no revision uses ${superseded.length === 1 ? 'it' : 'them'} afterwards`,
       why: 'last, so that a rollback still has what it needs',
       writes: true,
-      run: (change) => removeSupersededSecrets(change, superseded),
+      run: (attempt) => removeSupersededSecrets(attempt, superseded),
     },
   ];
 }

@@ -16,7 +16,7 @@ import { type CandidatePod, placePipelines } from '../release/pipelines/place.ts
 import { describeUnreadable, processOf, readStash } from '../release/pipelines/stash.ts';
 import type { XervAccess } from '../release/pods/request-xerv.ts';
 import type { AtRiskPipelines } from '../release/preview.ts';
-import type { ChangePlan } from '../release/types.ts';
+import type { Change } from '../release/types.ts';
 
 export interface PipelinePlan extends PipelineInput {
   readonly atRisk: AtRiskPipelines | undefined;
@@ -38,16 +38,16 @@ interface Pods {
 /** Finds out what a change does to every pipeline: the release's own, posted ones, and saved ones. */
 export async function planPipelines(
   access: XervAccess,
-  plan: Pick<ChangePlan, 'action' | 'target' | 'manifest' | 'running' | 'secrets'>,
+  change: Pick<Change, 'action' | 'target' | 'manifest' | 'running' | 'secrets'>,
   { stopping, running }: Pods,
   signal?: AbortSignal,
 ): Promise<PipelinePlan> {
   const { api } = access;
-  const { target, secrets: planned } = plan;
-  const wanted = plan.manifest.objects;
+  const { target, secrets: planned } = change;
+  const wanted = change.manifest.objects;
   const readingStash = readStash(api, target, signal);
   const [before, ownPipeline] = await Promise.all([
-    readOwnPipeline(api, target.namespace, pipelineSourceOf(plan.running), signal),
+    readOwnPipeline(api, target.namespace, pipelineSourceOf(change.running), signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(wanted), signal, planned),
   ]);
   const input = { target, wanted, pods: stopping, own: ownPipeline };
@@ -83,7 +83,7 @@ export async function planPipelines(
     leftOut.some(({ pod, pipeline }) => pod === candidate.pod && pipeline === candidate.pipeline);
   const command = commandForValues(target);
   const keepCommand = typedCommand(target, { pipeline: ['FILE'], 'no-pipeline': [] }, command);
-  const edited = plan.action === 'rollback' ? [] : await describeEditedFile(target, ownPipeline);
+  const edited = change.action === 'rollback' ? [] : await describeEditedFile(target, ownPipeline);
   return {
     atRisk: atRisk && {
       ...atRisk,
@@ -96,7 +96,7 @@ export async function planPipelines(
     leftOut,
     hasStash: stash.exists,
     answered,
-    change: describePipelineChange(before, ownPipeline, workloadsOf(plan.running).length > 0),
+    change: describePipelineChange(before, ownPipeline, workloadsOf(change.running).length > 0),
     edited,
     notices: [...edited, ...describeUnreadable(target, stash)],
     precondition: (deps) => findNewPipeline(deps, input, atRisk),

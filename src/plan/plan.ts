@@ -1,4 +1,4 @@
-import type { SteppedPlan } from '../apply/steps/step.ts';
+import type { SteppedChange } from '../apply/steps/step.ts';
 import { changesCluster } from '../apply/steps/step-kind.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -14,7 +14,7 @@ import {
   lastWorkingRevision,
   readRevisions,
 } from '../release/record/working-revisions.ts';
-import type { InstallPlan } from '../release/types.ts';
+import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import type { Tree } from '../values/tree.ts';
 import { checkDraft } from './check-draft.ts';
@@ -24,7 +24,7 @@ import type { Draft } from './draft.ts';
 import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
 import { isTargetTyped } from './input/target-flags.ts';
-import { toInstallPlan } from './install-plan.ts';
+import { toInstallChange } from './install-change.ts';
 import { ownedProblems } from './owned-release.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
@@ -37,7 +37,7 @@ import { planFiles } from './values-file/plan-files.ts';
 export interface Plan {
   readonly session: Session;
   /** What `apply/` does after the consent. */
-  readonly change: SteppedPlan;
+  readonly change: SteppedChange;
   /** The results of the checks. A failure forbids the change, unless it is skipped: see `findingProblems`. */
   readonly findings: readonly Finding[];
   /** What happens to objects, volumes and pods. */
@@ -50,7 +50,7 @@ export interface Plan {
 
 /** The plan of an install or upgrade, which can also be saved. */
 export interface DraftPlan extends Plan {
-  readonly change: Extract<SteppedPlan, InstallPlan>;
+  readonly change: Extract<SteppedChange, InstallChange>;
   readonly draft: Draft;
   /** The live objects that the plan was compared with, by `Kind/name`. */
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
@@ -93,13 +93,13 @@ export async function makePlan(
   const findings = skipFindings(report.findings, request.skips);
 
   // Compare with the live objects, and choose the steps.
-  const install = toInstallPlan(context, draft, { ...report, findings }, files);
+  const install = toInstallChange(context, draft, { ...report, findings }, files);
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
       { ...session, api },
       {
-        plan: install,
+        change: install,
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
@@ -123,13 +123,16 @@ export async function makePlan(
     steps,
     ranBefore: revisions && lastWorkingRevision(revisions),
     atRisk: preview.forgotten,
-    editedPipeline: compared.pipelines.edited,
-    summary: review.summary ?? [],
-    onlyStoresValues:
-      valueChanges.length > 0 &&
-      live?.status === 'deployed' &&
-      preview.objects.every(({ action }) => action === 'unchanged') &&
-      !steps.some(changesCluster),
+    notes: {
+      ...install.notes,
+      editedPipeline: compared.pipelines.edited,
+      summary: review.summary ?? [],
+      onlyStoresValues:
+        valueChanges.length > 0 &&
+        live?.status === 'deployed' &&
+        preview.objects.every(({ action }) => action === 'unchanged') &&
+        !steps.some(changesCluster),
+    },
   };
   return {
     session,

@@ -20,10 +20,10 @@ export function restartStep(
     stops: stopping.map(({ metadata }) => metadata.name),
     members: effectOf(workload),
     precondition,
-    run: (change) => {
+    run: (attempt) => {
       // New pods need the new Secrets, so a later failure must not delete them.
-      change.progress.podsNeedCreatedSecrets = true;
-      return restartWorkload(change, workload);
+      attempt.progress.podsNeedCreatedSecrets = true;
+      return restartWorkload(attempt, workload);
     },
   };
 }

@@ -112,7 +112,7 @@ export async function makeRestartPlan(
       atRisk,
       timeoutSeconds,
       secrets,
-      editedPipeline: pipelines.edited,
+      notes: { editedPipeline: pipelines.edited },
     },
     findings,
     review: {

@@ -4,7 +4,7 @@ import type { Trial } from '../apply/trial/trial-pod.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import type { PlannedObject } from '../release/preview.ts';
 import type { RunningWorkload } from '../release/rollout/snapshot.ts';
-import type { InstallPlan, RollbackPlan } from '../release/types.ts';
+import type { InstallChange, RollbackChange } from '../release/types.ts';
 import type { StoppingPods } from './compare/stopping-pods.ts';
 import type { ObjectDryRun } from './dry-run/dry-run.ts';
 
@@ -12,7 +12,7 @@ import type { ObjectDryRun } from './dry-run/dry-run.ts';
 export interface StepsInput {
   /** The pods that stay, if the user tries a failed change again. */
   readonly retriedPods?: readonly Pod[];
-  readonly plan: InstallPlan | RollbackPlan;
+  readonly change: InstallChange | RollbackChange;
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];

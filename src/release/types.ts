@@ -66,10 +66,12 @@ export interface ReleaseWriter extends ReleaseReader {
   readonly gracePeriods?: GracePeriods;
 }
 
-/** What a change will do. The user confirms exactly this. */
-export interface ChangePlan extends CurrentObjects {
+/** What an install, upgrade, rollback or restart will do. The user confirms exactly this. */
+export interface Change extends CurrentObjects {
   readonly action: Exclude<Action, 'uninstall' | 'hand-over'>;
   readonly target: Target;
+  /** The new manifest. */
+  readonly manifest: Manifest;
   readonly secrets: readonly PlannedSecret[];
   /** The live release; undefined if there is none. */
   readonly live: Release | undefined;
@@ -79,26 +81,35 @@ export interface ChangePlan extends CurrentObjects {
   readonly unrecorded?: Unrecorded | undefined;
   /** The newest revision whose pods were ready: the target of a rollback if this change fails. */
   readonly ranBefore?: number | undefined;
-  /** Where the values come from, so that a failure can name their file or flag. */
-  readonly layers?: Layers;
   /** What to deploy again when the pods have restarted. */
   readonly atRisk?: AtRiskPipelines | undefined;
-  /** Says that the pipeline's file has an edit that this change does not deploy. */
-  readonly editedPipeline?: readonly string[];
-  /** Names the user's `-f` files that lack this change. */
-  readonly leftBehind?: readonly string[];
+  /** How long to watch the rollout, in seconds. */
+  readonly timeoutSeconds: number;
+  readonly notes: OutcomeNotes;
+}
+
+/** What planning has found out for the text of the outcome. It changes nothing that the steps do. */
+interface OutcomeNotes {
+  /** Where the values come from, so that a failure can name their file or flag. */
+  readonly layers?: Layers;
   /** The settings that change, as the review shows them. */
   readonly summary?: readonly ChangedRow[];
   /** Set if the values change, but no object, Secret, volume or pod does. */
   readonly onlyStoresValues?: boolean;
   /** Says which class or access mode the existing PVCs keep, against the values. */
   readonly keptVolumes?: readonly string[];
-  /** The new manifest. */
-  readonly manifest: Manifest;
   /** Access paths to the API that will not work, and why. */
   readonly blockedPaths?: BlockedPaths;
-  /** How long to watch the rollout, in seconds. */
-  readonly timeoutSeconds: number;
+  /** Says that the pipeline's file has an edit that this change does not deploy. */
+  readonly editedPipeline?: readonly string[];
+  /** Names the user's `-f` files that lack this change. */
+  readonly leftBehind?: readonly string[];
+  /** The files with which `install -f` reproduces the release: the given ones, or else the written one. */
+  readonly editFiles?: readonly string[];
+  /** What that command needs besides the files. */
+  readonly editArguments?: readonly string[];
+  /** The command that applies the next edit, if a password keeps the values file from being written. */
+  readonly nextEdit?: Command | undefined;
 }
 
 /** What only a change through helm has. */
@@ -112,18 +123,12 @@ export interface HelmFields {
   readonly forceConflicts?: boolean;
   /** The values file to write, if any. */
   readonly valuesFile: PlannedFile | undefined;
-  /** The files with which `install -f` reproduces the release: the given ones, or else the written one. */
-  readonly editFiles?: readonly string[];
-  /** What that command needs besides the files. */
-  readonly editArguments?: readonly string[];
-  /** The command that applies the next edit, if a password keeps the values file from being written. */
-  readonly nextEdit?: Command | undefined;
   /** The note for each revision that this change makes. */
   readonly filesNote?: FilesNote | undefined;
 }
 
 /** An install or upgrade. `helm template` renders its manifest for this cluster. */
-export interface InstallPlan extends ChangePlan, HelmFields {
+export interface InstallChange extends Change, HelmFields {
   readonly action: 'install' | 'upgrade';
   readonly chart: Chart;
   /** Values for helm: every layer except the chart's defaults, without secrets. */
@@ -133,7 +138,7 @@ export interface InstallPlan extends ChangePlan, HelmFields {
 }
 
 /** A rollback to an earlier revision; its manifest comes from helm's record. */
-export interface RollbackPlan extends ChangePlan, HelmFields {
+export interface RollbackChange extends Change, HelmFields {
   readonly action: 'rollback';
   readonly live: Release;
   readonly revision: number;
@@ -142,11 +147,11 @@ export interface RollbackPlan extends ChangePlan, HelmFields {
   /** Whether helm's record of the revision lacks the number of pods, which the manifest has. */
   readonly lacksReplicas?: boolean;
   /** Set if its values are not quite those of the revision: then helm applies them as an upgrade. */
-  readonly changed?: Pick<InstallPlan, 'chart' | 'values' | 'description'>;
+  readonly changed?: Pick<InstallChange, 'chart' | 'values' | 'description'>;
 }
 
-/** A restart of the pods, without helm. */
-export interface RestartPlan extends ChangePlan, Partial<Record<keyof HelmFields, undefined>> {
+/** A restart of the pods. It runs no helm, so each of helm's fields is undefined. */
+export interface RestartChange extends Change, Partial<Record<keyof HelmFields, undefined>> {
   readonly action: 'restart';
 }
 

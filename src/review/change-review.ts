@@ -72,7 +72,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
   const { pipeline, upgradeNotes = [] } = plan.preview;
   const isForNewVolumes = ({ ids = [] }: ChangedRow) =>
     ids.some((id) => id === 'storage-class' || id === 'persistence-class') &&
-    Boolean(plan.change.keptVolumes?.length);
+    Boolean(plan.change.notes.keptVolumes?.length);
   return [
     ...choices,
     ...summary.map((row, index) => ({

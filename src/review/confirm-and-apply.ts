@@ -47,10 +47,10 @@ function printValuesToStdout({ printYaml }: CommandContext, plan: Plan): Plan {
 }
 
 function dryRun(plan: Plan) {
-  const { target, valuesFile, steps, editedPipeline } = plan.change;
+  const { target, valuesFile, steps, notes } = plan.change;
   const typed = typedNameFor(plan.findings, target, plan.preview);
   const fileClause = valuesFile ? ` and ${valuesFile.shown} written` : '';
-  const isOutdated = plan.review.outdated || editedPipeline?.length || valuesFile?.hasEdits;
+  const isOutdated = plan.review.outdated || notes.editedPipeline?.length || valuesFile?.hasEdits;
   const upToDate = isOutdated ? '' : 'Already up to date. ';
   return conclude('done', exitCodes.done, {
     ...(!writesToCluster(steps) && { brief: { message: `${upToDate}Nothing would change.` } }),

@@ -2,7 +2,7 @@
 // The user has agreed only to the undo that the review announced, so a riskier undo does not run.
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
-import { helmMayHaveChangedRelease, type StepContext } from '../apply/steps/step.ts';
+import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
 import { isHelm } from '../apply/steps/step-kind.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
@@ -40,7 +40,7 @@ interface FailedChange {
   readonly context: CommandContext;
   readonly reporter: Reporter;
   readonly plan: Plan;
-  readonly attempt: StepContext;
+  readonly attempt: Attempt;
 }
 
 /** The failed change stays as it is, and the outcome says why. */

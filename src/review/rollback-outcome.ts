@@ -1,6 +1,6 @@
 // With `--rollback-on-failure`, a failed change and its undo share one outcome. JSON gets the cause and the result.
 // People have read the cause before the undo began, so `brief` repeats it only in its last lines.
-import type { StepContext } from '../apply/steps/step.ts';
+import type { Attempt } from '../apply/steps/step.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { ownCommand } from '../cli/own-command.ts';
@@ -49,7 +49,7 @@ export function cancelledBeforeUndo({ event }: HeldOutcome): HeldOutcome {
 /** The user has to run the rollback or uninstall, after a consent or a fix. */
 export function refusedUndo(
   ended: HeldOutcome,
-  { plan: { target }, progress }: StepContext,
+  { change: { target }, progress }: Attempt,
   undo: UndoGoal,
   problems: readonly Problem[],
 ): HeldOutcome {

@@ -15,7 +15,7 @@ import { readWritten } from '../plan/values-file/written-file.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { row } from '../release/status/next-steps.ts';
-import type { PlannedFile } from '../release/types.ts';
+import type { Change, PlannedFile } from '../release/types.ts';
 import { updateHeader } from '../values/file/header.ts';
 import type { Tree } from '../values/tree.ts';
 import { problemLines } from './connect.ts';
@@ -36,7 +36,8 @@ export async function savePlannedValues(
   const { target, manifest } = plan.change;
   const file = fileToSave(plan);
   const refusal =
-    (await findPasswordRefusal(state, draft.values, file)) ?? (file ? undefined : whyNoFile(plan));
+    (await findPasswordRefusal(state, draft.values, file)) ??
+    (file ? undefined : whyNoFile(plan.change.notes));
   const pending = draft.secrets
     .filter(({ exists, pending }) => !exists && !pending.isGenerated)
     .map(({ name, pending }) => ({ ...pending, name }));
@@ -97,7 +98,7 @@ function failedLines({ findings }: DraftPlan): Line[] {
   return [{ text: '' }, { text, sign: 'warning' }];
 }
 
-const whyNoFile = ({ change: { editFiles = [] } }: DraftPlan) =>
+const whyNoFile = ({ editFiles = [] }: Change['notes']) =>
   editFiles.length > 0
     ? `There is nothing to save: the values are those of ${editFiles.join(' and ')}.`
     : 'This run has no values file that it may write. Start again with --values-out FILE.';

@@ -63,9 +63,9 @@ describeCluster('status', (cluster) => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const image = { repository: 'registry.example/unpullable/xerv', tag: '1' };
-    const plan = await makePlan(deps, target, { values: { image } });
+    const change = await makePlan(deps, target, { values: { image } });
     await run(
-      applyRelease({ ...deps, gracePeriods: shortGraces }, plan, new AbortController().signal),
+      applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
     );
 
     const status = await readStatus(deps, target);
@@ -78,9 +78,9 @@ describeCluster('status', (cluster) => {
   test('is progressing while a pod may still be starting, and failing after ten minutes', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
-    const plan = await makePlan(deps, target, { values: { image: { tag: 'never-ready' } } });
+    const change = await makePlan(deps, target, { values: { image: { tag: 'never-ready' } } });
     const controller = new AbortController();
-    await run(applyRelease(deps, plan, controller.signal), (event) => {
+    await run(applyRelease(deps, change, controller.signal), (event) => {
       if (event.type === 'rollout') controller.abort();
     });
 

@@ -146,7 +146,7 @@ describeCluster('larger volumes', (cluster) => {
     const root = process.cwd();
     process.chdir((await openWorkplace(cluster, namespace)).directory);
     onTestFinished(() => process.chdir(root));
-    const plan = await makePlan(deps, target, { values: raft('3Gi') });
+    const change = await makePlan(deps, target, { values: raft('3Gi') });
     // While it waits for the volume, its clock is a hundred times faster.
     let isClockFast = false;
     let skipped = 0;
@@ -159,7 +159,7 @@ describeCluster('larger volumes', (cluster) => {
       return deps.sleep(milliseconds / 100, signal);
     };
     const { result, events } = await run(
-      applyRelease({ ...deps, now, sleep }, plan, new AbortController().signal),
+      applyRelease({ ...deps, now, sleep }, change, new AbortController().signal),
       (event) => {
         const text = JSON.stringify(event);
         if (/wait until the volumes.*started/.test(text)) [isClockFast, started] = [true, now()];

@@ -67,7 +67,7 @@ describeCluster('install', (cluster) => {
     const { secrets } = await makePlan(deps, target, { pending: [redisUrl] });
     const secret = secrets[0]?.name ?? '';
     const values = redisValues(secret);
-    return { secret, plan: await makePlan(deps, target, { secrets, values }) };
+    return { secret, change: await makePlan(deps, target, { secrets, values }) };
   }
 
   test('writes the values file first, for its owner only', async () => {
@@ -89,7 +89,7 @@ describeCluster('install', (cluster) => {
   test('changes nothing in the cluster if the values file cannot be written', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
-    const plan = await makePlan(deps, target, {
+    const change = await makePlan(deps, target, {
       valuesFile: {
         path: '/nonexistent/xerv-values.yaml',
         shown: '/nonexistent/xerv-values.yaml',
@@ -97,7 +97,7 @@ describeCluster('install', (cluster) => {
       },
     });
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     expect(result).toEqual({ outcome: 'failed', exitCode: 1 });
     expect(outcomeOf(events).problems[0]?.why).toContain('/nonexistent');
@@ -125,12 +125,12 @@ describeCluster('install', (cluster) => {
     const target = targetOf(cluster, await makeNamespace(cluster));
     const draft = await makePlan(deps, target, { pending: [redisUrl] });
     const name = draft.secrets[0]?.name ?? '';
-    const plan = await makePlan(deps, target, {
+    const change = await makePlan(deps, target, {
       secrets: draft.secrets,
       values: redisValues(name),
     });
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     expect(result.outcome).toBe('done');
     expect(name).toMatch(/^xerv-redis-[0-9a-f]{8}$/);
@@ -161,9 +161,9 @@ describeCluster('install', (cluster) => {
       metadata: { name: 'xerv' },
       spec: { ports: [{ port: 80 }] },
     });
-    const { plan } = await planWithSecret(deps, target);
+    const { change } = await planWithSecret(deps, target);
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     // helm refuses the foreign Service before it writes anything.
     expect(outcomeOf(events).problems[0]?.message).toContain('Service xerv');
@@ -177,9 +177,9 @@ describeCluster('install', (cluster) => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     await forbidServices(target.namespace);
-    const plan = await makePlan(deps, target);
+    const change = await makePlan(deps, target);
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(outcomeOf(events)).toMatchObject({
@@ -200,9 +200,9 @@ describeCluster('install', (cluster) => {
     const deps = { ...opened, releases: { ...opened.releases, history } };
     const target = targetOf(cluster, await makeNamespace(cluster));
     await forbidServices(target.namespace);
-    const { secret, plan } = await planWithSecret(opened, target);
+    const { secret, change } = await planWithSecret(opened, target);
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     expect(await ourSecrets(target.namespace)).toEqual([secret]);
@@ -215,12 +215,12 @@ describeCluster('install', (cluster) => {
     const path = join(await mkdtemp(join(tmpdir(), 'xerv-')), 'values.yaml');
     onTestFinished(() => rm(dirname(path), { recursive: true }));
     const valuesFile = { path, shown: path, text: 'replicaCount: 1\n' };
-    const plan = await makePlan(deps, target, { valuesFile, values: { replicaCount: 1 } });
+    const change = await makePlan(deps, target, { valuesFile, values: { replicaCount: 1 } });
     await install(await openDependencies(cluster), target, {
       values: { executor: { maxConcurrentTraces: 7 } },
     });
 
-    const { events, result } = await run(applyRelease(deps, plan, never));
+    const { events, result } = await run(applyRelease(deps, change, never));
 
     expect(result).toEqual({ outcome: 'failed', exitCode: 3 });
     expect(outcomeOf(events).problems[0]?.message).toContain(
@@ -237,10 +237,10 @@ describeCluster('install', (cluster) => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const values = { extraObjects: [waitingHook('pre-install')] };
-    const plan = await makePlan(deps, target, { values });
+    const change = await makePlan(deps, target, { values });
     const controller = new AbortController();
 
-    const ending = run(applyRelease(deps, plan, controller.signal));
+    const ending = run(applyRelease(deps, change, controller.signal));
     await untilHookRuns(cluster, target.namespace).finally(() => controller.abort());
 
     const { events, result } = await ending;
@@ -255,18 +255,18 @@ describeCluster('install', (cluster) => {
     const target = targetOf(cluster, await makeNamespace(cluster));
     const directory = await mkdtemp(join(tmpdir(), 'xerv-values-'));
     onTestFinished(() => rm(directory, { recursive: true }));
-    const plan = await makePlan(deps, target, {
+    const change = await makePlan(deps, target, {
       pending: [redisUrl],
       valuesFile: { path: join(directory, 'v.yaml'), shown: './v.yaml', text: 'replicaCount: 1\n' },
     });
     const controller = new AbortController();
 
-    const { events, result } = await run(applyRelease(deps, plan, controller.signal), (event) => {
+    const { events, result } = await run(applyRelease(deps, change, controller.signal), (event) => {
       if (event.type === 'step' && event.step.startsWith('create Secret')) controller.abort();
     });
 
     expect(result.outcome).toBe('cancelled');
-    const name = plan.secrets[0]?.name;
+    const name = change.secrets[0]?.name;
     expect(outcomeOf(events).state).toBe(
       `No release xerv was created. Changed so far: secrets/${name}. The new Secret ${name} was removed. ./v.yaml contains the new values, but they are not applied. The URL of redis with its password is not in it: set XERV_DEPLOY_REDIS_URL again.`,
     );
@@ -276,10 +276,10 @@ describeCluster('install', (cluster) => {
   test('only stops watching if it is cancelled after helm has finished', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
-    const plan = await makePlan(deps, target, { values: { image: { tag: 'slow-start' } } });
+    const change = await makePlan(deps, target, { values: { image: { tag: 'slow-start' } } });
     const controller = new AbortController();
 
-    const { events, result } = await run(applyRelease(deps, plan, controller.signal), (event) => {
+    const { events, result } = await run(applyRelease(deps, change, controller.signal), (event) => {
       if (event.type === 'rollout') controller.abort();
     });
 

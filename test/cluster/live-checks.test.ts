@@ -30,9 +30,9 @@ describeCluster('checks that ask the API server', (cluster) => {
     const state = await readTargetState(deps, target);
     // Rendered as a user with read access, although rendering itself needs none.
     const admin = await openDependencies(cluster);
-    const plan = await makePlan(admin, target, options);
+    const change = await makePlan(admin, target, options);
     const { values = {}, action } = options;
-    const input = checkInput({ values, objects: plan.manifest.objects });
+    const input = checkInput({ values, objects: change.manifest.objects });
     const found = await runLiveChecks(deps, state, { ...input, target }, action);
     return found.filter(({ status }) => status !== 'pass');
   };

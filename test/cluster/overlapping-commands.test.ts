@@ -30,14 +30,14 @@ describeCluster('commands that overlap', (cluster) => {
       const deps = await openDependencies(cluster);
       const material = new SecretMaterial('redis://:password@redis:6379');
       const pending = { backend: 'redis', name, key: 'url', material } as const;
-      const plan = await makePlan(deps, target, {
+      const change = await makePlan(deps, target, {
         secrets: [{ name, pending, exists }],
         values: {
           replicaCount: 1,
           dispatch: { backend: 'redis', redis: { existingSecret: name } },
         },
       });
-      return applyRelease(deps, plan, signal);
+      return applyRelease(deps, change, signal);
     };
     const secrets = async () =>
       (await names(cluster, 'secrets', namespace)).filter((name) => !name.startsWith('sh.helm'));

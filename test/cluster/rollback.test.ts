@@ -37,9 +37,9 @@ describeCluster('rollback', (cluster) => {
     target: ReturnType<typeof targetOf>,
     values: Tree,
   ) {
-    const plan = await makePlan(deps, target, { values });
+    const change = await makePlan(deps, target, { values });
     const { events, result } = await run(
-      applyRelease({ ...deps, gracePeriods: shortGraces }, plan, new AbortController().signal),
+      applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
     );
     expect(result.outcome).toBe('failed');
     return outcomeOf(events);

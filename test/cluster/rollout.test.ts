@@ -24,10 +24,10 @@ describeCluster('rollout', (cluster) => {
   const fail = async (options: PlanOptions) => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
-    const plan = await makePlan(deps, target, { timeoutSeconds, ...options });
+    const change = await makePlan(deps, target, { timeoutSeconds, ...options });
     const startedAt = Date.now();
     const { events, result } = await run(
-      applyRelease({ ...deps, gracePeriods: shortGraces }, plan, new AbortController().signal),
+      applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
     );
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     const outcome = outcomeOf(events);
@@ -82,9 +82,9 @@ describeCluster('rollout', (cluster) => {
     const level = 'pod-security.kubernetes.io/enforce=restricted';
     await kubectl(cluster, ['label', 'namespace', target.namespace, level]);
     const values = { podSecurityContext: { runAsNonRoot: false }, image: { tag: '0.1.1' } };
-    const plan = await makePlan(deps, target, { values, timeoutSeconds: 30 });
+    const change = await makePlan(deps, target, { values, timeoutSeconds: 30 });
 
-    const { events } = await run(applyRelease(deps, plan, new AbortController().signal));
+    const { events } = await run(applyRelease(deps, change, new AbortController().signal));
 
     expect(outcomeOf(events).message).toContain('the cluster refuses pods of xerv');
     expect(evidence(outcomeOf(events).diagnoses[0])).toContain('violates PodSecurity');

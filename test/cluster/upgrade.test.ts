@@ -50,8 +50,8 @@ describeCluster('upgrade', (cluster) => {
       const name = draft.secrets[0]?.name ?? '';
       const redis = { existingSecret: name, existingSecretKey: 'url' };
       const values = { dispatch: { backend: 'redis', redis } };
-      const plan = await makePlan(deps, target, { secrets: draft.secrets, values });
-      const { result } = await run(applyRelease(deps, plan, new AbortController().signal));
+      const change = await makePlan(deps, target, { secrets: draft.secrets, values });
+      const { result } = await run(applyRelease(deps, change, new AbortController().signal));
       expect(result.outcome).toBe('done');
       return { name, pods: (await podsOf(target.namespace)).map(({ metadata }) => metadata.uid) };
     };

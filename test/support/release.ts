@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { onTestFinished } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { planSecrets } from '../../src/apply/secrets.ts';
-import type { SteppedPlan } from '../../src/apply/steps/step.ts';
+import type { SteppedChange } from '../../src/apply/steps/step.ts';
 import { parseInvocation } from '../../src/cli/parse.ts';
 import { openApi } from '../../src/cluster/api/connection.ts';
 import { createHelm } from '../../src/cluster/helm/helm.ts';
@@ -39,7 +39,7 @@ import { lastWorkingRevision } from '../../src/release/record/working-revisions.
 import type { GracePeriods } from '../../src/release/rollout/causes/possible-cause.ts';
 import { expectedSeconds } from '../../src/release/rollout/expected-seconds.ts';
 import type { Target } from '../../src/release/target.ts';
-import type { InstallPlan, ReleaseWriter } from '../../src/release/types.ts';
+import type { InstallChange, ReleaseWriter } from '../../src/release/types.ts';
 import { claimsToProtect } from '../../src/release/volumes/claims.ts';
 import type { GivenSecret } from '../../src/values/secrets.ts';
 import type { Tree } from '../../src/values/tree.ts';
@@ -106,9 +106,9 @@ export interface PlanOptions {
   readonly createNamespace?: boolean;
   readonly pending?: readonly GivenSecret[];
   /** Those of an earlier plan, which the values name. */
-  readonly secrets?: InstallPlan['secrets'];
+  readonly secrets?: InstallChange['secrets'];
   readonly timeoutSeconds?: number;
-  readonly valuesFile?: InstallPlan['valuesFile'];
+  readonly valuesFile?: InstallChange['valuesFile'];
 }
 
 /** Shorter ones, for tests that need not wait as long as a real run. */
@@ -131,7 +131,7 @@ export async function makePlan(
   deps: ReleaseWriter,
   target: Target,
   options: PlanOptions = {},
-): Promise<Extract<SteppedPlan, InstallPlan>> {
+): Promise<Extract<SteppedChange, InstallChange>> {
   const { chart = bundledChart, pending = [] } = options;
   const state = await readTargetState(deps, target);
   if (state.problems.length > 0) throw new Error(state.problems[0]?.message);
@@ -156,7 +156,7 @@ export async function makePlan(
   });
   if (!rendered.ok) throw new Error(rendered.failure.detail);
   const objects = parseManifest(rendered.value);
-  const plan: InstallPlan = {
+  const change: InstallChange = {
     action: live ? 'upgrade' : 'install',
     target,
     chart: { reference: chart, bundled: chart === bundledChart },
@@ -170,18 +170,19 @@ export async function makePlan(
     timeoutSeconds: options.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
     ranBefore: state.history && lastWorkingRevision(state.history),
     valuesFile: options.valuesFile,
+    notes: {},
   };
   if (!version.ok) throw new Error(version.failure.detail);
   const serverSide = usesServerSideApply(version.value, live);
-  const input = dryRunInputOf(target, { state, current: plan }, objects, serverSide);
+  const input = dryRunInputOf(target, { state, current: change }, objects, serverSide);
   const dryRuns = await dryRunObjects(deps.api, input);
   const { steps, preview } = await compareWithLive(deps, {
-    plan,
+    change,
     dryRuns,
     serverSide,
     changesValues: true,
   });
-  return { ...plan, steps, atRisk: preview.forgotten };
+  return { ...change, steps, atRisk: preview.forgotten };
 }
 
 /** Plans a rollback as the command does, with a values file in a folder of its own. */
@@ -247,8 +248,8 @@ export async function install(
   target: Target,
   options: PlanOptions = {},
 ): Promise<readonly ReleaseEvent[]> {
-  const plan = await makePlan(deps, target, options);
-  const { events, result } = await run(applyRelease(deps, plan, new AbortController().signal));
+  const change = await makePlan(deps, target, options);
+  const { events, result } = await run(applyRelease(deps, change, new AbortController().signal));
   if (result.outcome !== 'done') throw new Error(JSON.stringify(events.at(-1), null, 1));
   return events;
 }

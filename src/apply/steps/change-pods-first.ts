@@ -5,10 +5,10 @@ import { getNode, setNode } from '../../values/tree.ts';
 import { writableRecord } from '../follow-rollout.ts';
 import { dropStaleNote, noteChange } from './note-change.ts';
 import { applyWithHelm } from './run-helm.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import type { Attempt, StepEnd } from './step.ts';
 
 interface GrowthInput {
-  readonly plan: StepContext['plan'];
+  readonly change: Attempt['change'];
   /** Reads a live workload by `Kind/name`. */
   readonly live: (object: string) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
@@ -20,10 +20,10 @@ interface GrowthInput {
  * would start with the old rules, and restart afterwards.
  * @returns the number of running pods; undefined if helm can change and add pods at once
  */
-export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number | undefined {
-  const plannedObjects = plan.manifest.objects;
+export function podsToChangeFirst({ change, live, objects }: GrowthInput): number | undefined {
+  const plannedObjects = change.manifest.objects;
   const [main] = workloadsOf(plannedObjects);
-  if (plan.action !== 'upgrade' || !plan.chart.bundled || !main) return undefined;
+  if (change.action !== 'upgrade' || !change.chart.bundled || !main) return undefined;
   const name = `${main.kind}/${main.name}`;
   const planned = objects.find(({ object }) => object === name);
   const running = live(name);
@@ -31,7 +31,7 @@ export function podsToChangeFirst({ plan, live, objects }: GrowthInput): number 
   if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
   // Pods that were scaled down by hand need no extra step: a revision without them would change
   // more than the review says.
-  const [recorded] = workloadsOf(plan.recorded);
+  const [recorded] = workloadsOf(change.recorded);
   if (before < (recorded?.object.spec.replicas ?? 0)) return undefined;
   return backendOf(plannedObjects) === 'raft' || hasRequiredAntiAffinity(running)
     ? before
@@ -49,25 +49,25 @@ function hasRequiredAntiAffinity(running: Workload | undefined): boolean {
 
 /** Runs helm with every change except the new number of pods. */
 export async function changePodsFirst(
-  change: StepContext,
+  attempt: Attempt,
   replicas: number,
 ): Promise<StepEnd | undefined> {
-  const { plan, progress } = change;
-  if (plan.action !== 'upgrade' || !plan.live) return undefined;
-  const revision = plan.live.revision + 1;
+  const { change, progress } = attempt;
+  if (change.action !== 'upgrade' || !change.live) return undefined;
+  const revision = change.live.revision + 1;
   progress.startedHelm = true;
-  const finalReplicas = workloadsOf(plan.manifest.objects)[0]?.object.spec.replicas ?? replicas;
+  const finalReplicas = workloadsOf(change.manifest.objects)[0]?.object.spec.replicas ?? replicas;
   // The note is written before and after helm, because an earlier step may have removed the StatefulSet.
-  await noteChange(change, { replicas: finalReplicas }, revision);
-  const values = setNode(plan.values, ['replicaCount'], replicas);
-  const end = await applyWithHelm({ ...change, plan: { ...plan, values } });
-  await noteChange(change, { replicas: finalReplicas }, revision);
+  await noteChange(attempt, { replicas: finalReplicas }, revision);
+  const values = setNode(change.values, ['replicaCount'], replicas);
+  const end = await applyWithHelm({ ...attempt, change: { ...change, values } });
+  await noteChange(attempt, { replicas: finalReplicas }, revision);
   if (end) {
-    await dropStaleNote(change);
+    await dropStaleNote(attempt);
     return end;
   }
   progress.halfwayRevision = revision;
-  const record = writableRecord(change);
-  if (record) await change.deps.releases.mark(record, 'halfway');
+  const record = writableRecord(attempt);
+  if (record) await attempt.deps.releases.mark(record, 'halfway');
   return undefined;
 }

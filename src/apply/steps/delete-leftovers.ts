@@ -3,7 +3,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
-import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
+import { type Attempt, type Step, type StepResult, unfinished } from './step.ts';
 
 /**
  * While an ended pod is still listed, a Deployment with the strategy Recreate does not notice that its
@@ -26,18 +26,20 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
           : `delete the old pods ${listed}, which have ended`,
       why: 'otherwise Kubernetes may wait ten minutes before it starts the new pod',
       writes: true,
-      run: (change) => deletePods(change, pods),
+      run: (attempt) => deletePods(attempt, pods),
     },
   ];
 }
 
 /** A failed deletion only warns, because Kubernetes eventually continues on its own. */
 async function* deletePods(
-  { deps, plan }: StepContext,
+  { deps, change }: Attempt,
   pods: readonly Pod[],
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   for (const { name, uid = '' } of pods.map(({ metadata }) => metadata)) {
-    const deleted = await deps.api.delete(`${paths.pods(plan.target.namespace)}/${name}`, { uid });
+    const deleted = await deps.api.delete(`${paths.pods(change.target.namespace)}/${name}`, {
+      uid,
+    });
     if (deleted.ok || deleted.failure.kind === 'not-found') continue;
     const why = deleted.failure.message;
     yield notice(`The new pod may start late. Could not delete pod ${name}: ${why}`, 'warning');

@@ -1,10 +1,10 @@
 import type { ReleaseEvent } from '../../release/events.ts';
 import { describeRollback } from '../../release/record/description.ts';
-import { type StepContext, type StepResult, unfinished } from './step.ts';
+import { type Attempt, type StepResult, unfinished } from './step.ts';
 
 /** Adds the description to helm's record, because `helm rollback` takes none. A failure only warns. */
 export async function* recordDescription(
-  { deps, plan: { target }, progress }: StepContext,
+  { deps, change: { target }, progress }: Attempt,
   text: string,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   if (!progress.createdRevision) return unfinished;

@@ -17,7 +17,7 @@ import { ownFields } from '../field-manager.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import { restartPod } from './restart-pods.ts';
-import { concluded, type StepContext, type StepEnd, stepFailed } from './step.ts';
+import { type Attempt, concluded, type StepEnd, stepFailed } from './step.ts';
 
 /** A StatefulSet's PVC that is smaller than in the manifest. */
 interface SmallClaim {
@@ -26,19 +26,19 @@ interface SmallClaim {
 }
 
 /** Requests larger volumes for PVCs that have not requested them yet. */
-export async function growVolumes(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  const small = await findSmallClaims(change, ({ spec }) => spec.resources.requests.storage);
-  if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
+export async function growVolumes(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change } = attempt;
+  const small = await findSmallClaims(attempt, ({ spec }) => spec.resources.requests.storage);
+  if (!small.ok) return stepFailure(attempt, small.failure, 'read the PVCs');
   const [firstClaim] = small.value;
-  if (firstClaim) await noteChange(change, { size: firstClaim.requestedSize });
+  if (firstClaim) await noteChange(attempt, { size: firstClaim.requestedSize });
   for (const { claim, requestedSize } of small.value) {
     const { name } = claim.metadata;
-    const path = ownFields(`${paths.claims(plan.target.namespace)}/${name}`);
+    const path = ownFields(`${paths.claims(change.target.namespace)}/${name}`);
     const body = { spec: { resources: { requests: { storage: requestedSize } } } };
     const grown = await deps.api.patch(path, body, anyObject);
     if (!grown.ok)
-      return stepFailure(change, grown.failure, `grow PVC ${name} to ${requestedSize}`);
+      return stepFailure(attempt, grown.failure, `grow PVC ${name} to ${requestedSize}`);
   }
   return undefined;
 }
@@ -65,25 +65,25 @@ interface ClaimHistory {
  * PVC then stays at FileSystemResizePending, and this step restarts the pods one at a time.
  */
 export async function* awaitVolumes(
-  change: StepContext,
+  attempt: Attempt,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { deps, plan, signal } = change;
+  const { deps, change, signal } = attempt;
   const history: ClaimHistory = { statuses: new Map(), restarted: new Set() };
   while (!signal.aborted) {
-    const small = await findSmallClaims(change, ({ status }) => status.capacity.storage);
-    if (!small.ok) return stepFailure(change, small.failure, 'read the PVCs');
+    const small = await findSmallClaims(attempt, ({ status }) => status.capacity.storage);
+    if (!small.ok) return stepFailure(attempt, small.failure, 'read the PVCs');
     if (small.value.length === 0) return undefined;
-    const end = yield* handleStalledClaims(change, small.value, history);
+    const end = yield* handleStalledClaims(attempt, small.value, history);
     if (end) return end;
     await deps.sleep(pauseMilliseconds, signal);
   }
   return concluded(
     yield* concludeCancelled({
       message: 'Stopped waiting; the volumes continue to grow in the cluster.',
-      state: `Release ${plan.target.release} is deployed.`,
+      state: `Release ${change.target.release} is deployed.`,
       next: [
-        `See the state: ${ownCommand(plan.target, 'status')}`,
-        `Finish it: ${ownCommand(plan.target, 'upgrade')}`,
+        `See the state: ${ownCommand(change.target, 'status')}`,
+        `Finish it: ${ownCommand(change.target, 'upgrade')}`,
       ],
     }),
   );
@@ -94,17 +94,17 @@ export async function* awaitVolumes(
  * It restarts at most one pod, because the other PVCs may have changed by the time that pod is back.
  */
 async function* handleStalledClaims(
-  change: StepContext,
+  attempt: Attempt,
   claims: readonly SmallClaim[],
   history: ClaimHistory,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   for (const { claim, requestedSize } of claims) {
     const { name } = claim.metadata;
-    const stalledFor = trackStall(history, claim, change.deps.now());
+    const stalledFor = trackStall(history, claim, attempt.deps.now());
     const needsRestart = isResizePending(claim) && stalledFor >= pendingMilliseconds;
     if (needsRestart && !history.restarted.has(name)) {
       history.restarted.add(name);
-      const restart = yield* restartPodOfClaim(change, name);
+      const restart = yield* restartPodOfClaim(attempt, name);
       if (restart.kind === 'failed') return restart.end;
       if (restart.kind === 'restarted') {
         // The volume gets the full time again to grow under the new pod.
@@ -138,28 +138,28 @@ type Restart =
   | { readonly kind: 'failed'; readonly end: StepEnd };
 
 async function* restartPodOfClaim(
-  change: StepContext,
+  attempt: Attempt,
   claimName: string,
 ): AsyncGenerator<ReleaseEvent, Restart> {
-  const pods = await change.deps.api.list(paths.pods(change.plan.target.namespace), podSchema);
+  const pods = await attempt.deps.api.list(paths.pods(attempt.change.target.namespace), podSchema);
   if (!pods.ok)
-    return { kind: 'failed', end: stepFailure(change, pods.failure, 'find the pod of a PVC') };
+    return { kind: 'failed', end: stepFailure(attempt, pods.failure, 'find the pod of a PVC') };
   const pod = pods.value.find((candidate) => claimsOfPod(candidate).includes(claimName));
   if (!pod) return { kind: 'no-pod' };
   yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);
-  const end = yield* restartPod(change, pod);
+  const end = yield* restartPod(attempt, pod);
   // After an abort, the wait for the volumes ends the change.
   return end && end.kind !== 'unfinished' ? { kind: 'failed', end } : { kind: 'restarted' };
 }
 
 /** @param sizeOf reads the requested or the actual size of a PVC */
 async function findSmallClaims(
-  { deps: { api }, plan }: StepContext,
+  { deps: { api }, change }: Attempt,
   sizeOf: (claim: PersistentVolumeClaim) => string | number | undefined,
 ): Promise<ApiResult<SmallClaim[]>> {
   const small: SmallClaim[] = [];
-  for (const [name, requestedSize] of templateClaims(plan.manifest.objects)) {
-    const path = `${paths.claims(plan.target.namespace)}/${name}`;
+  for (const [name, requestedSize] of templateClaims(change.manifest.objects)) {
+    const path = `${paths.claims(change.target.namespace)}/${name}`;
     const found = await optional(api.get(path, persistentVolumeClaim));
     if (!found.ok) return found;
     const size = found.value && sizeOf(found.value);

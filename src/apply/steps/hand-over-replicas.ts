@@ -10,7 +10,7 @@ import { anyObject, workload } from '../../cluster/objects/objects.ts';
 import { editObjects } from '../../release/record/stored-manifest.ts';
 import { freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import type { Attempt, StepEnd } from './step.ts';
 
 /** A workload whose number of replicas gets a new owner: helm or an autoscaler. */
 export type HandOver = ManifestWorkload & { readonly to: 'autoscaler' | 'helm' };
@@ -44,17 +44,17 @@ export function findHandOvers(
  * in helm's last manifest and not in the new one, helm removes it, and Kubernetes then sets
  * replicas to 1. This step therefore takes the field from its field managers and out of helm's record.
  */
-export async function handOverReplicas(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  const { live, target } = plan;
+export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change } = attempt;
+  const { live, target } = change;
   const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
-  if (!read.ok) return stepFailure(change, read.failure, 'read helm’s record');
-  const handOvers = findHandOvers(replicasBefore(plan), plan.manifest.objects);
+  if (!read.ok) return stepFailure(attempt, read.failure, 'read helm’s record');
+  const handOvers = findHandOvers(replicasBefore(change), change.manifest.objects);
   for (const { kind, name, to } of handOvers) {
     const path = `${collectionOf(kind, target.namespace)}/${name}`;
     const freed = await freeReplicas(deps.api, path);
     if (!freed.ok && freed.failure.kind !== 'not-found')
-      return stepFailure(change, freed.failure, `hand over the number of pods of ${name}`);
+      return stepFailure(attempt, freed.failure, `hand over the number of pods of ${name}`);
     if (to === 'helm' || !live) continue;
     const removeReplicas = editObjects({
       kind,
@@ -63,10 +63,10 @@ export async function handOverReplicas(change: StepContext): Promise<StepEnd | u
     });
     // helm compares a rollback with the newest revision, and an upgrade with the deployed one if
     // there is one (pkg/action/rollback.go and upgrade.go).
-    const deployed = plan.action === 'rollback' ? undefined : read.value?.deployedRevision;
+    const deployed = change.action === 'rollback' ? undefined : read.value?.deployedRevision;
     const revision = deployed ?? live.revision;
     const changed = await deps.releases.change({ ...live, revision }, { manifest: removeReplicas });
-    if (!changed.ok) return stepFailure(change, changed.failure, 'change helm’s record');
+    if (!changed.ok) return stepFailure(attempt, changed.failure, 'change helm’s record');
   }
   return undefined;
 }
@@ -92,15 +92,15 @@ export function withReplicas(manifest: Manifest, count: number): Manifest {
 const autoscalers = ['HorizontalPodAutoscaler', 'ScaledObject'];
 
 /** Adds the number of pods to helm's record of the revision that a rollback restores. */
-export async function recordReplicas(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  if (plan.action !== 'rollback') return undefined;
-  const { live, revision, manifest } = plan;
+export async function recordReplicas(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change } = attempt;
+  if (change.action !== 'rollback') return undefined;
+  const { live, revision, manifest } = change;
   const changed = await deps.releases.change(
     { ...live, revision },
     { manifest: () => manifest.text },
   );
-  return changed.ok ? undefined : stepFailure(change, changed.failure, 'change helm’s record');
+  return changed.ok ? undefined : stepFailure(attempt, changed.failure, 'change helm’s record');
 }
 
 /** KEDA refuses workloads with a HorizontalPodAutoscaler, unless it has this annotation. */
@@ -120,15 +120,15 @@ export function autoscalersForKeda(
 /**
  * Allows KEDA's ScaledObject while the old autoscaler still exists, because helm removes old objects last.
  */
-export async function allowKeda(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  for (const name of autoscalersForKeda(plan.recorded, plan.manifest.objects)) {
-    const path = `${paths.autoscalers(plan.target.namespace)}/${name}`;
+export async function allowKeda(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change } = attempt;
+  for (const name of autoscalersForKeda(change.recorded, change.manifest.objects)) {
+    const path = `${paths.autoscalers(change.target.namespace)}/${name}`;
     const body = { metadata: { annotations: allowKedaAnnotation } };
     const patched = await deps.api.patch(ownFields(path), body, anyObject);
     if (!patched.ok && patched.failure.kind !== 'not-found')
       return stepFailure(
-        change,
+        attempt,
         patched.failure,
         `prepare HorizontalPodAutoscaler ${name} for KEDA`,
       );
@@ -140,15 +140,15 @@ export async function allowKeda(change: StepContext): Promise<StepEnd | undefine
  * Starts the first pod. KEDA may have scaled to zero, and a HorizontalPodAutoscaler never starts
  * from there.
  */
-export async function startFirstPods(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  for (const { kind, name } of workloadsOf(plan.manifest.objects)) {
-    const path = `${collectionOf(kind, plan.target.namespace)}/${name}`;
+export async function startFirstPods(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change } = attempt;
+  for (const { kind, name } of workloadsOf(change.manifest.objects)) {
+    const path = `${collectionOf(kind, change.target.namespace)}/${name}`;
     const live = await deps.api.get(path, workload);
-    if (!live.ok) return stepFailure(change, live.failure, `read ${kind} ${name}`);
+    if (!live.ok) return stepFailure(attempt, live.failure, `read ${kind} ${name}`);
     if (live.value.spec.replicas !== 0) continue;
     const started = await deps.api.patch(ownFields(path), { spec: { replicas: 1 } }, anyObject);
-    if (!started.ok) return stepFailure(change, started.failure, `start a pod of ${name}`);
+    if (!started.ok) return stepFailure(attempt, started.failure, `start a pod of ${name}`);
     await freeReplicas(deps.api, path);
   }
   return undefined;

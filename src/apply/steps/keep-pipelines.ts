@@ -16,7 +16,7 @@ import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { redeploy } from '../pipelines/redeploy.ts';
 import { fetchPipelines, replaceInStash, writeFiles, writeStash } from '../pipelines/save.ts';
-import { type Step, type StepContext, type StepResult, stepFailed, unfinished } from './step.ts';
+import { type Attempt, type Step, type StepResult, stepFailed, unfinished } from './step.ts';
 
 export interface PipelineInput {
   /** The pipelines for which a pod will be free, including any that an unfinished change has saved. */
@@ -42,7 +42,7 @@ export function pipelineSteps(
     name: `save ${listIds(pipelines)} in ${secret}`,
     why: 'pods lose their pipelines when they stop',
     writes: true,
-    run: (change) => savePipelines(change, answered),
+    run: (attempt) => savePipelines(attempt, answered),
   };
   const parts = [
     ...(returning.length > 0 ? [`deploy ${listIds(returning)} again`] : []),
@@ -53,13 +53,13 @@ export function pipelineSteps(
     name: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
     why: 'as soon as the pods are ready',
     writes: true,
-    run: (change) => deployAgain(change, { answered, leftOut }),
+    run: (attempt) => deployAgain(attempt, { answered, leftOut }),
   };
   return { before: pipelines.length > 0 ? [save] : [], after: [restore] };
 }
 
 async function* savePipelines(
-  { deps, plan: { target, atRisk }, progress }: StepContext,
+  { deps, change: { target, atRisk }, progress }: Attempt,
   answered: readonly string[],
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const [{ fetched, problem }, stash] = await Promise.all([
@@ -85,15 +85,15 @@ async function* savePipelines(
 }
 
 async function deployAgain(
-  { deps, plan, progress }: StepContext,
+  { deps, change, progress }: Attempt,
   { answered, leftOut }: Pick<PipelineInput, 'answered' | 'leftOut'>,
 ): Promise<StepResult> {
-  const { target } = plan;
+  const { target } = change;
   const { namespace } = target;
-  // The plan has no step that saves pipelines if the Secret held only outdated ones at the review.
+  // The change has no step that saves pipelines if the Secret held only outdated ones at the review.
   const { saved, isStashed } = progress.savedPipelines ?? { saved: [], isStashed: true };
   const running = await Promise.all(
-    workloadsOf(plan.manifest.objects).map((workload) =>
+    workloadsOf(change.manifest.objects).map((workload) =>
       readRunningPods(deps.api, namespace, workload),
     ),
   );
@@ -125,10 +125,10 @@ async function deployAgain(
 /** However a change ends, the pipelines that XERV no longer has go to files, and the outcome names them. */
 export async function withSavedPipelines(
   event: ReleaseEvent,
-  { deps, plan, progress }: StepContext,
+  { deps, change, progress }: Attempt,
 ): Promise<ReleaseEvent> {
   if (event.type !== 'outcome' || !progress.savedPipelines) return event;
-  const { target, atRisk } = plan;
+  const { target, atRisk } = change;
   const { saved, isStashed } = progress.savedPipelines;
   // After a failed rollout, old pods may still have their pipelines. After Ctrl+C, those pods are about to stop.
   const left =

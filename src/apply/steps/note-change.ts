@@ -8,30 +8,30 @@ import {
   unfinishedChange,
 } from '../../release/record/unfinished-change.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
-import type { StepContext } from './step.ts';
+import type { Attempt } from './step.ts';
 
 /**
  * Notes the goal of an unfinished change on the workload. A failed write is ignored, because the same
  * command finishes the change even without the note.
  */
 export async function noteChange(
-  { deps: { api }, plan }: Pick<StepContext, 'deps' | 'plan'>,
+  { deps: { api }, change }: Pick<Attempt, 'deps' | 'change'>,
   goal: UnfinishedChange,
-  revision = plan.live?.revision,
+  revision = change.live?.revision,
 ): Promise<void> {
-  const [main] = workloadsOf(plan.manifest.objects);
+  const [main] = workloadsOf(change.manifest.objects);
   if (!main) return;
-  const path = `${collectionOf(main.kind, plan.target.namespace)}/${main.name}`;
+  const path = `${collectionOf(main.kind, change.target.namespace)}/${main.name}`;
   const body = { metadata: { annotations: changeNote(goal, revision) } };
   const noted = await api.patch(ownFields(path), body, anyObject);
   if (noted.ok) await disownFields(api, path);
 }
 
 /** Removes the note for a revision that helm never made: a later revision with that number would inherit it. */
-export async function dropStaleNote({ deps, plan, progress }: StepContext): Promise<void> {
-  const [main] = workloadsOf(plan.manifest.objects);
-  if (!main || !plan.live || progress.halfwayRevision) return;
-  const { namespace, name, revision } = plan.live;
+export async function dropStaleNote({ deps, change, progress }: Attempt): Promise<void> {
+  const [main] = workloadsOf(change.manifest.objects);
+  if (!main || !change.live || progress.halfwayRevision) return;
+  const { namespace, name, revision } = change.live;
   const path = `${collectionOf(main.kind, namespace)}/${main.name}`;
   const live = await deps.api.get(path, workload);
   if (!live.ok || unfinishedChange(live.value, revision + 1).replicas === undefined) return;

@@ -11,11 +11,11 @@ import { disownFields, ownFields } from '../field-manager.ts';
 import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecret } from '../secrets.ts';
 import { applyAsHelm, takeOver } from '../take-over.ts';
-import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
+import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 /** Ends the change with the API server's error. */
 export function stepFailure(
-  { deps: { access } }: StepContext,
+  { deps: { access } }: Attempt,
   failure: ApiFailure,
   doing: string,
 ): StepEnd {
@@ -26,57 +26,59 @@ export function stepFailure(
  * Creates the namespace ourselves: `helm --create-namespace` fails without permission to create
  * namespaces, even if the namespace exists.
  */
-export async function createNamespace(change: StepContext): Promise<StepResult> {
-  const { deps, plan, progress } = change;
-  const name = plan.target.namespace;
+export async function createNamespace(attempt: Attempt): Promise<StepResult> {
+  const { deps, change, progress } = attempt;
+  const name = change.target.namespace;
   const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
   const created = await deps.api.post('/api/v1/namespaces', body, anyObject);
   // Someone else may have created it meanwhile.
   if (!created.ok && created.failure.reason !== 'AlreadyExists')
-    return stepFailure(change, created.failure, `create namespace ${name}`);
+    return stepFailure(attempt, created.failure, `create namespace ${name}`);
   progress.createdNamespace = created.ok;
   return undefined;
 }
 
 /** Makes objects that no helm release manages part of this release. */
-export async function takeOverObjects(change: StepContext): Promise<StepResult> {
-  const { deps, plan } = change;
-  const taker = { ...plan.target, isUnrecorded: plan.unrecorded !== undefined };
-  const taken = await takeOver(deps.api, taker, plan.manifest.objects);
-  if (!taken.ok) return stepFailure(change, taken.failure, 'take over the objects of XERV');
+export async function takeOverObjects(attempt: Attempt): Promise<StepResult> {
+  const { deps, change } = attempt;
+  const taker = { ...change.target, isUnrecorded: change.unrecorded !== undefined };
+  const taken = await takeOver(deps.api, taker, change.manifest.objects);
+  if (!taken.ok) return stepFailure(attempt, taken.failure, 'take over the objects of XERV');
   return undefined;
 }
 
 /** Applies the objects that the review showed as new or changed. */
 export async function applyTakenObjects(
-  change: StepContext,
+  attempt: Attempt,
   planned: readonly PlannedObject[],
 ): Promise<StepResult> {
-  const { deps, plan, progress } = change;
+  const { deps, change, progress } = attempt;
   progress.podsNeedCreatedSecrets = true;
   const unchanged = planned
     .filter(({ action }) => action === 'unchanged')
     .map(({ object }) => object);
-  const objects = plan.manifest.objects.filter((object) => !unchanged.includes(keyOf(object)));
-  const applied = await applyAsHelm(deps.api, plan.target, objects);
-  return applied.ok ? undefined : stepFailure(change, applied.failure, 'apply the objects of XERV');
+  const objects = change.manifest.objects.filter((object) => !unchanged.includes(keyOf(object)));
+  const applied = await applyAsHelm(deps.api, change.target, objects);
+  return applied.ok
+    ? undefined
+    : stepFailure(attempt, applied.failure, 'apply the objects of XERV');
 }
 
-export async function removeCopiedRecord(change: StepContext): Promise<StepResult> {
-  const { release: name, namespace } = change.plan.target;
-  const removed = await change.deps.releases.forget({ name, namespace });
+export async function removeCopiedRecord(attempt: Attempt): Promise<StepResult> {
+  const { release: name, namespace } = attempt.change.target;
+  const removed = await attempt.deps.releases.forget({ name, namespace });
   return removed.ok
     ? undefined
-    : stepFailure(change, removed.failure, `remove helm’s record of release ${name}`);
+    : stepFailure(attempt, removed.failure, `remove helm’s record of release ${name}`);
 }
 
 /** Annotates PVCs that helm would otherwise delete. */
-export async function keepClaims(change: StepContext): Promise<StepResult> {
-  const { deps, plan } = change;
-  const { claimsToKeep = [] } = plan;
+export async function keepClaims(attempt: Attempt): Promise<StepResult> {
+  const { deps, change } = attempt;
+  const { claimsToKeep = [] } = change;
   const claims = claimsToKeep.join(', ');
-  const kept = await keepOnUpgrade(deps.api, plan.target.namespace, claimsToKeep);
-  if (!kept.ok) return stepFailure(change, kept.failure, `mark ${claims} to be kept`);
+  const kept = await keepOnUpgrade(deps.api, change.target.namespace, claimsToKeep);
+  if (!kept.ok) return stepFailure(attempt, kept.failure, `mark ${claims} to be kept`);
   return undefined;
 }
 
@@ -85,38 +87,38 @@ export async function keepClaims(change: StepContext): Promise<StepResult> {
  * `rollingUpdate` settings that no field manager owns. A server-side apply (helm 4) keeps them, and
  * the server refuses them together with Recreate. This change alone replaces no pod.
  */
-export async function allowRecreate(change: StepContext): Promise<StepResult> {
-  const { deps, plan } = change;
+export async function allowRecreate(attempt: Attempt): Promise<StepResult> {
+  const { deps, change } = attempt;
   let result: StepResult;
-  for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
+  for (const { kind, name, object } of workloadsOf(change.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
-    const path = `${paths.deployments(plan.target.namespace)}/${name}`;
+    const path = `${paths.deployments(change.target.namespace)}/${name}`;
     const found = await optional(deps.api.get(path, workload));
     if (!found.ok) result = unfinished;
     if (!found.ok || !found.value?.spec.strategy?.rollingUpdate) continue;
     const body = { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } };
     const patched = await deps.api.patch(ownFields(path), body, anyObject);
     if (!patched.ok)
-      return stepFailure(change, patched.failure, 'change how the Deployment replaces its pods');
+      return stepFailure(attempt, patched.failure, 'change how the Deployment replaces its pods');
     await disownFields(deps.api, path);
   }
   return result;
 }
 
-export const makeSecrets = (change: StepContext): Promise<StepResult> =>
-  createSecrets(change, change.plan.secrets);
+export const makeSecrets = (attempt: Attempt): Promise<StepResult> =>
+  createSecrets(attempt, attempt.change.secrets);
 
 /** Creates each Secret that does not exist, unless an earlier step has created it. */
 export async function createSecrets(
-  change: StepContext,
+  attempt: Attempt,
   secrets: readonly PlannedSecret[],
 ): Promise<StepResult> {
-  const { progress } = change;
+  const { progress } = attempt;
   const missing = secrets.filter(
     ({ exists, name }) => !exists && !progress.createdSecrets.includes(name),
   );
   for (const secret of missing) {
-    const created = await createSecret(change, secret);
+    const created = await createSecret(attempt, secret);
     // If the answer was lost, the Secret may exist.
     if (created.ok || created.failure.status === undefined) {
       progress.createdSecrets = [...progress.createdSecrets, secret.name];
@@ -124,7 +126,7 @@ export async function createSecrets(
     }
     if (created.ok) continue;
     if (created.failure.reason !== 'AlreadyExists')
-      return stepFailure(change, created.failure, 'create the Secret that the pods need');
+      return stepFailure(attempt, created.failure, 'create the Secret that the pods need');
     return stepFailed({
       message: `Another command created Secret ${secret.name} after you reviewed this.`,
       next: 'Wait until that command has ended, then run this one again.',
@@ -149,14 +151,14 @@ export function keptObjects(
  * the earlier revision exists but is missing in the record (pkg/kube/client.go, Update, in helm 3 and 4).
  */
 export async function recordKeptObjects(
-  change: StepContext,
+  attempt: Attempt,
   kept: readonly string[],
 ): Promise<StepEnd | undefined> {
-  const { deps, plan } = change;
-  if (!plan.live) return undefined;
-  const objects = plan.manifest.objects.filter((object) => kept.includes(keyOf(object)));
-  const recorded = await deps.releases.change(plan.live, { manifest: addObjects(objects) });
+  const { deps, change } = attempt;
+  if (!change.live) return undefined;
+  const objects = change.manifest.objects.filter((object) => kept.includes(keyOf(object)));
+  const recorded = await deps.releases.change(change.live, { manifest: addObjects(objects) });
   if (!recorded.ok)
-    return stepFailure(change, recorded.failure, 'change helm’s record of the release');
+    return stepFailure(attempt, recorded.failure, 'change helm’s record of the release');
   return undefined;
 }

@@ -3,7 +3,7 @@ import { type Pod, pod as podObject } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import { isStuckOnImage } from '../../release/rollout/causes/image.ts';
-import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
+import { type Attempt, type Step, type StepResult, unfinished } from './step.ts';
 
 /** Returns the step that replaces the pods whose pull has failed, if there are any. */
 export function pullAgainSteps(pods: readonly Pod[]): Step[] {
@@ -16,18 +16,18 @@ export function pullAgainSteps(pods: readonly Pod[]): Step[] {
       why: 'after a failed pull, a node waits up to five minutes before the next one',
       writes: true,
       stops: names,
-      run: (change) => deleteStuckPods(change, names),
+      run: (attempt) => deleteStuckPods(attempt, names),
     },
   ];
 }
 
 async function* deleteStuckPods(
-  { deps: { api }, plan }: StepContext,
+  { deps: { api }, change }: Attempt,
   names: readonly string[],
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   let result: StepResult;
   for (const name of names) {
-    const path = `${paths.pods(plan.target.namespace)}/${name}`;
+    const path = `${paths.pods(change.target.namespace)}/${name}`;
     // The pod may have started since the review.
     const read = await api.get(path, podObject);
     if (read.ok && !isStuckOnImage(read.value)) continue;

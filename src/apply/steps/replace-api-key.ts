@@ -6,7 +6,7 @@ import type { OutcomeEvent } from '../../release/outcome.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import { ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import type { Step, StepContext } from './step.ts';
+import type { Attempt, Step } from './step.ts';
 
 /** One write replaces the key, so new pods always find one and no copy of the old key stays. */
 export function replaceApiKey({ name, pending: { key, material } }: PlannedSecret): Step {
@@ -16,12 +16,12 @@ export function replaceApiKey({ name, pending: { key, material } }: PlannedSecre
     why: 'before the pods that read it',
     meanwhile: 'each pod accepts the old key until it restarts',
     writes: true,
-    async run(change) {
-      const { deps, plan, progress } = change;
-      const path = ownFields(`${paths.secrets(plan.target.namespace)}/${name}`);
+    async run(attempt) {
+      const { deps, change, progress } = attempt;
+      const path = ownFields(`${paths.secrets(change.target.namespace)}/${name}`);
       const body = { data: { [key]: Buffer.from(material.reveal()).toString('base64') } };
       const patched = await retry(() => deps.api.patch(path, body, anyObject), isBusy);
-      if (!patched.ok) return stepFailure(change, patched.failure, 'replace the API key');
+      if (!patched.ok) return stepFailure(attempt, patched.failure, 'replace the API key');
       progress.replacedApiKey = true;
       return undefined;
     },
@@ -31,7 +31,7 @@ export function replaceApiKey({ name, pending: { key, material } }: PlannedSecre
 /** However a change ends, the user must learn that callers need another key. */
 export function withNewApiKey(
   event: OutcomeEvent,
-  { plan: { target }, progress }: StepContext,
+  { change: { target }, progress }: Attempt,
 ): OutcomeEvent {
   if (!progress.replacedApiKey) return event;
   const isDone = event.outcome === 'done';

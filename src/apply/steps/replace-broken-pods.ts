@@ -11,7 +11,7 @@ import {
 import type { WatchOptions } from '../../release/rollout/watch.ts';
 import { watchPods } from '../follow-rollout.ts';
 import { evict } from './restart-pods.ts';
-import { type Step, type StepContext, type StepResult, unfinished } from './step.ts';
+import { type Attempt, type Step, type StepResult, unfinished } from './step.ts';
 
 /** Returns the outdated StatefulSet pods that are not ready. A StatefulSet may wait for them forever. */
 export const brokenMembers = (outdated: readonly Pod[]): Pod[] =>
@@ -34,18 +34,18 @@ export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[
       doneText: 'no broken pod of the earlier revision is in the way',
       writes: true,
       stops: namesOf(stops),
-      run: (change) => unblock(change, broken),
+      run: (attempt) => unblock(attempt, broken),
     },
   ];
 }
 
 async function* unblock(
-  change: StepContext,
+  attempt: Attempt,
   broken: readonly Pod[],
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const left: Pod[] = [];
-  const act = deleteWhenBlocking(change, broken, left);
-  const end = yield* watchPods(change, { isLast: false, act });
+  const act = deleteWhenBlocking(attempt, broken, left);
+  const end = yield* watchPods(attempt, { isLast: false, act });
   return end ?? (left.length > 0 ? unfinished : undefined);
 }
 
@@ -59,7 +59,7 @@ const idleMilliseconds = 2000;
  * @returns what the watch does with each snapshot, until no reviewed pod is in the way
  */
 function deleteWhenBlocking(
-  change: StepContext,
+  attempt: Attempt,
   reviewed: readonly Pod[],
   left: Pod[],
 ): WatchOptions['act'] {
@@ -68,10 +68,10 @@ function deleteWhenBlocking(
   let idleSince: number | undefined;
   return async function* ({ workloads }) {
     const blocking = workloads.flatMap(blockingPods).filter(isReviewed);
-    const now = change.deps.now();
+    const now = attempt.deps.now();
     idleSince = blocking.length > 0 ? (idleSince ?? now) : undefined;
     if (idleSince !== undefined && now - idleSince >= idleMilliseconds) {
-      for (const pod of blocking) if (!(yield* deletePod(change, pod))) left.push(pod);
+      for (const pod of blocking) if (!(yield* deletePod(attempt, pod))) left.push(pod);
       return true;
     }
     const isKnown = workloads.every(({ live }) => live && isObserved(live));
@@ -84,15 +84,15 @@ function deleteWhenBlocking(
  * @returns whether the pod is deleted
  */
 async function* deletePod(
-  change: StepContext,
+  attempt: Attempt,
   { metadata }: Pod,
 ): AsyncGenerator<ReleaseEvent, boolean> {
   const { name, uid = '' } = metadata;
-  const path = `${paths.pods(change.plan.target.namespace)}/${name}`;
-  const deleted = await change.deps.api.delete(path, { uid });
+  const path = `${paths.pods(attempt.change.target.namespace)}/${name}`;
+  const deleted = await attempt.deps.api.delete(path, { uid });
   if (!deleted.ok && ['not-found', 'conflict'].includes(deleted.failure.kind)) return true;
   // Evicting comes second: a disruption budget may protect even a pod that serves nobody.
-  if (deleted.ok || (await evict(change, metadata)).ok) {
+  if (deleted.ok || (await evict(attempt, metadata)).ok) {
     yield notice(`Deleted the broken pod ${name}, because the StatefulSet waited for it.`);
     return true;
   }

@@ -9,7 +9,7 @@ import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
 import { untilUnowned } from '../keep-claims.ts';
 import { stepFailure } from './prepare.ts';
-import type { StepContext, StepEnd } from './step.ts';
+import type { Attempt, StepEnd } from './step.ts';
 
 /** Reads an object unchanged. A schema's defaults would change the pod template, and so restart the pods. */
 const anyTree = z.record(z.string(), z.unknown());
@@ -23,30 +23,30 @@ const deleteAttempts = 5;
  * Deletes StatefulSets whose immutable fields change, but keeps their pods and PVCs. helm creates
  * the StatefulSets again right after.
  */
-export async function replaceStatefulSets(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan, progress } = change;
-  const { namespace } = plan.target;
-  for (const { kind, name, object } of workloadsOf(plan.manifest.objects)) {
+export async function replaceStatefulSets(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change, progress } = attempt;
+  const { namespace } = change.target;
+  for (const { kind, name, object } of workloadsOf(change.manifest.objects)) {
     if (kind !== 'StatefulSet') continue;
     const path = `${paths.statefulSets(namespace)}/${name}`;
     const found = await optional(deps.api.get(path, anyTree));
-    if (!found.ok) return stepFailure(change, found.failure, `read StatefulSet ${name}`);
+    if (!found.ok) return stepFailure(attempt, found.failure, `read StatefulSet ${name}`);
     if (!found.value) continue;
     const live = z.parse(workload, found.value);
     if (!workloadDifferences(kind, live, object).some(isReplaceable)) continue;
-    const kept = await retainClaims(change, path, live);
-    if (!kept.ok) return stepFailure(change, kept.failure, `keep the PVCs of StatefulSet ${name}`);
+    const kept = await retainClaims(attempt, path, live);
+    if (!kept.ok) return stepFailure(attempt, kept.failure, `keep the PVCs of StatefulSet ${name}`);
     // Save the original, to create it again if helm fails.
     progress.removedStatefulSets = [...progress.removedStatefulSets, found.value];
-    const removed = await removeWithoutPods(change, path, live.metadata.uid);
-    if (!removed.ok) return stepFailure(change, removed.failure, `replace StatefulSet ${name}`);
+    const removed = await removeWithoutPods(attempt, path, live.metadata.uid);
+    if (!removed.ok) return stepFailure(attempt, removed.failure, `replace StatefulSet ${name}`);
   }
   return undefined;
 }
 
 /** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
 async function retainClaims(
-  { deps: { api, sleep }, plan }: StepContext,
+  { deps: { api, sleep }, change }: Attempt,
   path: string,
   { metadata, spec }: Workload,
 ): Promise<ApiResult<void>> {
@@ -58,12 +58,12 @@ async function retainClaims(
     if (!patched.ok) return patched;
     await disownFields(api, path);
   }
-  return untilUnowned(api, plan.target.namespace, metadata.name, sleep);
+  return untilUnowned(api, change.target.namespace, metadata.name, sleep);
 }
 
 /** @param uid identifies the StatefulSet, so that a new one with the same name is not deleted */
 async function removeWithoutPods(
-  { deps: { api, sleep } }: StepContext,
+  { deps: { api, sleep } }: Attempt,
   path: string,
   uid = '',
 ): Promise<ApiResult<void>> {
@@ -94,13 +94,9 @@ const notGone: ApiFailure = {
  * Restores the removed StatefulSets after a failed change.
  * @returns one sentence for each StatefulSet that was missing, which says whether it is back
  */
-export async function restoreStatefulSets({
-  deps,
-  plan,
-  progress,
-}: StepContext): Promise<string[]> {
+export async function restoreStatefulSets({ deps, change, progress }: Attempt): Promise<string[]> {
   const { api } = deps;
-  const collection = paths.statefulSets(plan.target.namespace);
+  const collection = paths.statefulSets(change.target.namespace);
   const results = await Promise.all(
     progress.removedStatefulSets.map(async (original) => {
       const { metadata } = z.parse(workload, original);

@@ -20,7 +20,7 @@ import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import { ownFields } from '../field-manager.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
-import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
+import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 const pauseMilliseconds = 1000;
 
@@ -40,60 +40,60 @@ export const inEvictionOrder = (pods: readonly Pod[]): Pod[] =>
 
 /** Restarts pods as `kubectl rollout restart` does, or else by evicting one after the other. */
 export async function* restartWorkload(
-  change: StepContext,
+  attempt: Attempt,
   workload: RunningWorkload,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
-  const { deps, plan } = change;
+  const { deps, change } = attempt;
   const { kind, name, pods } = workload;
   if (!rollsByItself(workload)) {
     for (const pod of inEvictionOrder(pods)) {
-      const end = yield* restartPod(change, pod);
+      const end = yield* restartPod(attempt, pod);
       if (end) return end;
     }
     return undefined;
   }
-  const path = `${collectionOf(kind, plan.target.namespace)}/${name}`;
+  const path = `${collectionOf(kind, change.target.namespace)}/${name}`;
   const annotations = { [restartedAt]: new Date(deps.now()).toISOString() };
   const patched = await deps.api.patch(
     ownFields(path),
     { spec: { template: { metadata: { annotations } } } },
     anyObject,
   );
-  return patched.ok ? undefined : stepFailure(change, patched.failure, `restart ${kind} ${name}`);
+  return patched.ok ? undefined : stepFailure(attempt, patched.failure, `restart ${kind} ${name}`);
 }
 
-export function evict({ deps, plan }: StepContext, { name, uid }: Pod['metadata']) {
+export function evict({ deps, change }: Attempt, { name, uid }: Pod['metadata']) {
   const eviction = {
     apiVersion: 'policy/v1',
     kind: 'Eviction',
     metadata: { name },
     deleteOptions: { preconditions: { uid } },
   };
-  const path = `${paths.pods(plan.target.namespace)}/${name}/eviction`;
+  const path = `${paths.pods(change.target.namespace)}/${name}/eviction`;
   return deps.api.post(path, eviction, z.looseObject({}));
 }
 
 /** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
 export async function* restartPod(
-  change: StepContext,
+  attempt: Attempt,
   { metadata }: Pod,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
-  const { deps, plan, signal, progress } = change;
+  const { deps, change, signal, progress } = attempt;
   const { name, uid } = metadata;
-  const path = `${paths.pods(plan.target.namespace)}/${name}`;
-  const deadline = deps.now() + plan.timeoutSeconds * 1000;
+  const path = `${paths.pods(change.target.namespace)}/${name}`;
+  const deadline = deps.now() + change.timeoutSeconds * 1000;
   let isEvicted = false;
   let causes: readonly PossibleCause[] = [];
   const sightings = new Map<string, Sighting>();
-  const waitForNodes = createNodeWait(deps.api, plan.timeoutSeconds);
-  const advice = await readAdviceContext(change);
+  const waitForNodes = createNodeWait(deps.api, change.timeoutSeconds);
+  const advice = await readAdviceContext(attempt);
   while (deps.now() < deadline && !signal.aborted) {
     if (!isEvicted) {
-      const evicted = await evict(change, metadata);
+      const evicted = await evict(attempt, metadata);
       isEvicted = evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind);
       // TooManyRequests comes from a PodDisruptionBudget, which allows the eviction once other pods are ready.
       if (!evicted.ok && !isEvicted && evicted.failure.reason !== 'TooManyRequests')
-        return stepFailure(change, evicted.failure, `restart pod ${name}`);
+        return stepFailure(attempt, evicted.failure, `restart pod ${name}`);
     }
     const current = await optional(deps.api.get(path, podSchema));
     if (
@@ -103,13 +103,13 @@ export async function* restartPod(
       isPodReady(current.value)
     ) {
       // The pod's earlier answer is outdated, because the restart has cleared its pipelines.
-      const answers = await askXerv(deps, plan.target.namespace, [current.value], signal);
+      const answers = await askXerv(deps, change.target.namespace, [current.value], signal);
       progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((answer) =>
         answer.pod === name ? answers : answer,
       );
       return undefined;
     }
-    if (isEvicted) causes = yield* findCauses(change, advice, name, waitForNodes);
+    if (isEvicted) causes = yield* findCauses(attempt, advice, name, waitForNodes);
     const confirmed = confirmedCauses(
       causes,
       sightings,
@@ -122,13 +122,13 @@ export async function* restartPod(
   }
   if (signal.aborted) return unfinished;
   const message = isEvicted
-    ? `Pod ${name} restarted, but is not ready after ${plan.timeoutSeconds} s`
-    : `A disruption budget kept pod ${name} from restarting for ${plan.timeoutSeconds} s`;
+    ? `Pod ${name} restarted, but is not ready after ${change.timeoutSeconds} s`
+    : `A disruption budget kept pod ${name} from restarting for ${change.timeoutSeconds} s`;
   const [diagnosis] = toDiagnoses(causes);
   if (diagnosis) return diagnosedFailure(message, diagnosis);
   return stepFailed({
     message: `${message}.`,
-    next: advise('See why', ownCommand(plan.target, 'status')),
+    next: advise('See why', ownCommand(change.target, 'status')),
   });
 }
 
@@ -137,12 +137,12 @@ const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosi
 
 /** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
 async function* findCauses(
-  { deps, plan, signal }: StepContext,
+  { deps, change, signal }: Attempt,
   advice: AdviceContext,
   name: string,
   waitForNodes: NodeWait,
 ) {
-  const { target, manifest } = plan;
+  const { target, manifest } = change;
   const read = await readSnapshot(
     deps.api,
     target.namespace,
@@ -151,7 +151,7 @@ async function* findCauses(
   );
   if (!read.ok) return [];
   const details = await addDetails(deps.api, target.namespace, read.value, signal);
-  const secrets = plan.secrets.map(({ pending }) => pending.material.reveal());
+  const secrets = change.secrets.map(({ pending }) => pending.material.reveal());
   const causes = findPossibleCauses(details, { ...advice, now: deps.now(), secrets }).filter(
     ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
   );

@@ -1,68 +1,74 @@
 import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
 import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
-import type { InstallPlan, RollbackPlan } from '../../release/types.ts';
+import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { dropStaleNote } from './note-change.ts';
-import type { CreatedRevision, StepContext, StepEnd } from './step.ts';
+import type { Attempt, CreatedRevision, StepEnd } from './step.ts';
 import { markValuesAsRunning } from './write-values.ts';
 
-type HelmPlan = InstallPlan | RollbackPlan;
-type HelmInput = Pick<InstallPlan, 'chart' | 'values' | 'description'>;
+type HelmChange = InstallChange | RollbackChange;
+type HelmInput = Pick<InstallChange, 'chart' | 'values' | 'description'>;
 
 /** Runs helm, which applies the objects but does not wait for pods. */
-export async function runHelm(change: StepContext): Promise<StepEnd | undefined> {
-  change.progress.startedHelm = true;
-  await dropStaleNote(change);
-  const end = await applyWithHelm(change);
-  if (!end) await markValuesAsRunning(change);
+export async function runHelm(attempt: Attempt): Promise<StepEnd | undefined> {
+  attempt.progress.startedHelm = true;
+  await dropStaleNote(attempt);
+  const end = await applyWithHelm(attempt);
+  if (!end) await markValuesAsRunning(attempt);
   return end;
 }
 
 /** Runs helm and records the revision that it creates. A step before {@link runHelm} may call it, too. */
-export async function applyWithHelm(change: StepContext): Promise<StepEnd | undefined> {
-  const { deps, plan, progress } = change;
-  if (plan.action === 'restart') return undefined;
+export async function applyWithHelm(attempt: Attempt): Promise<StepEnd | undefined> {
+  const { deps, change, progress } = attempt;
+  if (change.action === 'restart') return undefined;
   const { releases } = deps;
-  const release = { namespace: plan.target.namespace, name: plan.target.release };
+  const release = { namespace: change.target.namespace, name: change.target.release };
   const readHistory = (expected: number | undefined) =>
     releases.history({ ...release, expected }).then((read) => (read.ok ? read.value : undefined));
   // A first install into a namespace that it has just created has no records to read.
-  const hasNoRecords = progress.createdNamespace && !plan.live;
+  const hasNoRecords = progress.createdNamespace && !change.live;
   let [historyBefore, restoreMarks] = hasNoRecords
     ? []
-    : await Promise.all([readHistory(plan.live?.revision), releases.rememberMarks(release)]);
+    : await Promise.all([readHistory(change.live?.revision), releases.rememberMarks(release)]);
   // Mark the revision now: only its pods may prove that it ran, and helm is about to replace them.
-  if (plan.ranBefore !== undefined && !historyBefore?.ranRevisions.includes(plan.ranBefore)) {
-    await releases.mark({ ...release, revision: plan.ranBefore }, 'ran');
+  if (change.ranBefore !== undefined && !historyBefore?.ranRevisions.includes(change.ranBefore)) {
+    await releases.mark({ ...release, revision: change.ranBefore }, 'ran');
     restoreMarks = await releases.rememberMarks(release);
   }
 
-  const result = await callHelm(change, plan, historyBefore);
+  const result = await callHelm(attempt, change, historyBefore);
 
-  const newestBefore = (historyBefore?.newest ?? plan.live)?.revision ?? 0;
+  const newestBefore = (historyBefore?.newest ?? change.live)?.revision ?? 0;
   const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
-  const baseRevision = (progress.createdRevision ?? plan.live)?.revision ?? newestBefore;
-  const run = { plan, history, newestBefore, baseRevision };
+  const baseRevision = (progress.createdRevision ?? change.live)?.revision ?? newestBefore;
+  const run = { change, history, newestBefore, baseRevision };
   if (!result.ok) {
-    await recordFailure(change, run, result.failure);
+    await recordFailure(attempt, run, result.failure);
     return { kind: 'helm-failed', failure: result.failure };
   }
-  await recordSuccess(change, run, result.value);
+  await recordSuccess(attempt, run, result.value);
   return undefined;
 }
 
 function callHelm(
-  { deps: { helm }, signal }: StepContext,
-  plan: HelmPlan,
+  { deps: { helm }, signal }: Attempt,
+  change: HelmChange,
   history: ReleaseHistory | undefined,
 ) {
-  const { release, namespace } = plan.target;
+  const { release, namespace } = change.target;
   // Even if nobody saw the current revision run, `--rollback-on-failure` may return to it.
-  const rollbackGoal = plan.ranBefore ?? plan.live?.revision;
+  const rollbackGoal = change.ranBefore ?? change.live?.revision;
   const keptRevisions = rollbackGoal === undefined ? 0 : revisionsToKeep(history, rollbackGoal);
-  const common = { release, namespace, forceConflicts: plan.forceConflicts, keptRevisions, signal };
+  const common = {
+    release,
+    namespace,
+    forceConflicts: change.forceConflicts,
+    keptRevisions,
+    signal,
+  };
   const upgrade = ({ chart, values, description }: HelmInput) =>
     helm.upgradeInstall({
       ...common,
@@ -73,14 +79,14 @@ function callHelm(
       values: helmJson(values),
       ...(description === undefined ? {} : { description }),
     });
-  if (plan.action !== 'rollback') return upgrade(plan);
-  if (plan.changed) return upgrade(plan.changed);
-  return helm.rollback({ ...common, revision: plan.revision });
+  if (change.action !== 'rollback') return upgrade(change);
+  if (change.changed) return upgrade(change.changed);
+  return helm.rollback({ ...common, revision: change.revision });
 }
 
 /** A run of helm that has ended. */
 interface HelmRun {
-  readonly plan: HelmPlan;
+  readonly change: HelmChange;
   /** helm's records after the run. */
   readonly history: ReleaseHistory | undefined;
   /** The number of the newest revision just before the run. */
@@ -90,20 +96,16 @@ interface HelmRun {
 }
 
 /** helm prints no number for a failed revision, so its records must show whether this run made it. */
-async function recordFailure(
-  change: StepContext,
-  run: HelmRun,
-  failure: HelmFailure,
-): Promise<void> {
-  const { plan, history, newestBefore } = run;
+async function recordFailure(attempt: Attempt, run: HelmRun, failure: HelmFailure): Promise<void> {
+  const { change, history, newestBefore } = run;
   const newest = history?.newest;
   if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
-  if (plan.action === 'rollback') return noteFiles(change, plan, newest.revision);
-  const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, plan.values);
-  if (isOurs) await recordRevision(change, run, newest);
+  if (change.action === 'rollback') return noteFiles(attempt, change, newest.revision);
+  const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, change.values);
+  if (isOurs) await recordRevision(attempt, run, newest);
 }
 
-async function recordSuccess(change: StepContext, run: HelmRun, output: string): Promise<void> {
+async function recordSuccess(attempt: Attempt, run: HelmRun, output: string): Promise<void> {
   const { history, newestBefore } = run;
   const printed = /^REVISION: (\d+)$/m.exec(output)?.[1];
   // `helm rollback` prints no number. Any failed revisions in between are this run's own attempts.
@@ -112,29 +114,29 @@ async function recordSuccess(change: StepContext, run: HelmRun, output: string):
   );
   const revision = Number(printed ?? stored?.revision ?? newestBefore + 1);
   const created = history?.newest.revision === revision ? history.newest : { revision };
-  await recordRevision(change, run, created);
+  await recordRevision(attempt, run, created);
 }
 
 async function recordRevision(
-  change: StepContext,
-  { plan, history, baseRevision }: HelmRun,
+  attempt: Attempt,
+  { change, history, baseRevision }: HelmRun,
   created: CreatedRevision,
 ): Promise<void> {
-  change.progress.createdRevision = created;
+  attempt.progress.createdRevision = created;
   const hasForeignRevision = history?.revisions.some(
     ({ revision, status }) =>
       revision > baseRevision && revision < created.revision && status !== 'failed',
   );
-  if (hasForeignRevision) change.progress.foundConflict = true;
-  await noteFiles(change, plan, created.revision);
+  if (hasForeignRevision) attempt.progress.foundConflict = true;
+  await noteFiles(attempt, change, created.revision);
 }
 
 /**
  * Notes the user's files on a new revision, because helm does not copy the old note. A failed
  * revision needs the note, too: the next change starts from it.
  */
-async function noteFiles({ deps }: StepContext, plan: HelmPlan, revision: number): Promise<void> {
-  if (!plan.filesNote) return;
-  const { namespace, release: name } = plan.target;
-  await deps.releases.noteFiles({ namespace, name, revision }, plan.filesNote);
+async function noteFiles({ deps }: Attempt, change: HelmChange, revision: number): Promise<void> {
+  if (!change.filesNote) return;
+  const { namespace, release: name } = change.target;
+  await deps.releases.noteFiles({ namespace, name, revision }, change.filesNote);
 }

@@ -10,7 +10,7 @@ import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
-import { type StepContext, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
+import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
 /** A cluster of two members cannot lose any, so no step stops at two. */
 const minMembers = 3;
@@ -53,17 +53,17 @@ export function findMemberChange(
  * @param reviewed the StatefulSet after the change, by which the review has judged the data
  */
 export async function* scaleMembers(
-  change: StepContext,
+  attempt: Attempt,
   reviewed?: Workload,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
-  const { deps, plan, signal, progress } = change;
-  const { target, live } = plan;
-  const planned = plan.manifest.objects;
+  const { deps, change, signal, progress } = attempt;
+  const { target, live } = change;
+  const planned = change.manifest.objects;
   const set = workloadsOf(planned).find(({ kind }) => kind === 'StatefulSet');
   if (!set) return undefined;
   const path = `${paths.statefulSets(target.namespace)}/${set.name}`;
   const read = await optional(deps.api.get(path, workload));
-  if (!read.ok) return stepFailure(change, read.failure, `read StatefulSet ${set.name}`);
+  if (!read.ok) return stepFailure(attempt, read.failure, `read StatefulSet ${set.name}`);
   const after = set.object.spec.replicas ?? 1;
   const note = changeNote({ replicas: after }, progress.halfwayRevision ?? live?.revision);
   const before = read.value?.spec.replicas ?? after;
@@ -71,13 +71,13 @@ export async function* scaleMembers(
   if (after < before && whenScaled !== scalingPolicyOf(read.value)) {
     const body = { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled } } };
     const changed = await deps.api.patch(ownFields(path), body, anyObject);
-    if (!changed.ok) return stepFailure(change, changed.failure, `change StatefulSet ${set.name}`);
+    if (!changed.ok) return stepFailure(attempt, changed.failure, `change StatefulSet ${set.name}`);
     await disownFields(deps.api, path);
   }
   for (const replicas of memberCounts(before, after)) {
     const members = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
     const staying = after < before ? members : [];
-    const end = yield* scaleOnce(change, { name: set.name, replicas, staying, note });
+    const end = yield* scaleOnce(attempt, { name: set.name, replicas, staying, note });
     if (end) return end;
     if (signal.aborted) return unfinished;
   }
@@ -101,20 +101,20 @@ interface Scaling {
 
 /** Waits before and after it scales, because no member may join or leave while others are not ready. */
 async function* scaleOnce(
-  change: StepContext,
+  attempt: Attempt,
   { name, replicas, staying, note }: Scaling,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { deps, plan, signal } = change;
+  const { deps, change, signal } = attempt;
   if (signal.aborted) return undefined;
-  const end = yield* awaitMembers(change, staying, haveSettled(staying));
+  const end = yield* awaitMembers(attempt, staying, haveSettled(staying));
   if (end || signal.aborted) return end;
-  const path = `${paths.statefulSets(plan.target.namespace)}/${name}`;
+  const path = `${paths.statefulSets(change.target.namespace)}/${name}`;
   const body = { metadata: { annotations: note }, spec: { replicas } };
   const scaled = await deps.api.patch(ownFields(path), body, anyObject);
   if (!scaled.ok)
-    return stepFailure(change, scaled.failure, `scale StatefulSet ${name} to ${replicas}`);
+    return stepFailure(attempt, scaled.failure, `scale StatefulSet ${name} to ${replicas}`);
   await freeReplicas(deps.api, path);
-  return yield* awaitMembers(change, staying, haveLeft(staying));
+  return yield* awaitMembers(attempt, staying, haveLeft(staying));
 }
 
 /**
@@ -123,16 +123,16 @@ async function* scaleOnce(
  * @param isEnough ends the wait before all pods are ready. It applies only while members leave.
  */
 async function* awaitMembers(
-  { deps, plan, signal }: StepContext,
+  { deps, change, signal }: Attempt,
   staying: readonly string[],
   isEnough: (state: Pick<RolloutState, 'pods'>) => boolean,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const { target, timeoutSeconds } = plan;
+  const { target, timeoutSeconds } = change;
   const result = yield* watchRollout(
     deps,
     {
       target,
-      shape: releaseShape(plan.running.filter(({ kind }) => kind === 'StatefulSet')),
+      shape: releaseShape(change.running.filter(({ kind }) => kind === 'StatefulSet')),
       timeoutSeconds,
       ...(staying.length > 0 && { isEnough }),
     },

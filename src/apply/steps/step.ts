@@ -7,7 +7,12 @@ import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { XervAnswer } from '../../release/pods/ask-xerv.ts';
 import type { PlanStep } from '../../release/preview.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
-import type { InstallPlan, ReleaseWriter, RestartPlan, RollbackPlan } from '../../release/types.ts';
+import type {
+  InstallChange,
+  ReleaseWriter,
+  RestartChange,
+  RollbackChange,
+} from '../../release/types.ts';
 import type { StepKind } from './step-kind.ts';
 
 export interface CreatedRevision {
@@ -71,15 +76,15 @@ export const newProgress = (): Progress => ({
 export const helmMayHaveChangedRelease = ({ startedHelm, helmChangedNothing }: Progress): boolean =>
   startedHelm && !helmChangedNothing;
 
-/** A plan with its steps in order. */
-export type SteppedPlan = (InstallPlan | RollbackPlan | RestartPlan) & {
+/** A change with its steps in order. */
+export type SteppedChange = (InstallChange | RollbackChange | RestartChange) & {
   readonly steps: readonly Step[];
 };
 
-/** A running change. */
-export interface StepContext {
+/** One attempt to apply a change. Each step gets it. */
+export interface Attempt {
   readonly deps: ReleaseWriter;
-  readonly plan: InstallPlan | RollbackPlan | RestartPlan;
+  readonly change: InstallChange | RollbackChange | RestartChange;
   readonly signal: AbortSignal;
   /** The annotation key with which this change reserves Secrets. */
   readonly reservation: string;
@@ -129,7 +134,7 @@ export interface Step extends Omit<PlanStep, 'step'> {
   /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */
   readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
   readonly run: (
-    change: StepContext,
+    attempt: Attempt,
   ) => AsyncGenerator<ReleaseEvent, StepResult> | Promise<StepResult>;
 }
 

@@ -9,17 +9,17 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { conclude, notice } from '../../release/outcome.ts';
 import type { Target } from '../../release/target.ts';
 import type { HelmFields, PlannedFile, ReleaseWriter } from '../../release/types.ts';
-import { concluded, type Progress, type StepContext, type StepEnd } from './step.ts';
+import { type Attempt, concluded, type Progress, type StepEnd } from './step.ts';
 
 const writeOptions = { mode: 0o600, keepsEncoding: true };
 
 /** This step comes first, so that the user can repeat the change whatever happens next. */
 export async function* writeValues({
   deps,
-  plan,
+  change,
   progress,
-}: StepContext): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
-  const problems = yield* writeValuesFile(deps, plan);
+}: Attempt): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const problems = yield* writeValuesFile(deps, change);
   if (problems)
     return concluded(
       yield* conclude('failed', exitCodes.failure, {
@@ -27,7 +27,7 @@ export async function* writeValues({
         state: deps.writes.describe('Nothing was changed in the cluster.'),
         problems: problems.map((problem) => ({
           ...problem,
-          next: `Choose another path with --values-out, or run it without the file, as in CI:\n${commandWithoutFile(plan.target)}`,
+          next: `Choose another path with --values-out, or run it without the file, as in CI:\n${commandWithoutFile(change.target)}`,
         })),
       }),
     );
@@ -75,11 +75,11 @@ async function withLateEdits(file: PlannedFile): Promise<Pick<PlannedFile, 'text
 /** Notes in the header that helm has applied the values. */
 export async function markValuesAsRunning({
   deps: { cleanup },
-  plan: { valuesFile },
+  change: { valuesFile },
   progress: { createdRevision },
 }: {
   readonly deps: Pick<ReleaseWriter, 'cleanup'>;
-  readonly plan: Partial<Pick<HelmFields, 'valuesFile'>>;
+  readonly change: Partial<Pick<HelmFields, 'valuesFile'>>;
   readonly progress: Pick<Progress, 'createdRevision'>;
 }): Promise<void> {
   if (!valuesFile?.markAsRunning || !createdRevision) return;

@@ -11,7 +11,7 @@ import { notice } from '../../release/outcome.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { createSecrets } from '../steps/prepare.ts';
-import { type Step, type StepContext, type StepResult, unfinished } from '../steps/step.ts';
+import { type Attempt, type Step, type StepResult, unfinished } from '../steps/step.ts';
 import { type Admission, admitTrial } from './admit-trial.ts';
 import { type Trial, trialSeconds } from './trial-pod.ts';
 import { type TrialResult, watchTrial } from './watch-trial.ts';
@@ -37,56 +37,53 @@ export function trialStep(trial: Trial): Step {
     meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
     doneText: 'the trial found no problem',
     writes: true,
-    run: (change) => runTrial(change, trial),
+    run: (attempt) => runTrial(attempt, trial),
   };
 }
 
-async function* runTrial(
-  change: StepContext,
-  trial: Trial,
-): AsyncGenerator<ReleaseEvent, StepResult> {
-  const { deps, plan } = change;
+async function* runTrial(attempt: Attempt, trial: Trial): AsyncGenerator<ReleaseEvent, StepResult> {
+  const { deps, change } = attempt;
   // The pod reads the pipeline from the Secret that the upgraded pods will read.
-  const secrets = plan.secrets.filter(({ pending }) => pending.backend === 'pipeline');
-  const end = await createSecrets(change, trial.hasNewPipeline ? secrets : []);
+  const secrets = change.secrets.filter(({ pending }) => pending.backend === 'pipeline');
+  const end = await createSecrets(attempt, trial.hasNewPipeline ? secrets : []);
   if (end) return end;
 
   const deadline = deps.now() + trialSeconds * 1000;
-  let result = yield* runPod(change, trial, deadline);
+  let result = yield* runPod(attempt, trial, deadline);
   if (result.kind === 'unknown' && result.isRefusedByNode && trial.nodeName)
-    result = yield* runPod(change, { ...trial, nodeName: undefined }, deadline);
+    result = yield* runPod(attempt, { ...trial, nodeName: undefined }, deadline);
 
   if (result.kind === 'passed') return undefined;
   if (result.kind === 'failed') return { kind: 'trial-failed', diagnoses: result.diagnoses };
   if (result.kind === 'unknown')
     yield notice(
-      `The ${plan.action} continues without the trial's answer: ${result.why}`,
+      `The ${change.action} continues without the trial's answer: ${result.why}`,
       'warning',
     );
   return unfinished;
 }
 
 async function* runPod(
-  change: StepContext,
+  attempt: Attempt,
   trial: Trial,
   deadline: number,
 ): AsyncGenerator<ReleaseEvent, TrialResult> {
-  const { pod, failure } = await createPod(change, trial);
+  const { pod, failure } = await createPod(attempt, trial);
   const { name } = pod.metadata;
   const result: TrialResult = failure
     ? { kind: 'unknown', why: failure.message }
-    : await watchTrial(change, trial, name, deadline);
+    : await watchTrial(attempt, trial, name, deadline);
   // If the answer was lost, the pod may exist.
   if (failure?.status === undefined)
-    yield* deleteTrialPods(change.deps, change.plan.target.namespace, [name]);
+    yield* deleteTrialPods(attempt.deps, attempt.change.target.namespace, [name]);
   return result;
 }
 
 /** How many seconds a quota gets to release the share of an earlier trial pod. */
 const quotaSeconds = 10;
 
-async function createPod({ deps, plan, signal }: StepContext, trial: Trial): Promise<Admission> {
-  const { namespace, release } = plan.target;
+async function createPod({ deps, change, signal }: Attempt, trial: Trial): Promise<Admission> {
+  const { namespace, release } = change.target;
   const create = (pod: object) => deps.api.post(paths.pods(namespace), pod, anyObject);
   for (let seconds = 0; ; seconds += 1) {
     const admission = await admitTrial(release, trial, create);
@@ -107,7 +104,7 @@ export function deleteEndedTrials(pods: readonly Pod[]): Step[] {
       name: `delete the ended trial ${names.length === 1 ? 'pod' : 'pods'} ${cut(names, 3).join(', ')}`,
       why: 'a command that was killed could not do it',
       writes: true,
-      run: ({ deps, plan }) => deleteTrialPods(deps, plan.target.namespace, names),
+      run: ({ deps, change }) => deleteTrialPods(deps, change.target.namespace, names),
     },
   ];
 }

@@ -19,7 +19,7 @@ import { allContainersOf, containersOf, describePod } from '../../release/rollou
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
-import type { StepContext } from '../steps/step.ts';
+import type { Attempt } from '../steps/step.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { harmlessStartOf, type Trial, trialSeconds, validatorOf } from './trial-pod.ts';
 
@@ -38,16 +38,16 @@ const pauseMilliseconds = 250;
  * @param deadline milliseconds since the epoch
  */
 export async function watchTrial(
-  change: StepContext,
+  attempt: Attempt,
   trial: Trial,
   name: string,
   deadline: number,
 ): Promise<TrialResult> {
-  const { deps, plan, signal } = change;
+  const { deps, change, signal } = attempt;
   const { api, now, sleep, gracePeriods = defaultGracePeriods } = deps;
-  const path = `${paths.pods(plan.target.namespace)}/${name}`;
+  const path = `${paths.pods(change.target.namespace)}/${name}`;
   const sightings = new Map<string, Sighting>();
-  const { failing } = await readAdviceContext(change);
+  const { failing } = await readAdviceContext(attempt);
   let lastSeen = 'the cluster did not answer';
   while (now() < deadline) {
     await sleep(pauseMilliseconds, signal).catch(() => {});
@@ -56,7 +56,7 @@ export async function watchTrial(
     if (!read.ok && isTransient(read.failure)) continue;
     if (!read.ok) return { kind: 'unknown', why: read.failure.message };
     const pod = read.value;
-    const context = { ...(await readContext(change, pod)), failing };
+    const context = { ...(await readContext(attempt, pod)), failing };
     const causes = confirmedCauses(findCauses(pod, trial, context), sightings, now(), gracePeriods);
     const result = judgeTrial(pod, trial, toDiagnoses(causes), context);
     if (result) return result;
@@ -65,15 +65,15 @@ export async function watchTrial(
   return { kind: 'unknown', why: `it had no answer after ${trialSeconds} s (${lastSeen})` };
 }
 
-async function readContext({ deps, plan, signal }: StepContext, pod: Pod): Promise<CauseContext> {
-  const { target } = plan;
+async function readContext({ deps, change, signal }: Attempt, pod: Pod): Promise<CauseContext> {
+  const { target } = change;
   const now = deps.now();
   const events =
     describePod(pod, true, now).state === 'failing'
       ? await readEvents(deps.api, target.namespace, pod.metadata.uid ?? '', signal)
       : [];
   const architectures = await readArchitectures(deps.api, [pod], signal);
-  const secrets = plan.secrets.map(({ pending }) => pending.material.reveal());
+  const secrets = change.secrets.map(({ pending }) => pending.material.reveal());
   return {
     target,
     now,

@@ -9,7 +9,7 @@ import {
   findForeignRoutes,
   findLeftRoutes,
 } from '../../facts/access/left-routes.ts';
-import type { ChangePlan } from '../../release/types.ts';
+import type { Change } from '../../release/types.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';
 import { asWorkload } from './disruption.ts';
@@ -22,20 +22,23 @@ export interface ApiKeyChange {
   readonly notices: readonly string[];
 }
 
-type Change = Pick<ChangePlan, 'target' | 'manifest' | 'secrets'> & CurrentObjects;
+type ComparedChange = Pick<Change, 'target' | 'manifest' | 'secrets'> & CurrentObjects;
 
 /** Compares the key that the live workloads and pods ask for with the key of the new manifest. */
-export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]): ApiKeyChange {
-  const { manifest, target, recorded, unlisted = [] } = plan;
+export function compareApiKey(
+  change: ComparedChange,
+  workloads: readonly WorkloadChange[],
+): ApiKeyChange {
+  const { manifest, target, recorded, unlisted = [] } = change;
   const wanted = apiKeySourceOf(workloadsOf(manifest.objects)[0]?.object.spec.template?.spec);
-  const running = workloadsOf(plan.running);
+  const running = workloadsOf(change.running);
   const current = [
     ...running.map(({ object }) => object.spec.template),
     ...workloads.flatMap(({ pods = [] }) => pods),
   ].flatMap((pod) => apiKeySourceOf(pod?.spec) ?? []);
   const losesKey = !wanted && current.length > 0;
   const isTakeOver = running.length > 0 && recorded.length === 0;
-  const leftRoutes = findLeftRoutes(plan, manifest.objects);
+  const leftRoutes = findLeftRoutes(change, manifest.objects);
   const routeNotices = [
     ...leftRoutes.map(describeLeftRoute),
     // Without a key, XV-701 says this.
@@ -44,9 +47,9 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
   if (!wanted)
     return {
       opensApi: losesKey && findExposures(manifest.objects).length + leftRoutes.length > 0,
-      notices: [...(losesKey ? [describeTurnOff(plan)] : []), ...routeNotices],
+      notices: [...(losesKey ? [describeTurnOff(change)] : []), ...routeNotices],
     };
-  const generated = plan.secrets.find(({ pending }) => pending.backend === 'api-key');
+  const generated = change.secrets.find(({ pending }) => pending.backend === 'api-key');
   const isInUse = current.some(({ name, key }) => name === wanted.name && key === wanted.key);
   const [former] = current;
   const notices = [
@@ -71,10 +74,10 @@ export function compareApiKey(plan: Change, workloads: readonly WorkloadChange[]
   return { opensApi: false, notices: notices.filter((text) => typeof text === 'string') };
 }
 
-const describeTurnOff = (plan: Change): string =>
+const describeTurnOff = (change: ComparedChange): string =>
   [
     'This turns the API key off: XERV no longer asks callers for it.',
-    ...findForeignRoutes(plan, plan.manifest.objects).map(
+    ...findForeignRoutes(change, change.manifest.objects).map(
       ({ text }) => `${text} leads to the API from outside.`,
     ),
   ].join(' ');

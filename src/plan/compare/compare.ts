@@ -16,7 +16,7 @@ import type { XervAccess } from '../../release/pods/request-xerv.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { PlannedObject, Preview } from '../../release/preview.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
-import type { ChangePlan, InstallPlan, ReleaseReader, RollbackPlan } from '../../release/types.ts';
+import type { Change, InstallChange, ReleaseReader, RollbackChange } from '../../release/types.ts';
 import { templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -38,7 +38,7 @@ import { podsToStop, readWorkloadChanges, type WorkloadChange } from './stopping
 import { findChangeSinceReview } from './unchanged-since.ts';
 
 export interface CompareInput {
-  readonly plan: InstallPlan | RollbackPlan;
+  readonly change: InstallChange | RollbackChange;
   readonly dryRuns: readonly ObjectDryRun[];
   readonly serverSide: boolean;
   /** Whether the release's values change. */
@@ -52,7 +52,7 @@ export interface CompareInput {
  */
 export async function compareWithLive(
   access: XervAccess & Pick<ReleaseReader, 'releases'> & { readonly historyLimit?: number },
-  { plan, serverSide, ...input }: CompareInput,
+  { change, serverSide, ...input }: CompareInput,
   signal?: AbortSignal,
 ): Promise<{
   readonly preview: Preview;
@@ -64,10 +64,10 @@ export async function compareWithLive(
   readonly notices: readonly string[];
 }> {
   const { api } = access;
-  const { action, target, claimsToKeep, running, recorded } = plan;
-  const wanted = plan.manifest.objects;
+  const { action, target, claimsToKeep, running, recorded } = change;
+  const wanted = change.manifest.objects;
   const runs = workloadsOf(running).length > 0;
-  const staysBehind = stayingBehind(plan, wanted).map(keyOf);
+  const staysBehind = stayingBehind(change, wanted).map(keyOf);
   const reading = Promise.all([
     readReleaseClaims(api, target, runs ? running : wanted, signal),
     listOurSecrets(api, target, signal),
@@ -76,7 +76,7 @@ export async function compareWithLive(
   const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
   const withReplicas = keepReplicas(
     { wanted, dryRuns: input.dryRuns, recorded, live },
-    replicasBefore(plan),
+    replicasBefore(change),
   );
   const { dryRuns } = withReplicas;
   const compared = { ...withReplicas, claimsToKeep, serverSide };
@@ -91,10 +91,10 @@ export async function compareWithLive(
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });
   const isChange =
-    input.changesValues || !isSame(plan.live, objects) || isUnfinished(plan.live, live);
-  const password = await findPasswordRestarts(api, plan, workloads, isChange, signal);
+    input.changesValues || !isSame(change.live, objects) || isUnfinished(change.live, live);
+  const password = await findPasswordRestarts(api, change, workloads, isChange, signal);
   const { restarts } = password;
-  const apiKey = compareApiKey(plan, workloads);
+  const apiKey = compareApiKey(change, workloads);
   const restarted = restarts.map(({ kind, name }) => `${kind}/${name}`);
   const disruption = [
     ...(isChange ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
@@ -109,17 +109,17 @@ export async function compareWithLive(
     .flatMap((workload) => workload.pods ?? [])
     .filter((pod) => !bundledServerOf(pod));
   const [pipelines, { trials, untried }] = await Promise.all([
-    planPipelines(access, plan, { stopping: stoppingIfKnown, running: xervPods }, signal),
-    planTrials(api, target, isChange ? findTrials(plan, workloads, objects) : [], signal),
+    planPipelines(access, change, { stopping: stoppingIfKnown, running: xervPods }, signal),
+    planTrials(api, target, isChange ? findTrials(change, workloads, objects) : [], signal),
   ]);
-  const { atRisk, change } = pipelines;
+  const { atRisk } = pipelines;
   const raft = raftOf(wanted, workloads);
   const ownSecrets = secrets.ok ? secrets.value.map(({ name }) => name) : [];
   const superseded = isChange
-    ? await findSupersededSecrets(access.releases, plan, ownSecrets, access.historyLimit)
+    ? await findSupersededSecrets(access.releases, change, ownSecrets, access.historyLimit)
     : [];
   const steps = chooseSteps({
-    plan,
+    change,
     live: (object) => parseLiveWorkload(live.get(object)),
     objects,
     dryRuns,
@@ -170,7 +170,7 @@ export async function compareWithLive(
         addsMembersFirst: addsMembersFirst(steps),
       }),
       disruption,
-      ...(change && { pipeline: change }),
+      ...(pipelines.change && { pipeline: pipelines.change }),
       ...(atRisk && { forgotten: atRisk }),
       steps: shownSteps(steps),
     },
@@ -203,13 +203,13 @@ function raftOf(wanted: readonly ManifestObject[], workloads: readonly WorkloadC
 }
 
 /** Whether nothing changes. A failed release always needs a new revision. */
-function isSame(live: ChangePlan['live'], objects: readonly PlannedObject[]): boolean {
+function isSame(live: Change['live'], objects: readonly PlannedObject[]): boolean {
   const same = objects.every(({ action }) => action === 'unchanged' || action === 'kept');
   return live?.status === 'deployed' && same;
 }
 
 /** Whether an earlier change stopped halfway. Only a new revision ends it, even with equal values. */
-function isUnfinished(release: ChangePlan['live'], live: ReadonlyMap<string, LiveObject>): boolean {
+function isUnfinished(release: Change['live'], live: ReadonlyMap<string, LiveObject>): boolean {
   const [main] = workloadsOf(release?.manifest.objects ?? []);
   if (!release || !main) return false;
   const running = parseLiveWorkload(live.get(`${main.kind}/${main.name}`));

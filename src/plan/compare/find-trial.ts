@@ -7,7 +7,7 @@ import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import { allContainersOf } from '../../release/rollout/pod-state.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
-import type { InstallPlan, RollbackPlan } from '../../release/types.ts';
+import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode, isList } from '../../values/tree.ts';
 import { asWorkload, unavailablePods } from './disruption.ts';
@@ -35,19 +35,19 @@ export interface DueTrial {
 
 /** Finds what a change should try before it stops a pod: at most one trial for each workload. */
 export function findTrials(
-  plan: InstallPlan | RollbackPlan,
+  change: InstallChange | RollbackChange,
   workloads: readonly WorkloadChange[],
   objects: readonly PlannedObject[],
 ): DueTrial[] {
   // A rollback is urgent, and returns to images that have run.
-  if (plan.action === 'rollback') return [];
-  const wanted = plan.manifest.objects;
+  if (change.action === 'rollback') return [];
+  const wanted = change.manifest.objects;
   const written = wanted.filter((object) => isWritten(object, objects));
   return allWorkloadsOf(wanted).flatMap(({ kind, name, object }): DueTrial[] => {
-    const change = workloads.find((one) => one.object === `${kind}/${name}`);
-    const template = asWorkload(change?.after)?.spec.template;
-    const own = change ? findExposedPods(change, workloads) : [];
-    const exposed = change && own.length === 0 ? exposedByOthers(change, workloads) : own;
+    const workload = workloads.find((one) => one.object === `${kind}/${name}`);
+    const template = asWorkload(workload?.after)?.spec.template;
+    const own = workload ? findExposedPods(workload, workloads) : [];
+    const exposed = workload && own.length === 0 ? exposedByOthers(workload, workloads) : own;
     const [first] = exposed;
     if (!template || !first) return [];
     const { spec } = template;
@@ -61,13 +61,13 @@ export function findTrials(
     if (newImages.length === 0 && !hasNewPipeline) return [];
     const trial = {
       template,
-      selectedLabels: findSelectedLabels(object, [...wanted, ...plan.running]),
+      selectedLabels: findSelectedLabels(object, [...wanted, ...change.running]),
       newImages,
       hasNewPipeline,
       exposedPod: (first.stopsInstead ?? first.pod).metadata.name,
       nodeName: isNew(placementOf) ? undefined : (first.pod.spec.nodeName ?? undefined),
     };
-    return [{ trial, exception: findException(plan, trial, written) }];
+    return [{ trial, exception: findException(change, trial, written) }];
   });
 }
 
@@ -85,7 +85,7 @@ function findNewImages(spec: PodSpec, exposed: readonly ExposedPod[]): string[] 
 }
 
 function findException(
-  { action, values: { command } }: InstallPlan,
+  { action, values: { command } }: InstallChange,
   { template }: Trial,
   written: readonly ManifestObject[],
 ): string | undefined {

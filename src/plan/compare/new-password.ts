@@ -5,7 +5,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import { secretsIn } from '../../facts/read-scope.ts';
 import { type RunningWorkload, wantedReplicas } from '../../release/rollout/snapshot.ts';
 import { type ComparedInput, compareInputs } from '../../release/start-inputs/compare.ts';
-import type { ChangePlan } from '../../release/types.ts';
+import type { Change } from '../../release/types.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';
@@ -18,7 +18,7 @@ export interface PasswordRestarts {
   readonly notices: readonly string[];
 }
 
-type Change = Pick<ChangePlan, 'target' | 'manifest' | 'live' | 'secrets'>;
+type ComparedChange = Pick<Change, 'target' | 'manifest' | 'live' | 'secrets'>;
 
 /** A password or key that all pods must agree on. */
 interface SharedSecret {
@@ -38,24 +38,24 @@ interface SharedSecret {
  */
 export async function findPasswordRestarts(
   api: ReadApi,
-  plan: Change,
-  changes: readonly WorkloadChange[],
+  change: ComparedChange,
+  compared: readonly WorkloadChange[],
   runsHelm: boolean,
   signal?: AbortSignal,
 ): Promise<PasswordRestarts> {
-  const { target, manifest, live, secrets } = plan;
-  const shared = sharedSecrets(plan);
+  const { target, manifest, live, secrets } = change;
+  const shared = sharedSecrets(change);
   if (shared.length === 0 || !live) return { restarts: [], notices: [] };
   const workloads = allWorkloadsOf(manifest.objects)
     .toReversed()
     .flatMap(({ kind, name }) => {
-      const change = changes.find(({ object }) => object === `${kind}/${name}`);
-      const { after, pods = [], outdated = [] } = change ?? {};
+      const workload = compared.find(({ object }) => object === `${kind}/${name}`);
+      const { after, pods = [], outdated = [] } = workload ?? {};
       const live = asWorkload(after);
       const staying = pods.filter((pod) => !(runsHelm && outdated.includes(pod)));
       // Pods that cannot be read must not keep a replaced key.
       const hasUnknownPods =
-        !change?.pods && !bundledServerOf(live) && secrets.some(({ isReplaced }) => isReplaced);
+        !workload?.pods && !bundledServerOf(live) && secrets.some(({ isReplaced }) => isReplaced);
       return live && wantedReplicas(live) > 0
         ? [{ kind, name, live, pods, staying, hasUnknownPods }]
         : [];
@@ -81,7 +81,7 @@ export async function findPasswordRestarts(
   };
 }
 
-function sharedSecrets({ target, manifest, secrets }: Change): SharedSecret[] {
+function sharedSecrets({ target, manifest, secrets }: ComparedChange): SharedSecret[] {
   const workloads = allWorkloadsOf(manifest.objects).map(({ object }) => object);
   const server = bundledServerOf(workloads.at(-1));
   const apiKey = apiKeySourceOf(workloads[0]?.spec.template?.spec);

@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
-import type { Chart, InstallPlan } from '../../release/types.ts';
+import type { Chart, InstallChange } from '../../release/types.ts';
 import { findMaskedValues } from '../../values/credentials.ts';
 import type { Layers } from '../../values/layers.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
@@ -35,7 +35,7 @@ export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveS
   readonly saved?: FilesRequest['saved'];
   readonly skips: Skips;
   /** `upgrade` fails if nothing is installed. Without an action, the live release decides. */
-  readonly action?: InstallPlan['action'];
+  readonly action?: InstallChange['action'];
   readonly valuesFile: UpdatePolicy | 'none';
   /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
   readonly isRetry?: boolean;

@@ -1,9 +1,9 @@
-import type { SteppedPlan } from '../../apply/steps/step.ts';
+import type { SteppedChange } from '../../apply/steps/step.ts';
 import { isHelm } from '../../apply/steps/step-kind.ts';
 import { isKeptOnUninstall, keyOf } from '../../cluster/objects/manifest.ts';
 import type { Preview } from '../../release/preview.ts';
 import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
-import type { InstallPlan } from '../../release/types.ts';
+import type { InstallChange } from '../../release/types.ts';
 import type { Tree } from '../../values/tree.ts';
 
 /** What `--rollback-on-failure` does if a change fails. The review shows its `text`. */
@@ -21,7 +21,7 @@ const noUndo = (why: string): OnFailure => ({
 
 /** @param revisions undefined for a first install */
 export function chooseOnFailure(
-  change: Extract<SteppedPlan, InstallPlan>,
+  change: Extract<SteppedChange, InstallChange>,
   preview: Preview,
   revisions: Revisions | undefined,
   kept: Tree | undefined,
@@ -48,7 +48,7 @@ function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): 
 
 /** Plans what happens if a first install fails. Its removal must not delete objects that existed before. */
 export function onFailedInstall(
-  { takesOver, copy, manifest }: Pick<InstallPlan, 'takesOver' | 'copy' | 'manifest'>,
+  { takesOver, copy, manifest }: Pick<InstallChange, 'takesOver' | 'copy' | 'manifest'>,
   { objects }: Pick<Preview, 'objects'>,
 ): OnFailure {
   const keptObjects = manifest.objects.filter(isKeptOnUninstall).map(keyOf);

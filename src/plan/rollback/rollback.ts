@@ -24,7 +24,7 @@ import {
   stateOf,
 } from '../../release/record/working-revisions.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
-import type { RollbackPlan } from '../../release/types.ts';
+import type { RollbackChange } from '../../release/types.ts';
 import { type ReleaseVersion, serverVersion, versionOf } from '../../release/upgrade-notes.ts';
 import { claimsToProtect } from '../../release/volumes/claims.ts';
 import { typedValues } from '../../values/chart-values.ts';
@@ -143,7 +143,7 @@ export async function makeRollbackPlan(
   const { filesNote, leftBehind } = failed
     ? { filesNote: failed.live?.filesNote, leftBehind: [] }
     : await changeWithoutFiles(context, draft);
-  const plan: RollbackPlan = {
+  const rollback: RollbackChange = {
     action: 'rollback',
     revision: goal.revision,
     description,
@@ -166,14 +166,13 @@ export async function makeRollbackPlan(
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
     valuesFile: written.file,
-    editFiles: written.editFiles,
     filesNote,
-    leftBehind,
+    notes: { editFiles: written.editFiles, leftBehind },
   };
   const compared = await compareWithLive(
     { ...session, api },
     {
-      plan,
+      change: rollback,
       dryRuns,
       serverSide,
       isRetry: hasYetToRun(history),
@@ -192,7 +191,7 @@ export async function makeRollbackPlan(
     ...skipFindings(report.findings, skips),
     ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
-  const settings = await describeChange(draft, plan, compared.preview, signal);
+  const settings = await describeChange(draft, rollback, compared.preview, signal);
   const makesRevision = compared.steps.some(isHelm);
   const described = reviewDescription(description, makesRevision);
   const { steps, preview } = compared;
@@ -214,10 +213,10 @@ export async function makeRollbackPlan(
     ],
   };
   const change = {
-    ...plan,
+    ...rollback,
     steps,
     atRisk: preview.forgotten,
-    keptVolumes: keptVolumesOf(findings),
+    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };
   return { session, change, findings, preview, review };
 }

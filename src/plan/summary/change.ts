@@ -3,7 +3,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { type ChangedRow, changedRows, type Settings } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
-import type { ChangePlan } from '../../release/types.ts';
+import type { Change } from '../../release/types.ts';
 import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { originOf } from '../../values/layers.ts';
@@ -23,12 +23,7 @@ export interface ChangeSummary {
 /** Compares the settings of the live release with those of an upgrade or rollback. */
 export async function describeChange(
   draft: Draft,
-  {
-    action,
-    target,
-    manifest,
-    secrets,
-  }: Pick<ChangePlan, 'action' | 'target' | 'manifest' | 'secrets'>,
+  { action, target, manifest, secrets }: Pick<Change, 'action' | 'target' | 'manifest' | 'secrets'>,
   { data, objects }: Pick<Preview, 'data' | 'objects'>,
   signal: AbortSignal,
 ): Promise<ChangeSummary> {

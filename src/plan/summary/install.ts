@@ -5,7 +5,7 @@ import { bundledLimit } from '../../questions/connection.ts';
 import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import { defaultImage } from '../../release/rollout/causes/image.ts';
-import type { ChangePlan } from '../../release/types.ts';
+import type { Change } from '../../release/types.ts';
 import type { Draft } from '../draft.ts';
 import { readQueue } from './queue.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
@@ -16,7 +16,7 @@ import { settingsWithRoutes, workloadOf } from './settings.ts';
  */
 export async function describeInstall(
   draft: Draft,
-  { manifest: { objects } }: Pick<ChangePlan, 'manifest'>,
+  { manifest: { objects } }: Pick<Change, 'manifest'>,
   { data }: Pick<Preview, 'data'>,
   cluster: ClusterReader,
   signal: AbortSignal,

@@ -18,7 +18,7 @@ import {
   stateOf,
 } from '../../release/record/working-revisions.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
-import type { InstallPlan } from '../../release/types.ts';
+import type { InstallChange } from '../../release/types.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
@@ -82,7 +82,7 @@ interface Planned {
   readonly report: CheckReport;
   readonly findings: readonly Finding[];
   readonly files: PlannedFiles;
-  readonly install: InstallPlan;
+  readonly install: InstallChange;
   readonly compared: Awaited<ReturnType<typeof compareWithLive>>;
   readonly revisions: Revisions | undefined;
 }

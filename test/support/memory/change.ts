@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { assert } from 'vitest';
 import * as z from 'zod/mini';
 import { applyRelease } from '../../../src/apply/apply.ts';
-import { newProgress, type StepContext } from '../../../src/apply/steps/step.ts';
+import { type Attempt, newProgress } from '../../../src/apply/steps/step.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.ts';
 import { pod, workload } from '../../../src/cluster/objects/objects.ts';
@@ -26,7 +26,7 @@ interface Situation {
   /** The objects of revision 1, which runs. The default is a Raft cluster of three. */
   readonly from?: readonly Stored[];
   readonly to?: readonly Stored[];
-  readonly plan?: Partial<StepsInput['plan']>;
+  readonly change?: Partial<StepsInput['change']>;
 }
 
 export const failed = { kind: 'step-failed' };
@@ -44,7 +44,7 @@ const target = { release: 'xerv', namespace: 'xerv', context: 'lab', server: 'me
  * Prepares an upgrade whose steps a test runs one at a time. No controller acts, and time passes only
  * while a step sleeps. The steps come from `chooseSteps`, so a step that is not wired in fails its test.
  */
-export async function openChange({ from = [raftSet()], to = from, plan: given }: Situation = {}) {
+export async function openChange({ from = [raftSet()], to = from, change: given }: Situation = {}) {
   const api = install(from);
   const clock = createClock();
   const server = new RecordingApi(api, clock.second);
@@ -79,18 +79,18 @@ export async function openChange({ from = [raftSet()], to = from, plan: given }:
   };
   const live = await record(1);
   const { objects } = live.manifest;
-  const plan = {
-    ...plainPlan,
+  const change = {
+    ...plainChange,
     live,
     manifest,
     running: objects,
     recorded: objects,
     ...given,
-  } as StepsInput['plan'];
+  } as StepsInput['change'];
   const cancel = new AbortController();
-  const context: StepContext = {
+  const attempt: Attempt = {
     deps,
-    plan,
+    change,
     signal: cancel.signal,
     reservation: 'create-xerv-deploy/reserved-by-us',
     progress: newProgress(),
@@ -99,7 +99,7 @@ export async function openChange({ from = [raftSet()], to = from, plan: given }:
   const mainObject = () => api.find('StatefulSet', 'xerv') ?? api.find('Deployment', 'xerv');
   const main = () => z.parse(workload, mainObject());
   const steps = (input: Partial<StepsInput> = {}) =>
-    chooseSteps({ ...plainInput, plan, live: main, ...input });
+    chooseSteps({ ...plainInput, change, live: main, ...input });
   const warnings: string[] = [];
   async function finish<T>(running: AsyncGenerator<ReleaseEvent, T> | Promise<T>): Promise<T> {
     if (running instanceof Promise) return running;
@@ -118,7 +118,7 @@ export async function openChange({ from = [raftSet()], to = from, plan: given }:
     record,
     main,
     steps,
-    progress: context.progress,
+    progress: attempt.progress,
     sent: server.sent,
     requests: () => server.sent.map(({ request }) => request),
     pressCtrlC: () => cancel.abort(),
@@ -134,10 +134,10 @@ export async function openChange({ from = [raftSet()], to = from, plan: given }:
     run(name: string, input?: Partial<StepsInput>) {
       const found = steps(input).find((step) => step.name.includes(name));
       assert(found, `The plan has no step "${name}".`);
-      return finish(found.run(context));
+      return finish(found.run(attempt));
     },
     runAll: (input?: Partial<StepsInput>) =>
-      finish(applyRelease(deps, { ...plan, steps: steps(input) }, cancel.signal)),
+      finish(applyRelease(deps, { ...change, steps: steps(input) }, cancel.signal)),
   };
 }
 
@@ -192,7 +192,7 @@ const access = {
   requestTimeoutMilliseconds: 1_000,
 };
 
-const plainPlan = {
+const plainChange = {
   action: 'upgrade',
   target,
   chart: { reference: 'xerv.tgz', bundled: true },
@@ -202,9 +202,10 @@ const plainPlan = {
   createNamespace: false,
   valuesFile: undefined,
   timeoutSeconds: 20,
+  notes: {},
 };
 
-const plainInput: Omit<StepsInput, 'plan' | 'live'> = {
+const plainInput: Omit<StepsInput, 'change' | 'live'> = {
   objects: [],
   dryRuns: [],
   smallClaims: [],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { applyRelease } from '../../../src/apply/apply.ts';
-import { type Step, type SteppedPlan, stepFailed } from '../../../src/apply/steps/step.ts';
+import { type Step, type SteppedChange, stepFailed } from '../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import { createWrites } from '../../../src/cluster/writes.ts';
 import type { ReleaseEvent } from '../../../src/release/events.ts';
@@ -21,23 +21,24 @@ const step = (name: string, run: Step['run'] = succeed): Step => ({
   writes: true,
   run,
 });
-const helm = step('helm', async (change) => {
-  change.progress.startedHelm = true;
-  change.deps.writes.note('release xerv');
+const helm = step('helm', async (attempt) => {
+  attempt.progress.startedHelm = true;
+  attempt.deps.writes.note('release xerv');
   return undefined;
 });
 
 async function apply(steps: readonly Step[], signal = new AbortController().signal) {
-  const plan = {
+  const change = {
     action: 'install',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab', server: '', identity: '' },
     manifest: new Manifest(''),
     running: [],
     recorded: [],
     steps,
-  } as unknown as SteppedPlan;
+    notes: {},
+  } as unknown as SteppedChange;
   const events: ReleaseEvent[] = [];
-  const run = applyRelease({ ...deps, writes: createWrites() }, plan, signal);
+  const run = applyRelease({ ...deps, writes: createWrites() }, change, signal);
   for (;;) {
     const next = await run.next();
     if (next.done) {

@@ -18,10 +18,10 @@ test.each<{ when: string; ranHelm: boolean; act?: (api: MemoryApi) => void; note
     noted: [],
   },
 ])('if $when, the pods’ inputs are noted on revisions $noted', async ({ ranHelm, act, noted }) => {
-  const { api, deps, change, progress } = await storeRelease([manifest]);
+  const { api, deps, attempt, progress } = await storeRelease([manifest]);
   if (ranHelm) Object.assign(progress, { startedHelm: true, createdRevision: { revision: 1 } });
   const noteInputs = vi.spyOn(deps.releases, 'noteInputs');
   act?.(api);
-  await run(concludeRollout(change));
+  await run(concludeRollout(attempt));
   expect(noteInputs.mock.calls.map(([{ revision }]) => revision)).toEqual(noted);
 });

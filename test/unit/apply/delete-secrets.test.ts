@@ -13,8 +13,8 @@ function find(ours: readonly string[], historyLimit: number, isReadable = true) 
       value: { manifest: { text: `url-${revision}` } },
     }),
   };
-  const plan = { target: { namespace: 'a', release: 'b' }, manifest: { text: 'url-new' }, live };
-  return findSupersededSecrets(releases as never, plan as never, ours, historyLimit);
+  const change = { target: { namespace: 'a', release: 'b' }, manifest: { text: 'url-new' }, live };
+  return findSupersededSecrets(releases as never, change as never, ours, historyLimit);
 }
 
 const used = ['url-1', 'url-2', 'url-3', 'url-new'];

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { describeResult } from '../../../src/apply/describe-result.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
-import type { InstallPlan } from '../../../src/release/types.ts';
+import type { InstallChange } from '../../../src/release/types.ts';
 
 const manifestOf = (tag: string) =>
   new Manifest(
     `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: xerv }, spec: { template: { spec: { containers: [{ name: xerv, image: "xerv:${tag}" }] } } } }`,
   );
 const row = (label: string, before: string, after: string) => ({
-  summary: [{ id: label.toLowerCase(), label, before, after }],
+  notes: { summary: [{ id: label.toLowerCase(), label, before, after }] },
 });
 
 test.each([
@@ -21,10 +21,10 @@ test.each([
   ['The chart is now 0.6.0.', row('Chart', '0.5.0', '0.6.0')],
   ['Changed priorityClassName.', { values: { priorityClassName: 'high' } }],
   ['Applied the current settings again.', {}],
-])('an upgrade ends with "%s"', (sentence, change) => {
+])('an upgrade ends with "%s"', (sentence, fields) => {
   const manifest = manifestOf('0.2.0');
   const live = { revision: 2, values: {}, manifest };
-  const plan = {
+  const change = {
     action: 'upgrade',
     live,
     running: manifest.objects,
@@ -32,24 +32,27 @@ test.each([
     values: {},
     secrets: [],
     ranBefore: 2,
-    ...change,
+    notes: {},
+    ...fields,
   };
-  expect(describeResult(plan as unknown as InstallPlan)).toEqual([sentence]);
+  expect(describeResult(change as unknown as InstallChange)).toEqual([sentence]);
 });
 
 test('does not report a class as changed while the PVCs keep theirs', () => {
   const manifest = manifestOf('0.2.0');
-  const plan = {
+  const change = {
     action: 'upgrade',
     live: { revision: 1, values: {}, manifest },
     running: manifest.objects,
     manifest,
     secrets: [],
-    summary: [{ id: 'volumes', label: 'Volumes', before: '', after: 'class fast-ssd' }],
-    keptVolumes: ['3 existing volumes keep class standard.'],
+    notes: {
+      summary: [{ id: 'volumes', label: 'Volumes', before: '', after: 'class fast-ssd' }],
+      keptVolumes: ['3 existing volumes keep class standard.'],
+    },
   };
-  expect(describeResult(plan as unknown as InstallPlan)).toEqual([
+  expect(describeResult(change as unknown as InstallChange)).toEqual([
     'Changed the settings for new volumes.',
-    ...plan.keptVolumes,
+    ...change.notes.keptVolumes,
   ]);
 });

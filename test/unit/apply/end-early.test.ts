@@ -32,10 +32,10 @@ test.each<EarlyEnd>([
   { kind: 'trial-failed', diagnoses: [] },
   { kind: 'conflict-after-trial', conflict: { why: 'someone upgraded it', problem } },
 ])('$kind restores the StatefulSet, and deletes only the new Secret', async (end) => {
-  const { api, change, progress } = await begin();
+  const { api, attempt, progress } = await begin();
   const spec = { selector: { matchLabels: {} }, template: { spec: { containers: [] } } };
   progress.removedStatefulSets = [{ kind: 'StatefulSet', metadata: { name: 'xerv' }, spec }];
-  await run(endEarly(change, end));
+  await run(endEarly(attempt, end));
   expect(api.writes.filter((write) => !write.startsWith('PATCH'))).toEqual([
     'POST statefulsets/xerv',
     'DELETE secrets/new-url',
@@ -49,24 +49,24 @@ describe('the new Secret stays', () => {
     { when: 'the user cancels halfway', end: { kind: 'cancelled-halfway' } },
     { when: 'helm may have restarted its users', end: helmFailure, manifest: usingSecret },
   ])('if $when', async ({ end, done, manifest }) => {
-    const { api, change, progress } = await begin(manifest);
+    const { api, attempt, progress } = await begin(manifest);
     Object.assign(progress, done);
-    await run(endEarly(change, end));
+    await run(endEarly(attempt, end));
     expect(api.writes).toEqual([]);
   });
 
   test.each([helmFailure, stepFailure])('after $kind if a newer revision uses it', async (end) => {
-    const { api, change, progress } = await begin();
+    const { api, attempt, progress } = await begin();
     addRevision(api, { ...release, config: {}, manifest: usingSecret });
-    await run(endEarly(change, end));
+    await run(endEarly(attempt, end));
     expect(api.writes).toEqual([]);
     expect(progress.helmChangedNothing).toBeUndefined();
   });
 
   test('if helm fails and its record cannot be read', async () => {
-    const { api, change, progress } = await begin();
+    const { api, attempt, progress } = await begin();
     api.refuse(/^GET secrets$/);
-    const { events } = await run(endEarly(change, helmFailure));
+    const { events } = await run(endEarly(attempt, helmFailure));
     expect(api.writes).toEqual([]);
     expect(progress.helmChangedNothing).toBeUndefined();
     expect(JSON.stringify(events)).toContain('pods may need them: new-url');

@@ -25,7 +25,7 @@ async function review(managers = ['helm', fieldManager, 'argocd']) {
     objects,
     keepsAnnotations: false,
     record: 'removed',
-    live: stored.plan.live,
+    live: stored.change.live,
     gaps: [],
     warnings: [],
   };

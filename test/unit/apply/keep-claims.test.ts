@@ -8,7 +8,7 @@ const open = () =>
   openChange({
     from: [raftSet(), claim('first'), claim('second'), claim('other')],
     to: [raftSet()],
-    plan: { claimsToKeep: kept },
+    change: { claimsToKeep: kept },
   });
 const metadata = { annotations: { 'helm.sh/resource-policy': 'keep' } };
 const marks = kept.map((name) => ({

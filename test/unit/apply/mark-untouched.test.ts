@@ -4,7 +4,7 @@ import { markUntouched } from '../../../src/apply/mark-untouched.ts';
 import {
   type Progress,
   type Step,
-  type SteppedPlan,
+  type SteppedChange,
   stepFailed,
 } from '../../../src/apply/steps/step.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
@@ -54,14 +54,15 @@ async function restart(stepsFor: (markAgain: Step) => readonly Step[]) {
       return undefined;
     },
   });
-  const plan = {
+  const change = {
     action: 'restart',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab' },
     live,
     manifest: new Manifest(''),
     steps: [...stepsFor(markAgain), failing],
-  } as unknown as SteppedPlan;
-  const { result } = await run(applyRelease(deps, plan, new AbortController().signal));
+    notes: {},
+  } as unknown as SteppedChange;
+  const { result } = await run(applyRelease(deps, change, new AbortController().signal));
   return { code: result.exitCode, isUntouched };
 }
 
@@ -87,9 +88,9 @@ const failure = async (hasWritten: boolean) =>
   (await run(holdOutcome(concludeFailed(hasWritten, { message: 'No.', state: '' })))).result;
 
 test('a failed upgrade marks the newest revision, even if a colleague made it', async () => {
-  const { api, change, readHistory } = await storeRelease();
+  const { api, attempt, readHistory } = await storeRelease();
   upgradeAsColleague(api);
-  await markUntouched(change, await failure(true));
+  await markUntouched(attempt, await failure(true));
   expect(api.writes).toEqual([`PATCH secrets/${recordName(3)}`]);
   expect(await readHistory()).toMatchObject({ isUntouched: true });
 });
@@ -101,8 +102,8 @@ test.each<{ has: string; done?: Partial<Progress> }>([
   { has: 'reached the pods', done: { reachedPods: true } },
   { has: 'replaced the API key', done: { replacedApiKey: true } },
 ])('a failed upgrade that has $has sets no mark', async ({ done }) => {
-  const { api, change, progress } = await storeRelease();
+  const { api, attempt, progress } = await storeRelease();
   Object.assign(progress, done);
-  await markUntouched(change, await failure(done !== undefined));
+  await markUntouched(attempt, await failure(done !== undefined));
   expect(api.writes).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isOnlyChange } from '../../../src/apply/own-revision.ts';
-import type { StepContext } from '../../../src/apply/steps/step.ts';
+import type { Attempt } from '../../../src/apply/steps/step.ts';
 
 const made = { revision: 3, updated: 'noon' };
 const history = (newest: object, ranRevisions = [1]) => ({
@@ -17,10 +17,10 @@ test.each([
   ['a revision that helm may not have made', history({}), { createdRevision: undefined }, false],
   ['records that cannot be read', { ok: false }, {}, false],
 ])('an automatic rollback over %s', async (_, read, progress, isAllowed) => {
-  const change = {
+  const attempt = {
     deps: { releases: { history: async () => read } },
-    plan: { target: { namespace: 'xerv', release: 'xerv' }, live: { revision: 2 } },
+    change: { target: { namespace: 'xerv', release: 'xerv' }, live: { revision: 2 } },
     progress: { startedHelm: true, createdRevision: made, ...progress },
-  } as unknown as StepContext;
-  expect(await isOnlyChange(change, 1)).toBe(isAllowed);
+  } as unknown as Attempt;
+  expect(await isOnlyChange(attempt, 1)).toBe(isAllowed);
 });

@@ -146,12 +146,12 @@ test('a lock is released after a minute, but not while helm is working', async (
 /** Revision 2 is deployed, and a killed helm has left revision 3 pending. */
 async function storeLocked() {
   const stored = await storeRelease([manifest, manifest, manifest]);
-  const { api, deps, plan, signal } = stored;
+  const { api, deps, change, signal } = stored;
   editRecord(api, 2, ({ info }) => Object.assign(info, { status: 'deployed' }));
   lockRecord(api);
   const history = await stored.readHistory();
   const repair = (unserved = parseManifest(manifest).slice(1)) =>
-    run(repairRecord(deps, plan.target, history, { isLocked: true, unserved }, signal));
+    run(repairRecord(deps, change.target, history, { isLocked: true, unserved }, signal));
   return { ...stored, repair };
 }
 

@@ -13,10 +13,10 @@ import { ownReservation, storeRelease } from './stored-release.ts';
 const secret = { kind: 'Secret', metadata: { name: 'url' } };
 
 test('a command sets and removes only its own annotation, under a separate field manager', async () => {
-  const { api, change, sent } = await storeRelease();
+  const { api, attempt, sent } = await storeRelease();
   api.put(secret);
-  await reserveSecrets(change, ['url']);
-  await endReservations(change);
+  await reserveSecrets(attempt, ['url']);
+  await endReservations(attempt);
   expect(sent).toEqual(
     ['2', null].map((revision) => ({
       method: 'PATCH',
@@ -31,9 +31,9 @@ test('two commands do not share a reservation', () => {
 });
 
 test('a user who may not patch Secrets continues without a reservation', async () => {
-  const { api, change, progress } = await storeRelease();
+  const { api, attempt, progress } = await storeRelease();
   api.refuse(/^PATCH/);
-  expect(await reserveSecrets(change, ['url'])).toBeUndefined();
+  expect(await reserveSecrets(attempt, ['url'])).toBeUndefined();
   expect([...progress.reservedSecrets]).toEqual([]);
 });
 
@@ -41,7 +41,7 @@ test.each([
   { when: 'the step fails', reserves: ['url'], says: 'The step ran.' },
   { when: 'a missing Secret stops the step', reserves: ['url', 'key'], says: 'key was deleted' },
 ])('the reservation ends if $when', async ({ reserves, says }) => {
-  const { api, deps, plan, signal } = await storeRelease();
+  const { api, deps, change, signal } = await storeRelease();
   api.put(secret);
   const step: Step = {
     kind: 'restart-pods',
@@ -51,7 +51,7 @@ test.each([
     reserves,
     run: async () => stepFailed({ message: 'The step ran.' }),
   };
-  const { events } = await run(applyRelease(deps, { ...plan, steps: [step] }, signal));
+  const { events } = await run(applyRelease(deps, { ...change, steps: [step] }, signal));
   expect(JSON.stringify(events.at(-1))).toContain(says);
   expect(api.find('Secret', 'url')?.metadata.annotations).toEqual({});
 });

@@ -21,8 +21,8 @@ test.each([
   { what: 'a given URL is immutable', secret: given, immutable: true },
   { what: 'a generated password is mutable', secret: generated, immutable: false },
 ])('the Secret of $what, and is reserved from the start', async ({ secret, immutable }) => {
-  const { change, sent } = await storeRelease();
-  await createSecret(change, secret);
+  const { attempt, sent } = await storeRelease();
+  await createSecret(attempt, secret);
   expect(sent).toMatchObject([{ method: 'POST', body: { immutable, stringData: { url } } }]);
   expect(sent[0]?.body.metadata).toEqual({
     name: 'new',
@@ -33,19 +33,19 @@ test.each([
 });
 
 test('an existing Secret of the same name is not overwritten', async () => {
-  const { api, change } = await storeRelease();
+  const { api, attempt } = await storeRelease();
   api.put({ kind: 'Secret', metadata: { name: 'new' } });
-  expect((await createSecret(change, generated)).ok).toBe(false);
+  expect((await createSecret(attempt, generated)).ok).toBe(false);
   expect(api.writes).toEqual([]);
 });
 
 test('the request is repeated if it collides with another write to the quota', async () => {
-  const { api, change } = await storeRelease();
+  const { api, attempt } = await storeRelease();
   const message =
     'Operation cannot be fulfilled on resourcequotas "team": the object has been modified; please apply your changes to the latest version and try again';
   const body = JSON.stringify({ kind: 'Status', code: 409, reason: 'Conflict', message });
   const answer = { status: 409, contentType: 'application/json', body };
   vi.spyOn(api, 'send').mockResolvedValueOnce({ answered: true, answer });
-  await createSecret(change, given);
+  await createSecret(attempt, given);
   expect(api.writes).toEqual(['POST secrets/new']);
 });

@@ -1,11 +1,11 @@
-import { newProgress, type StepContext } from '../../../src/apply/steps/step.ts';
+import { type Attempt, newProgress } from '../../../src/apply/steps/step.ts';
 import { ownAnnotations } from '../../../src/base/labels.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.ts';
 import { createWrites, noteApiWrites } from '../../../src/cluster/writes.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import type { Target } from '../../../src/release/target.ts';
-import type { InstallPlan, ReleaseWriter } from '../../../src/release/types.ts';
+import type { InstallChange, ReleaseWriter } from '../../../src/release/types.ts';
 import { MemoryApi, type Stored } from '../../support/memory/api.ts';
 import { addRevision } from '../../support/memory/helm.ts';
 
@@ -66,24 +66,25 @@ export async function storeRelease(manifests: readonly string[] = ['', '']) {
   const live = (await readHistory()).newest;
   const cancel = new AbortController();
   const { manifest } = live;
-  const fields: Partial<InstallPlan> = {
+  const fields: Partial<InstallChange> = {
     action: 'upgrade',
     target,
     live,
     manifest,
     secrets: [],
+    notes: {},
     running: manifest.objects,
     recorded: manifest.objects,
   };
-  const plan = fields as InstallPlan;
-  const change = {
+  const change = fields as InstallChange;
+  const attempt = {
     deps,
-    plan,
+    change,
     signal: cancel.signal,
     reservation: ownReservation,
     progress: newProgress(),
-  } satisfies StepContext;
-  return { ...change, change, api, sent, readHistory, pressCtrlC: () => cancel.abort() };
+  } satisfies Attempt;
+  return { ...attempt, attempt, api, sent, readHistory, pressCtrlC: () => cancel.abort() };
 }
 
 export type StoredRelease = Awaited<ReturnType<typeof storeRelease>>;

@@ -18,10 +18,10 @@ const objects: StepsInput['objects'] = [
 
 /** kubectl has created the StatefulSet, and the PVC belongs to someone else. */
 async function open() {
-  const unrecorded = {} as StepsInput['plan']['unrecorded'];
+  const unrecorded = {} as StepsInput['change']['unrecorded'];
   const change = await openChange({
     to: [claim('foreign'), raftSet()],
-    plan: { takesOver: true, unrecorded },
+    change: { takesOver: true, unrecorded },
   });
   const managedFields = [
     {

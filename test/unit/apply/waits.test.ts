@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { applyRelease } from '../../../src/apply/apply.ts';
 import { applyWithHelm } from '../../../src/apply/steps/run-helm.ts';
 import {
+  type Attempt,
   newProgress,
   type Step,
-  type StepContext,
-  type SteppedPlan,
+  type SteppedChange,
 } from '../../../src/apply/steps/step.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
@@ -85,7 +85,7 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
     writes: true,
     run: async () => void (await call('later step')),
   };
-  const plan = {
+  const change = {
     action: 'install',
     target,
     live,
@@ -94,8 +94,9 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
     recorded: [],
     secrets: [],
     steps: [watchStep(60), ...(laterStep ? [later] : [])],
-  } as unknown as SteppedPlan;
-  const { result } = await run(applyRelease(deps, plan, new AbortController().signal));
+    notes: {},
+  } as unknown as SteppedChange;
+  const { result } = await run(applyRelease(deps, change, new AbortController().signal));
   // The first wait is the check for a conflict.
   return {
     code: result.exitCode,
@@ -146,7 +147,7 @@ test.each([
       calls.push(name);
       return value;
     };
-    const change = {
+    const attempt = {
       deps: {
         helm: { upgradeInstall: answer('helm', { ok: true, value: 'REVISION: 1' }) },
         releases: {
@@ -154,11 +155,11 @@ test.each([
           rememberMarks: answer('marks', async () => {}),
         },
       },
-      plan: { action: 'install', target, chart: {}, values: {} },
+      change: { action: 'install', target, chart: {}, values: {} },
       progress: { ...newProgress(), createdNamespace },
-    } as unknown as StepContext;
-    await applyWithHelm(change);
+    } as unknown as Attempt;
+    await applyWithHelm(attempt);
     expect(calls).toEqual(expected);
-    expect(change.progress.createdRevision).toEqual({ revision: 1 });
+    expect(attempt.progress.createdRevision).toEqual({ revision: 1 });
   },
 );

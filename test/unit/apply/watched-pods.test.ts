@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepContext } from '../../../src/apply/steps/step.ts';
+import type { Attempt } from '../../../src/apply/steps/step.ts';
 import { readAdviceContext } from '../../../src/apply/watched-pods.ts';
 import { makePod } from '../../support/snapshots.ts';
 
@@ -10,7 +10,7 @@ test.each([
   { before: 'an unready pod', pod: makePod('xerv-0'), wasUp: false },
   { before: 'only a ready Redis', pod: makePod('r', { ready: true, spec: redis }), wasUp: false },
 ])('whether XERV was up before a change that found $before', async ({ pod, wasUp }) => {
-  const change = { plan: { action: 'restart' }, progress: { earlierPods: [pod] } };
+  const attempt = { change: { action: 'restart' }, progress: { earlierPods: [pod] } };
 
-  expect(await readAdviceContext(change as unknown as StepContext)).toMatchObject({ wasUp });
+  expect(await readAdviceContext(attempt as unknown as Attempt)).toMatchObject({ wasUp });
 });

@@ -22,7 +22,7 @@ const preview = {
 } as unknown as Preview;
 
 const manifest = { objects: [] };
-const change = { action: 'upgrade', live: { manifest }, running: [], manifest, steps };
+const change = { action: 'upgrade', live: { manifest }, running: [], manifest, steps, notes: {} };
 
 test('the screen of a change ends with every new risk, and names the earlier warnings', () => {
   const earlier = warning('XV-205');

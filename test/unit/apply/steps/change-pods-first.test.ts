@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { podsToChangeFirst } from '../../../../src/apply/steps/change-pods-first.ts';
-import type { StepContext } from '../../../../src/apply/steps/step.ts';
+import type { Attempt } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { makeSet } from '../../../support/snapshots.ts';
 import { keptApart } from '../../../support/workloads.ts';
@@ -38,12 +38,12 @@ spec:
     manifest: new Manifest(manifest.text.replace('replicas: 5', `replicas: ${recorded}`)),
   };
   return podsToChangeFirst({
-    plan: {
+    change: {
       action,
       recorded: live.manifest.objects,
       manifest,
       chart: { bundled: true },
-    } as unknown as StepContext['plan'],
+    } as unknown as Attempt['change'],
     live: () =>
       makeSet({ replicas: before, spec: { template: { spec: { containers, ...rules } } } }),
     objects: [

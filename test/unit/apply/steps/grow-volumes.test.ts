@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { awaitVolumes } from '../../../../src/apply/steps/grow-volumes.ts';
-import type { StepContext } from '../../../../src/apply/steps/step.ts';
+import type { Attempt } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { persistentVolumeClaim } from '../../../../src/cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../../../src/release/events.ts';
@@ -58,14 +58,14 @@ async function wait(conditions: readonly object[], growsAfter = Infinity) {
     },
   };
   const target = { release: 'xerv', namespace: 'flows', context: 'lab' };
-  const change = {
+  const attempt = {
     deps,
-    plan: { manifest: new Manifest(manifest), target, timeoutSeconds: 60 },
+    change: { manifest: new Manifest(manifest), target, timeoutSeconds: 60, notes: {} },
     signal: new AbortController().signal,
     progress: {},
-  } as unknown as StepContext;
+  } as unknown as Attempt;
   const events: ReleaseEvent[] = [];
-  const run = awaitVolumes(change);
+  const run = awaitVolumes(attempt);
   for (;;) {
     const next = await run.next();
     if (next.done) return { end: next.value, events, evicted, seconds: (time - started) / 1000 };

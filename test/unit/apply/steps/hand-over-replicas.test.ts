@@ -26,7 +26,7 @@ test.each([
   'after a failed revision, the $action edits the record that helm compares with',
   async ({ action, left }) => {
     const live = { ...(await (await openChange({ from: fixed })).record(1)), revision: 2 };
-    const change = await openChange({ from: fixed, to: scaled, plan: { action, live } });
+    const change = await openChange({ from: fixed, to: scaled, change: { action, live } });
     upgradeAsColleague(change.api);
     editRecord(change.api, 1, ({ info }) => Object.assign(info, { status: 'deployed' }));
     editRecord(change.api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
@@ -56,7 +56,7 @@ test('a rollback puts the number back into the revision that it restores, or fai
   const change = await openChange({
     from: scaled,
     to: fixed,
-    plan: { action: 'rollback', revision: 2, lacksReplicas: true },
+    change: { action: 'rollback', revision: 2, lacksReplicas: true },
   });
   upgradeAsColleague(change.api);
   change.api.refuse(/^PATCH/);

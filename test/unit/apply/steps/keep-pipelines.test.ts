@@ -56,11 +56,11 @@ test('the pipelines go to a file if their Secret is refused', async () => {
 test('no pod stops if a reviewed pipeline can no longer be fetched', async () => {
   const atRisk = {
     pipelines: [{ pod: 'gone', pipeline: 'hello@v1' }],
-  } as StepsInput['plan']['atRisk'];
+  } as StepsInput['change']['atRisk'];
   const returning = [
     { pod: 'gone', pipeline: 'hello@v1' } as StepsInput['pipelines']['returning'][number],
   ];
-  const { run, sent } = await openChange({ plan: { atRisk } });
+  const { run, sent } = await openChange({ change: { atRisk } });
   expect(
     await run('save ', { pipelines: { returning, leftOut: [], hasStash: false, answered: [] } }),
   ).toMatchObject(failed);

@@ -13,7 +13,7 @@ const objects: StepsInput['objects'] = [
   },
 ];
 const open = () =>
-  openChange({ to: [raftSet({ replicas: 5 })], plan: { values: { replicaCount: 5 } } });
+  openChange({ to: [raftSet({ replicas: 5 })], change: { values: { replicaCount: 5 } } });
 const annotations = { [noteKeys.replicas]: '5 after revision 2' };
 
 test('the first of two revisions keeps the number of pods, with the goal noted before and after', async () => {

@@ -25,7 +25,7 @@ test('everything is prepared before helm, and pods are replaced only after it', 
   const { api, steps, pod, main } = await openChange({
     from: [raftSet({ replicas: 5 })],
     to: [raftSet()],
-    plan: {
+    change: {
       createNamespace: true,
       takesOver: true,
       claimsToKeep: ['old'],
@@ -93,7 +93,7 @@ test('the record and the autoscalers are prepared before a rollback', async () =
   const { steps } = await openChange({
     from: [deployment({ replicas: 3 }), autoscaler],
     to: [deployment(), scaledObject],
-    plan: { action: 'rollback', revision: 1, lacksReplicas: true },
+    change: { action: 'rollback', revision: 1, lacksReplicas: true },
   });
   expectOrder(steps(), [
     'add the number of pods',

@@ -4,7 +4,7 @@ import { type Change, failed, onlyHelm, openChange } from '../../../support/memo
 import { claim, deployment, plannedSecret, raftSet } from '../../../support/memory/manifests.ts';
 
 test('a namespace counts as ours only if this change has created it', async () => {
-  const { api, run, progress } = await openChange({ plan: { createNamespace: true } });
+  const { api, run, progress } = await openChange({ change: { createNamespace: true } });
   expect([await run('create namespace'), progress.createdNamespace]).toEqual([undefined, true]);
   expect(api.names('Namespace')).toEqual(['xerv']);
   expect([await run('create namespace'), progress.createdNamespace]).toEqual([undefined, false]);
@@ -14,7 +14,7 @@ test('a namespace counts as ours only if this change has created it', async () =
 
 describe('Secrets', () => {
   const open = () =>
-    openChange({ plan: { secrets: [plannedSecret('old', true), plannedSecret('new')] } });
+    openChange({ change: { secrets: [plannedSecret('old', true), plannedSecret('new')] } });
 
   test('are created only if they are missing, and only once', async () => {
     const { run, sent, progress } = await open();
@@ -81,7 +81,7 @@ describe('the switch to Recreate', () => {
 test('a rollback adds only the kept objects to the live record, or fails', async () => {
   const { api, run, record } = await openChange({
     to: [raftSet(), claim('kept'), claim('gone')],
-    plan: { action: 'rollback' },
+    change: { action: 'rollback' },
   });
   const objects: StepsInput['objects'] = [
     { object: 'StatefulSet/xerv', action: 'unchanged', changes: [] },
@@ -100,7 +100,7 @@ test('a rollback adds only the kept objects to the live record, or fails', async
 
 test('a copied record is removed here and not where it came from, or the change fails', async () => {
   const copy = { ...(await (await openChange()).record(1)), namespace: 'origin' };
-  const { api, run } = await openChange({ plan: { copy } });
+  const { api, run } = await openChange({ change: { copy } });
   api.refuse(/^DELETE/);
   expect(await run('remove helm’s record')).toMatchObject(failed);
   api.refuse(/nothing/);

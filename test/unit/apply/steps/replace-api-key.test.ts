@@ -4,7 +4,7 @@ import { plannedSecret } from '../../../support/memory/manifests.ts';
 
 async function open() {
   const change = await openChange({
-    plan: { secrets: [{ ...plannedSecret('api', true), isReplaced: true }] },
+    change: { secrets: [{ ...plannedSecret('api', true), isReplaced: true }] },
   });
   change.api.put({ kind: 'Secret', metadata: { name: 'api' }, stringData: { key: 'old-key' } });
   return change;

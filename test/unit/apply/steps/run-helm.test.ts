@@ -8,7 +8,7 @@ test.each([true, false])(
   async (forceConflicts) => {
     const chart = { reference: 'repo/xerv', version: '1.2.3' };
     const { run, sent, progress, pressCtrlC } = await openChange({
-      plan: {
+      change: {
         chart: { ...chart, bundled: false },
         values: { replicaCount: 3 },
         description: 'why',
@@ -27,14 +27,14 @@ test.each([true, false])(
 );
 
 test('the running revision is marked before helm replaces its pods', async () => {
-  const { run, requests, marks } = await openChange({ plan: { ranBefore: 1 } });
+  const { run, requests, marks } = await openChange({ change: { ranBefore: 1 } });
   await run('helm upgrade');
   expect(requests().indexOf('helm upgrade')).toBe(1);
   expect(marks()).toEqual([['ran'], []]);
 });
 
 test('a mark that helm drops is put back', async () => {
-  const { api, run, marks } = await openChange({ plan: { ranBefore: 1 } });
+  const { api, run, marks } = await openChange({ change: { ranBefore: 1 } });
   const labels = { 'create-xerv-deploy/ran-revision': null };
   api.before(/^helm/, () =>
     api.patch('Secret', 'sh.helm.release.v1.xerv.v1', { metadata: { labels } }),
@@ -70,7 +70,7 @@ test('a colleague’s revision just before ours counts as a conflict', async () 
 
 test('a rollback describes only the revision that it creates', async () => {
   const { runAll, sent, record } = await openChange({
-    plan: { action: 'rollback', revision: 1, description: 'too slow' },
+    change: { action: 'rollback', revision: 1, description: 'too slow' },
   });
   expect(await runAll()).toMatchObject({ exitCode: 0 });
   expect(sent[0]).toMatchObject({ request: 'helm rollback', body: { revision: 1 } });
@@ -80,7 +80,7 @@ test('a rollback describes only the revision that it creates', async () => {
 
 test('a rollback with changed values runs as an upgrade', async () => {
   const changed = { chart: { reference: 'old.tgz', bundled: false }, values: {} };
-  const { run, sent } = await openChange({ plan: { action: 'rollback', revision: 1, changed } });
+  const { run, sent } = await openChange({ change: { action: 'rollback', revision: 1, changed } });
   await run('helm rollback');
   expect(sent).toMatchObject([
     { request: 'helm upgrade', body: { chart: { reference: 'old.tgz' } } },
@@ -89,7 +89,7 @@ test('a rollback with changed values runs as an upgrade', async () => {
 
 test('the user’s files are noted on the new revision', async () => {
   const filesNote = { files: ['prod.yaml'], changed: [] };
-  const { run, record } = await openChange({ plan: { filesNote } });
+  const { run, record } = await openChange({ change: { filesNote } });
   await run('helm upgrade');
   expect([(await record(1)).filesNote, (await record(2)).filesNote]).toEqual([
     undefined,

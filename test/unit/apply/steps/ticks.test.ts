@@ -8,9 +8,9 @@ import { allowRecreate } from '../../../../src/apply/steps/prepare.ts';
 import { restartWorkload } from '../../../../src/apply/steps/restart-pods.ts';
 import { scaleMembers } from '../../../../src/apply/steps/scale-members.ts';
 import {
+  type Attempt,
   newProgress,
   type Step,
-  type StepContext,
   unfinished,
 } from '../../../../src/apply/steps/step.ts';
 import { deleteEndedTrials } from '../../../../src/apply/trial/trial.ts';
@@ -52,11 +52,11 @@ function changeIn({ object, manifest = '', isCancelled }: Situation) {
       },
       now: Date.now,
     },
-    plan: { target, manifest: new Manifest(manifest), timeoutSeconds: 60 },
+    change: { target, manifest: new Manifest(manifest), timeoutSeconds: 60, notes: {} },
     signal: isCancelled ? AbortSignal.abort() : new AbortController().signal,
     reservation: 'create-xerv-deploy/reserved-by-us',
     progress: { ...newProgress(), createdRevision: { revision: 2 } },
-  } as unknown as StepContext;
+  } as unknown as Attempt;
 }
 
 const runOf = ([step]: readonly Step[]) => (step as Step).run;
@@ -81,17 +81,21 @@ test.each<[string, Step['run'], Situation]>([
       isCancelled: true,
     },
   ],
-  ['Ctrl+C stops a restart', (change) => restartWorkload(change, evicting), { isCancelled: true }],
+  [
+    'Ctrl+C stops a restart',
+    (attempt) => restartWorkload(attempt, evicting),
+    { isCancelled: true },
+  ],
   [
     'a reservation keeps a Secret',
-    (change) => removeSupersededSecrets(change, ['old']),
+    (attempt) => removeSupersededSecrets(attempt, ['old']),
     { object: reserved },
   ],
-  ['a Secret cannot be deleted', (change) => removeSupersededSecrets(change, ['old']), {}],
+  ['a Secret cannot be deleted', (attempt) => removeSupersededSecrets(attempt, ['old']), {}],
   ['the Secret with saved pipelines stays', runOf(pipelineSteps(target, onlyStash).after), {}],
   ['an ended pod stays', runOf(deleteLeftovers([pod])), {}],
   ['an ended trial pod stays', runOf(deleteEndedTrials([pod])), {}],
-  ['the description is not recorded', (change) => recordDescription(change, 'why'), {}],
+  ['the description is not recorded', (attempt) => recordDescription(attempt, 'why'), {}],
   [
     'the Deployment to set to Recreate cannot be read',
     allowRecreate,
@@ -103,9 +107,9 @@ test.each<[string, Step['run'], Situation]>([
 });
 
 test('a reservation does not read like a changed Secret', async () => {
-  const change = changeIn({ object: { metadata: { name: 'xerv-api-key' } } });
-  await reserveSecrets(change, ['xerv-api-key']);
-  expect(change.deps.writes.describe()).toBe(
+  const attempt = changeIn({ object: { metadata: { name: 'xerv-api-key' } } });
+  await reserveSecrets(attempt, ['xerv-api-key']);
+  expect(attempt.deps.writes.describe()).toBe(
     'Changed so far: a temporary reservation of secrets/xerv-api-key.',
   );
 });

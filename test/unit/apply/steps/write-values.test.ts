@@ -15,13 +15,13 @@ async function planFile(more: Partial<PlannedFile> = {}) {
   const path = join(folder, 'values.yaml');
   writeFileSync(path, 'old');
   chmodSync(path, 0o644);
-  const { change, plan } = await storeRelease();
+  const { attempt, change } = await storeRelease();
   const valuesFile = { path, shown: 'values.yaml', text: 'new', before: 'old', ...more };
   const contents = () =>
     readdirSync(folder)
       .sort()
       .map((name) => readFileSync(join(folder, name), 'utf8'));
-  return { path, contents, change: { ...change, plan: { ...plan, valuesFile } } };
+  return { path, contents, attempt: { ...attempt, change: { ...change, valuesFile } } };
 }
 
 test.each([
@@ -29,18 +29,18 @@ test.each([
   { does: 'can keep its mode', file: { keepsMode: true }, mode: 0o644, texts: ['new', 'old'] },
   { does: 'can do without a backup', file: { keepsOld: false }, mode: 0o600, texts: ['new'] },
 ])('the values file $does', async ({ file, mode, texts }) => {
-  const { path, contents, change } = await planFile(file);
-  const { events } = await run(writeValues(change));
+  const { path, contents, attempt } = await planFile(file);
+  const { events } = await run(writeValues(attempt));
   expect(contents()).toEqual(texts);
   expectMode(path, mode);
   expect(JSON.stringify(events).includes('values.yaml.1')).toBe(texts.includes('old'));
-  expect(change.progress.wroteValuesFile).toBe(true);
+  expect(attempt.progress.wroteValuesFile).toBe(true);
 });
 
 test('a file in UTF-16 keeps its encoding', async () => {
-  const { path, change } = await planFile();
+  const { path, attempt } = await planFile();
   writeFileSync(path, '\ufeffold', 'utf16le');
-  await run(writeValues(change));
+  await run(writeValues(attempt));
   expect(readFileSync(path, 'utf16le')).toBe('\ufeffnew');
 });
 
@@ -52,19 +52,19 @@ test.each([
   },
   { where: 'a backup if it cannot be merged', revise: () => undefined, texts: ['new', 'edited'] },
 ])('an edit made during the review survives in $where', async ({ revise, texts }) => {
-  const { path, contents, change } = await planFile({ revise, keepsOld: false });
+  const { path, contents, attempt } = await planFile({ revise, keepsOld: false });
   writeFileSync(path, 'edited');
-  await run(writeValues(change));
+  await run(writeValues(attempt));
   expect(contents()).toEqual(texts);
 });
 
 test('a file that cannot be written ends the change', async () => {
-  const { path, change } = await planFile();
+  const { path, attempt } = await planFile();
   rmSync(path);
   mkdirSync(path);
-  const { result } = await run(writeValues(change));
+  const { result } = await run(writeValues(attempt));
   expect(result).toMatchObject({ kind: 'concluded', outcome: { exitCode: 1 } });
-  expect(change.progress.wroteValuesFile).toBe(false);
+  expect(attempt.progress.wroteValuesFile).toBe(false);
 });
 
 test('the file is written before helm runs, and stays as it is if helm fails', async () => {
@@ -86,34 +86,34 @@ describe('the note that the values run', () => {
   const progress = { createdRevision: { revision: 3 } };
 
   test('keeps the current content and mode, and makes no backup', async () => {
-    const { path, contents, change } = await planFile({ markAsRunning });
+    const { path, contents, attempt } = await planFile({ markAsRunning });
     writeFileSync(path, 'edited');
-    await markValuesAsRunning({ ...change, progress });
+    await markValuesAsRunning({ ...attempt, progress });
     expect(contents()).toEqual(['edited runs as 3']);
     expectMode(path, 0o644);
   });
 
   test('needs a new revision', async () => {
-    const { contents, change } = await planFile({ markAsRunning });
-    await markValuesAsRunning(change);
+    const { contents, attempt } = await planFile({ markAsRunning });
+    await markValuesAsRunning(attempt);
     expect(contents()).toEqual(['old']);
   });
 
   test('does not bring a deleted file back', async () => {
-    const { path, contents, change } = await planFile({ markAsRunning });
+    const { path, contents, attempt } = await planFile({ markAsRunning });
     rmSync(path);
-    await markValuesAsRunning({ ...change, progress });
+    await markValuesAsRunning({ ...attempt, progress });
     expect(contents()).toEqual([]);
   });
 
   test('does not stop the rollout if it cannot be written', async () => {
-    const { path, change } = await planFile({
+    const { path, attempt } = await planFile({
       markAsRunning: (current): string => {
         rmSync(path);
         mkdirSync(path);
         return current;
       },
     });
-    await expect(markValuesAsRunning({ ...change, progress })).resolves.toBeUndefined();
+    await expect(markValuesAsRunning({ ...attempt, progress })).resolves.toBeUndefined();
   });
 });

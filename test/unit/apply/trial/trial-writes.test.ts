@@ -27,7 +27,7 @@ test.each([
   async ({ image, end }) => {
     const change = await openChange({
       from: [raftSet({ replicas: 1, template: podTemplate(image) })],
-      plan: { secrets: [plannedSecret('api')] },
+      change: { secrets: [plannedSecret('api')] },
     });
     expect((await runTrial(change))?.kind).toBe(end);
     expect(change.requests()).toEqual(['POST pods', deletion]);
@@ -67,7 +67,7 @@ test('only the pipeline’s Secret precedes the pod, which is not created withou
       pipeline: { name: 'hello', file: 'hello.yaml' },
     } as typeof pending,
   };
-  const change = await openChange({ plan: { secrets: [plannedSecret('api'), flow] } });
+  const change = await openChange({ change: { secrets: [plannedSecret('api'), flow] } });
   change.api.refuse(/^POST secrets/);
   expect(await runTrial(change, true)).toMatchObject(failed);
   expect(change.sent).toMatchObject([

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import * as z from 'zod/mini';
 import { applyRelease } from '../../../../src/apply/apply.ts';
-import { concluded, type SteppedPlan } from '../../../../src/apply/steps/step.ts';
+import { concluded, type SteppedChange } from '../../../../src/apply/steps/step.ts';
 import { trialStep } from '../../../../src/apply/trial/trial.ts';
 import { makeTrialPod, type Trial, trialForms } from '../../../../src/apply/trial/trial-pod.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
@@ -88,7 +88,7 @@ async function upgrade(
       time += milliseconds;
     },
   } as unknown as ReleaseWriter;
-  const plan = {
+  const change = {
     action: 'upgrade',
     target: { release: 'xerv', namespace: 'xerv', context: 'lab' },
     live,
@@ -96,8 +96,9 @@ async function upgrade(
     secrets: [{ pending: { material: new SecretMaterial('open-sesame') } }],
     manifest: new Manifest(''),
     steps: [trialStep(trial), { name: 'next', run: concludeUpgrade }],
-  } as unknown as SteppedPlan;
-  const { events, result } = await run(applyRelease(deps, plan, cancel.signal));
+    notes: {},
+  } as unknown as SteppedChange;
+  const { events, result } = await run(applyRelease(deps, change, cancel.signal));
   const count = (wanted: string) =>
     transport.requests.filter(({ method }) => method === wanted).length;
   expect(count('DELETE')).toBe(count('POST'));

@@ -44,11 +44,11 @@ async function review() {
   );
   onTestFinished(() => void vi.restoreAllMocks());
   api.put({ kind: 'Secret', metadata: { name: 'url' } });
-  const manifest = stored.plan.manifest.objects;
+  const manifest = stored.change.manifest.objects;
   const claims = await readReleaseClaims(stored.deps.api, target, manifest);
   const plan: UninstallPlan = {
     target,
-    release: stored.plan.live,
+    release: stored.change.live,
     manifest,
     removes: ['StatefulSet xerv'],
     leaves: [],

@@ -6,7 +6,7 @@ import { pod, podSpec } from '../../../../src/cluster/objects/pods.ts';
 import { findTrials } from '../../../../src/plan/compare/find-trial.ts';
 import type { WorkloadChange } from '../../../../src/plan/compare/stopping-pods.ts';
 import type { PlannedObject } from '../../../../src/release/preview.ts';
-import type { InstallPlan } from '../../../../src/release/types.ts';
+import type { InstallChange } from '../../../../src/release/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 
 const xerv = (tag: string) => ({ name: 'xerv', image: `xerv:${tag}` });
@@ -29,7 +29,7 @@ interface Upgrade {
   readonly labels?: Tree;
   /** Whether each running pod is ready. */
   readonly ready?: readonly boolean[];
-  readonly plan?: Partial<InstallPlan>;
+  readonly change?: Partial<InstallChange>;
   /** Another object of the manifest, and the path that changes in it. It is new without a path. */
   readonly other?: readonly [object: Tree, path?: string];
   /** Whether the workload replaces another one, which has the pods. */
@@ -60,7 +60,7 @@ function trialOf(upgrade: Upgrade = {}) {
       status: { conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] },
     }),
   );
-  const change: WorkloadChange = {
+  const workload: WorkloadChange = {
     object: `${kind}/xerv`,
     before: after,
     after,
@@ -72,10 +72,10 @@ function trialOf(upgrade: Upgrade = {}) {
   };
   const workloads = replaces
     ? [
-        { ...change, before: undefined, pods: [], outdated: [] },
-        { ...change, object: 'Deployment/old', after: undefined, outdated: [] },
+        { ...workload, before: undefined, pods: [], outdated: [] },
+        { ...workload, object: 'Deployment/old', after: undefined, outdated: [] },
       ]
-    : [change];
+    : [workload];
   const [object, path] = other ?? [];
   const documents = [after, ...(object ? [{ apiVersion: 'v1', ...object }] : [])];
   const manifest = new Manifest(documents.map((one) => JSON.stringify(one)).join('\n---\n'));
@@ -86,14 +86,14 @@ function trialOf(upgrade: Upgrade = {}) {
       changes: path ? [{ kind: 'changed', path }] : [],
     }),
   );
-  const plan = {
+  const change = {
     action: 'upgrade',
     values: {},
     running: [],
     manifest,
-    ...upgrade.plan,
-  } as InstallPlan;
-  return findTrials(plan, workloads, objects)[0];
+    ...upgrade.change,
+  } as InstallChange;
+  return findTrials(change, workloads, objects)[0];
 }
 
 const account = { kind: 'ServiceAccount', metadata: { name: 'xerv' } };
@@ -133,7 +133,7 @@ test.each<[string, Upgrade]>([
   ['a new pod starts first', { workload: rolling({}) }],
   ['no pod is ready', { ready: [false] }],
   ['image and pipeline stay', { spec: { containers: [{ ...xerv('1'), args: ['-v'] }] } }],
-  ['this is a rollback', { plan: { action: 'rollback' as 'upgrade' } }],
+  ['this is a rollback', { change: { action: 'rollback' as 'upgrade' } }],
   [
     'helm has yet to create the new pipeline’s Secret',
     {
@@ -146,7 +146,7 @@ test.each<[string, Upgrade]>([
 });
 
 test.each<[string, Upgrade]>([
-  ['the values set a command', { plan: { values: { command: ['start'] } } }],
+  ['the values set a command', { change: { values: { command: ['start'] } } }],
   ['the ServiceAccount is new', { other: [account] }],
   ['the ServiceAccount changes', { other: [account, 'metadata.annotations.role'] }],
   [

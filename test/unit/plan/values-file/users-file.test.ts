@@ -100,12 +100,12 @@ function openSite(env: Record<string, string> = {}) {
       );
       const planned = await planValuesFile(context, target, { topmostFile }, values, [], { live });
       const deps = { cleanup: createCleanup() };
-      const plan = { valuesFile: planned.file };
+      const change = { valuesFile: planned.file };
       duringReview?.();
-      for await (const _ of writeValuesFile(deps, plan));
+      for await (const _ of writeValuesFile(deps, change));
       if (!fails && (hasNewChart || !areEqual(live?.values, values))) {
         const made = { revision: revisions.push(values) };
-        await markValuesAsRunning({ deps, plan, progress: { createdRevision: made } });
+        await markValuesAsRunning({ deps, change, progress: { createdRevision: made } });
       }
       return printCommands([...undone, ...planned.notices].join('\n'));
     },

@@ -4,7 +4,7 @@ import { Manifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { toDescription } from '../release/record/description.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
-import type { InstallPlan } from '../release/types.ts';
+import type { InstallChange } from '../release/types.ts';
 import { claimsToProtect } from '../release/volumes/claims.ts';
 import type { CheckReport } from './check-draft.ts';
 import type { Draft } from './draft.ts';
@@ -13,12 +13,12 @@ import { readDescription } from './input/description.ts';
 import type { PlannedFiles } from './values-file/plan-files.ts';
 
 /** Collects what `apply/` needs to know, as far as it is known before the comparison with the live objects. */
-export function toInstallPlan(
+export function toInstallChange(
   { flags }: CommandContext,
   draft: Draft,
   { manifest = new Manifest(''), dryRuns, findings }: CheckReport,
   files: PlannedFiles,
-): InstallPlan {
+): InstallChange {
   const { session, live, state, current } = draft;
   const { objects } = manifest;
   const description = [readDescription(flags), recordSkips(findings)].filter(Boolean).join('; ');
@@ -26,7 +26,6 @@ export function toInstallPlan(
     action: live ? 'upgrade' : 'install',
     target: session.target,
     chart: draft.chart,
-    layers: draft.layers,
     values: draft.values,
     secrets: draft.secrets,
     ...(description && { description: toDescription(description) }),
@@ -35,22 +34,25 @@ export function toInstallPlan(
     copy: draft.copy,
     manifest,
     ...current,
-    keptVolumes: keptVolumesOf(findings),
     claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     unrecorded: state.unrecorded,
     takesOver:
       state.unrecorded !== undefined ||
       findings.some(({ check, status }) => check === takeOverCheck.id && status === 'warn'),
-    blockedPaths: Object.fromEntries(
-      findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
-    ),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
     valuesFile: files.written.file,
-    editFiles: files.written.editFiles,
-    nextEdit: files.written.nextEdit,
-    editArguments: files.editArguments,
     filesNote: files.filesNote,
-    leftBehind: files.leftBehind,
+    notes: {
+      layers: draft.layers,
+      keptVolumes: keptVolumesOf(findings),
+      blockedPaths: Object.fromEntries(
+        findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
+      ),
+      leftBehind: files.leftBehind,
+      editFiles: files.written.editFiles,
+      editArguments: files.editArguments,
+      nextEdit: files.written.nextEdit,
+    },
   };
 }

@@ -8,7 +8,7 @@ import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import type { DraftRequest } from '../draft.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
 import type { FilesRequest } from '../values-file/files-note.ts';
-import type { UpdatePolicy } from '../values-file/values-file.ts';
+import type { UpdatePolicy } from '../values-file/rewrite.ts';
 import type { OwnedFile } from '../values-file/values-owner.ts';
 import { chartOf } from './chart.ts';
 import { editedLists, withCorrectedSets } from './sets.ts';

@@ -24,6 +24,25 @@ import { areEqual, deleteNode, getNode, setNode, type Tree } from '../../values/
 import type { LiveValues } from './edits.ts';
 import { headerFor, losesComments } from './file-text.ts';
 
+/** What a change does with a values file that already exists. */
+export type UpdatePolicy =
+  | 'update'
+  /** The old file stays as a copy if the change removes values from it. */
+  | 'update-with-copy'
+  /** Other values replace a file that was only saved or has no header, instead of joining it. */
+  | 'replace-unapplied';
+
+/** Which file gets the values. */
+export type Destination =
+  /** --values-out names the file. It gets all values, even passwords. */
+  | 'named-by-user'
+  /** The program names the file, as when `uninstall` saves the values. It gets all values, unless that would add a password. */
+  | 'named-by-caller'
+  /** The usual file is one of several given files that make all values. Merging the others into it would hide their later edits. */
+  | 'one-of-several'
+  /** The usual file gets only the values that change, unless that would add a password. */
+  | 'usual';
+
 /** The change that a command makes to a values file. */
 export interface FileChange {
   readonly target: Target;
@@ -31,12 +50,10 @@ export interface FileChange {
   /** The current release, or undefined before the first install. */
   readonly live: Pick<LiveValues, 'revision' | 'values'> | undefined;
   readonly values: Tree;
-  /** Whether the file gets exactly these values, instead of only those that change. */
-  readonly isExact: boolean;
-  /** Whether the command has read its values from this file. */
-  readonly isGiven: boolean;
-  /** Whether the old file stays as a copy if values leave it, even though helm's record has them. */
-  readonly keepsRemoved?: boolean | undefined;
+  readonly destination: Destination;
+  readonly policy: UpdatePolicy;
+  /** Whether it is the last file that the command has read its values from. */
+  readonly isTopmostFile: boolean;
   /** The checksums that the file had before the command. */
   readonly checksums: Checksums;
 }
@@ -46,7 +63,7 @@ interface Rewritten {
   readonly values: Tree;
   /** The user's edits that the command's values override. */
   readonly replaced: readonly Difference[];
-  /** Whether a backup is kept because of `keepsRemoved`. */
+  /** Whether a backup is kept because of the policy `update-with-copy`. */
   readonly removes?: boolean;
   /** Whether user content is lost, in which case a backup is kept. */
   readonly keepsOld: boolean;
@@ -54,15 +71,15 @@ interface Rewritten {
 
 /** Rewrites the file before helm runs. helm may fail, so the checksums do not yet record the new values. */
 export function rewrite(document: ValuesDocument, change: FileChange): Rewritten {
-  const { live, values: wanted, checksums, isGiven } = change;
+  const { live, values: wanted, checksums, isTopmostFile } = change;
   const old = document.toString();
   const written = document.toTree();
   const before = live?.values ?? valuesThatRan(written, checksums);
-  const source = isGiven ? withoutMovedUrls(written, wanted) : written;
-  const values = change.isExact ? wanted : mergeChanges(source, before, wanted);
+  const source = isTopmostFile ? withoutMovedUrls(written, wanted) : written;
+  const values = change.destination === 'usual' ? mergeChanges(source, before, wanted) : wanted;
   const keepsFileValues = areEqual(values, written);
   const changesNoValue =
-    areEqual(live?.values, wanted) && (isGiven || parseHeader(old) !== undefined);
+    areEqual(live?.values, wanted) && (isTopmostFile || parseHeader(old) !== undefined);
   if (keepsFileValues && changesNoValue)
     return { text: old, values, replaced: [], keepsOld: false };
   const changed = compareValues(written, values);
@@ -74,14 +91,15 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
   // Otherwise a second attempt would take them for the user's edits.
   const updated = live
     ? updateChecksums(checksums, written, live.values, live.revision)
-    : updateChecksums(checksums, values, isGiven ? before : wanted);
+    : updateChecksums(checksums, values, isTopmostFile ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, updated));
   // Without a release, the file is the only record of the old values.
   const lost = live
     ? replaced.filter(({ kind }) => kind !== 'removed')
     : changed.filter(losesValue);
   const removes =
-    change.keepsRemoved === true && changed.some((one) => isRemoval(one) && losesValue(one));
+    change.policy === 'update-with-copy' &&
+    changed.some((one) => isRemoval(one) && losesValue(one));
   return {
     text,
     values,

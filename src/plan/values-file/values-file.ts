@@ -16,7 +16,13 @@ import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, describeSuspected, findNewPasswords } from './passwords.ts';
-import { type FileChange, markAsRunning, rewrite } from './rewrite.ts';
+import {
+  type Destination,
+  type FileChange,
+  markAsRunning,
+  rewrite,
+  type UpdatePolicy,
+} from './rewrite.ts';
 import {
   describeUnapplied,
   explainUnwritten,
@@ -43,14 +49,6 @@ export interface PlannedValuesFile {
   readonly nextEdit?: Command;
 }
 
-/** What a change does with a values file that already exists. */
-export type UpdatePolicy =
-  | 'update'
-  /** The old file stays as a copy if the change removes values from it. */
-  | 'update-with-copy'
-  /** Other values replace a file that was only saved or has no header, instead of joining it. */
-  | 'replace-unapplied';
-
 interface FileOptions {
   /** The current release, or undefined before the first install. */
   readonly live?: LiveValues | undefined;
@@ -62,16 +60,6 @@ interface FileOptions {
   readonly editArguments?: readonly string[];
   readonly policy?: UpdatePolicy;
 }
-
-type Destination =
-  /** --values-out names the file. It gets all values, even passwords. */
-  | 'named-by-user'
-  /** The option `name` names the file. It gets all values, unless that would add a password. */
-  | 'named-by-caller'
-  /** The usual file is one of several given files that make all values. Merging the others into it would hide their later edits. */
-  | 'one-of-several'
-  /** The usual file gets only the values that change, unless that would add a password. */
-  | 'usual';
 
 /**
  * Decides whether a values file is written, and with which text. Writes nothing.
@@ -114,10 +102,8 @@ export async function planValuesFile(
 
   const { topmostFile } = input;
   const isTopmostFile = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
-  const isExact = destination !== 'usual';
-  const keepsRemoved = policy === 'update-with-copy';
-  const change = { ...file, live, old, topmostFile, isGiven: isTopmostFile, isExact, keepsRemoved };
-  const planned = await planText(context, change, policy);
+  const change = { ...file, live, old, topmostFile, isTopmostFile, destination, policy };
+  const planned = await planText(context, change);
 
   // The next edit goes to the given files, unless this change rewrites one of them.
   let editFiles = complete;
@@ -143,9 +129,9 @@ interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
 }
 
 /** @returns the file's text, the `values` that it will hold, and the notices about it */
-async function planText(context: CommandContext, change: WantedChange, policy: UpdatePolicy) {
-  const { old, isGiven, values } = change;
-  const isOtherChoice = !isGiven && !areEqual(old.document?.toTree(), values);
+async function planText(context: CommandContext, change: WantedChange) {
+  const { old, policy, isTopmostFile, values } = change;
+  const isOtherChoice = !isTopmostFile && !areEqual(old.document?.toTree(), values);
   if (policy === 'replace-unapplied' && (isOnlySaved(old) || isUnowned(old)) && isOtherChoice)
     return planReplacement(change);
   return old.document ? planEdit(context, change, old.document) : planNewFile(context, change);
@@ -179,7 +165,7 @@ function planNewFile(context: CommandContext, wanted: WantedChange) {
 
 /** An existing file is edited in place. */
 async function planEdit(context: CommandContext, wanted: WantedChange, document: ValuesDocument) {
-  const { target, path, shown, live, values, isGiven, isExact } = wanted;
+  const { target, path, shown, live, values, isTopmostFile, destination } = wanted;
   const before = wanted.old.text;
   const compared = live && (await compareFile(shown, document, live));
   const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
@@ -189,10 +175,11 @@ async function planEdit(context: CommandContext, wanted: WantedChange, document:
     ? editsLeft(compared, values, replaced)
     : findUnapplied(written, values);
   // A failed command leaves the name of its Secret in the file. That name is not the user's edit.
-  const isByUser = ({ path }: Difference) => !isGiven && path.at(-1) !== 'existingSecret';
+  const isByUser = ({ path }: Difference) => !isTopmostFile && path.at(-1) !== 'existingSecret';
   const lostEdits = replaced.filter(isByUser);
   // The values of an uninstalled release are not edits, so a new install removes them from the file.
-  const uninstalled = (live || isExact ? [] : findUnapplied(document.toTree(), values))
+  const mayHoldUninstalled = !live && destination === 'usual';
+  const uninstalled = (mayHoldUninstalled ? findUnapplied(document.toTree(), values) : [])
     .filter(isByUser)
     .filter(
       ({ path }) => ![...pendingEdits, ...lostEdits].some((named) => overlap(named.path, path)),

@@ -2,7 +2,7 @@ import { counted } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import { wrap } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
-import type { Panel, PodRow } from '../wizard/ui.ts';
+import type { Note, Panel, PodRow } from '../wizard/ui.ts';
 
 /** A panel in which each line takes one row. */
 export interface FittedPanel extends Panel {
@@ -35,18 +35,21 @@ export function fitPanel(
   const { podColumns, facts, longFacts } = fitColumns(panel, columns, shell);
   const upperRows = Math.max(panel.pods.length, facts.length);
   const rowsOf = (note: Line) => wrapNote(note, columns, shell);
-  const urgent = panel.notes.filter((note) => !isWarning(note));
-  const urgentRows = urgent.flatMap(rowsOf).length + Number(panel.notes.some(isWarning));
+  const urgentRowsOf = (all: readonly Line[]) =>
+    all.filter((note) => !isWarning(note)).flatMap(rowsOf).length + Number(all.some(isWarning));
+  const isTight = urgentRowsOf(panel.notes) >= rows;
+  const wanted = isTight ? panel.notes.map((note) => giveWay(note, columns)) : panel.notes;
+  const urgentRows = urgentRowsOf(wanted);
   const keptRows = Math.min(upperRows, minPodRows, Math.max(1, rows - urgentRows));
   const noteRows = Math.max(1, rows - keptRows);
   const otherFactRows = Math.max(0, facts.length - keptRows);
   // Warnings leave rows to the facts. The first one leaves them only to the long facts, which are addresses.
   const limitOf = (note: Line) => {
     if (!isWarning(note)) return noteRows;
-    const isFirst = note === panel.notes.find(isWarning);
+    const isFirst = note === wanted.find(isWarning);
     return noteRows - longFacts.length - (isFirst ? 0 : otherFactRows);
   };
-  const notes = fitNotes(panel.notes, limitOf, rowsOf);
+  const notes = fitNotes(wanted, limitOf, rowsOf);
   const shownLongFacts = longFacts.slice(0, Math.max(0, rows - keptRows - notes.length));
   const podRows = Math.max(1, rows - notes.length - shownLongFacts.length);
   return {
@@ -60,6 +63,12 @@ export function fitPanel(
 }
 
 const isWarning = ({ sign }: Line) => sign === 'warning';
+
+function giveWay(note: Note, columns: number): Note {
+  const room = columns - signWidth;
+  const isCut = note.givesWay && note.text.length > room;
+  return isCut ? { ...note, text: `${note.text.slice(0, room - 1)}…` } : note;
+}
 
 /** Each pod keeps its name and its state, and each fact its whole text. */
 function fitColumns({ pods, facts }: Panel, columns: number, shell: Shell) {

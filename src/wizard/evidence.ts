@@ -58,7 +58,7 @@ export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
   ];
 }
 
-export function fitRows(text: string, rows: number): string {
+function fitRows(text: string, rows: number): string {
   // Wrapping between words leaves the end of a row empty.
   const length = rows === 1 ? room.columns : rows * (room.columns - 10);
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;

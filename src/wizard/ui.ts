@@ -117,7 +117,12 @@ export interface Panel {
   /** Labelled rows beside the pods. */
   readonly facts: readonly Line[];
   /** What needs attention, the most important first. */
-  readonly notes: readonly Line[];
+  readonly notes: readonly Note[];
+}
+
+export interface Note extends Line {
+  /** Set if the next note matters more than this one's end, so that a small screen cuts this one to a row. */
+  readonly givesWay?: boolean;
 }
 
 export interface PodRow extends Line {

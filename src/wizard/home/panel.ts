@@ -11,8 +11,8 @@ import { countRestarts, describeReason, type PodState } from '../../release/roll
 import type { Health } from '../../release/status/health.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
-import { errorLineOf, fitRows } from '../evidence.ts';
-import type { Panel, PodRow } from '../ui.ts';
+import { errorLineOf } from '../evidence.ts';
+import type { Note, Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
 import { isStopped, type ReleaseOverview } from './overview.ts';
 
@@ -97,18 +97,17 @@ export function noticesOf({
 }
 
 /** Causes come before the summary: a small screen has room for only a few lines. */
-function faultsOf(status: ReleaseStatus): readonly Line[] {
+function faultsOf(status: ReleaseStatus): readonly Note[] {
   const { health, release, summary, diagnoses, problems } = status;
   // Without a release, the summary repeats the title or the first problem.
   const isAlreadyShown = health === 'healthy' || !release;
   return [
-    ...diagnoses.flatMap((diagnosis): Line[] => {
+    ...diagnoses.flatMap((diagnosis): Note[] => {
       const error = errorLineOf(diagnosis);
-      // On a small screen, the message gets one row, so that the error stays in sight.
-      const text = error ? fitRows(diagnosis.message, 1) : diagnosis.message;
+      // A pod that is still starting is no fault.
+      const sign = health === 'failing' ? 'failed' : 'running';
       return [
-        // A pod that is still starting is no fault.
-        { text, sign: health === 'failing' ? 'failed' : 'running' },
+        { text: diagnosis.message, sign, givesWay: error !== undefined },
         ...(error ? [{ text: `│ ${error}` }] : []),
         ...describeValues(diagnosis).map((line) => ({ text: line })),
       ];

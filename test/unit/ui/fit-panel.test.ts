@@ -80,6 +80,16 @@ test('the cause of a failure stays whole, however many warnings follow', () => {
   expect(texts(notes).join(' ')).toBe([...texts(causes), 'Press d for 4 more messages.'].join(' '));
 });
 
+test('a crash’s message gives way to its error only where the room is short', () => {
+  const message = `Container xerv of xerv-0 exits with code 1 ${'again and '.repeat(12)}again`;
+  const notes = [{ text: message, sign: 'failed', givesWay: true } as const, { text: '│ ERROR' }];
+  const shown = (columns: number, rows: number) =>
+    texts(fitPanel({ ...panelWith(1, 0), notes }, columns, rows).notes);
+  expect(shown(78, 3)).toEqual([`${message.slice(0, 75)}…`, '│ ERROR']);
+  expect(shown(78, 8).join(' ')).toBe(`${message} │ ERROR`);
+  expect(shown(200, 3)).toEqual([message, '│ ERROR']);
+});
+
 test('the first warning comes before the last facts', () => {
   const panel = panelWith(5, 3);
   const facts = [...panel.facts, ...panel.facts];

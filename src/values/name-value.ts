@@ -31,7 +31,8 @@ export function sourceOf(layers: Layers, path: Path): string | undefined {
 }
 
 /** Names a value with its source, such as `extraVolumeMounts[0] (values.yaml, line 3)`. */
-export function nameValue(path: Path, layers: Layers): string {
-  const source = sourceOf(layers, path);
-  return source ? `${printPath(path)} (${source})` : printPath(path);
-}
+export const nameValue = (path: Path, layers: Layers): string =>
+  withSource(printPath(path), sourceOf(layers, path));
+
+export const withSource = (path: string, source: string | undefined): string =>
+  source ? `${path} (${source})` : path;

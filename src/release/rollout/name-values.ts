@@ -9,7 +9,7 @@ import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { diffTrees } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
-import { sourceOf } from '../../values/name-value.ts';
+import { sourceOf, withSource } from '../../values/name-value.ts';
 import { overlap, printPath } from '../../values/path.ts';
 import { getNode, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Diagnosis, NamedValue } from '../events.ts';
@@ -30,8 +30,8 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
     .slice(0, maxChanges);
   const diagnosis: Diagnosis = {
     ...found.diagnosis,
-    ...(paths.length > 0 && { values: withSources(paths, failing) }),
-    ...(changes.length > 0 && { changes: withSources(changes, failing) }),
+    ...(paths.length > 0 && { values: findSources(paths, failing) }),
+    ...(changes.length > 0 && { changes: findSources(changes, failing) }),
     ...(changes.length > 0 && failing?.ran && { changedSince: failing.ran.revision }),
   };
   const advice = [...describeValues(diagnosis), diagnosis.next];
@@ -55,7 +55,7 @@ function valuesOfField(
   return !failing || getNode(failing.values, path) !== undefined || hasDefault(path) ? [path] : [];
 }
 
-function withSources(paths: readonly Path[], failing: FailingValues | undefined): NamedValue[] {
+function findSources(paths: readonly Path[], failing: FailingValues | undefined): NamedValue[] {
   const distinct = new Map(paths.map((path) => [printPath(path), path]));
   return [...distinct].map(([printed, path]) => {
     const source = sourceOf(failing?.layers ?? [], path);
@@ -66,7 +66,7 @@ function withSources(paths: readonly Path[], failing: FailingValues | undefined)
 /** Says which values a diagnosis points to, and which have changed. It prints no value's content. */
 export function describeValues({ values, changes, changedSince }: Diagnosis): string[] {
   const list = (named: readonly NamedValue[]) =>
-    joinWithAnd(named.map(({ path, source }) => (source ? `${path} (${source})` : path)));
+    joinWithAnd(named.map(({ path, source }) => withSource(path, source)));
   const since = changedSince ? `since revision ${changedSince}` : 'from the defaults';
   return [
     ...(values ? [`Check the ${values.length > 1 ? 'values' : 'value'} ${list(values)}.`] : []),

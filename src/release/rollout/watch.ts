@@ -81,7 +81,7 @@ interface Watch {
   /** `confirmedCauses` keeps this map up to date. */
   readonly sightings: Map<string, Sighting>;
   readonly waitForNodes: NodeWait;
-  readonly findUnproven: ReturnType<typeof timeContainers>;
+  readonly timeContainers: ReturnType<typeof timeContainers>;
 }
 
 /** What one round of a watch hands to the next. */
@@ -119,7 +119,7 @@ export async function* watchRollout(
     startedAt: now(),
     sightings: new Map(),
     waitForNodes: createNodeWait(api, options.timeoutSeconds),
-    findUnproven: timeContainers(options.mustStayUp ?? (() => false)),
+    timeContainers: timeContainers(options.mustStayUp ?? (() => false)),
   };
   let watching: Watching = {
     kind: 'watching',
@@ -172,7 +172,7 @@ async function* handleSnapshot(
   const state = rolloutState({ ...snapshot, events: before.events }, time);
   if (!before.state || visibleKey(state) !== visibleKey(before.state))
     yield toEvent(state, (time - watch.startedAt) / 1000);
-  const unproven = watch.findUnproven(snapshot, time);
+  const unproven = watch.timeContainers(snapshot, time);
   // The time limit may cut the wait short, but it gives no pass to a container that has failed twice.
   const isExcused = ({ pod, status }: Unproven) =>
     hasTimedOut(watch, time) && isPodReady(pod) && status.restartCount < finalRestarts;

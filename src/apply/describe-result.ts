@@ -7,7 +7,6 @@ import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
 import { isRetagged } from '../values/image-name.ts';
 import { printPath } from '../values/path.ts';
-import { isSmaller } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
 import type { Attempt } from './steps/step.ts';
 
@@ -76,13 +75,12 @@ function describeVersion(change: InstallChange): string | undefined {
 }
 
 /** Returns undefined for a row that has no sentence of its own. */
-function describeRow({ id, before, after }: ChangedRow): string | undefined {
+function describeRow({ id, after, replicas, grows }: ChangedRow): string | undefined {
   if (id === 'chart') return `The chart is now ${after}.`;
   if (id === 'api-key') return 'The API key now comes from another Secret.';
   if (id === 'image') return `Switched to ${after}.`;
-  if (id === 'volumes' && isSmaller(before, after)) return `Volumes grew to ${after}.`;
-  if (id === 'replicas' && /^\d+$/.test(after))
-    return `Scaled to ${counted(Number(after), 'replica')}.`;
+  if (grows) return `Volumes grew to ${after}.`;
+  if (replicas !== undefined) return `Scaled to ${counted(replicas, 'replica')}.`;
   return undefined;
 }
 

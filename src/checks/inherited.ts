@@ -32,7 +32,10 @@ export function withInherited(finding: Finding, inherited: readonly Path[], valu
 const changesValue = ({ changes = [] }: Remedy, path: Path): boolean =>
   changes.some((change) => overlap(change.path, path));
 
-/** Whether the finding names the path, or its message has the value, such as the name of a Secret. */
+/**
+ * Whether the finding names the path, or its message has the value, such as the name of a Secret.
+ * It looks only for the user's words, so the wording around them does not matter.
+ */
 function mentions({ message, evidence = [] }: Finding, path: Path, values: Tree): boolean {
   const wordsOf = (text: string) => text.split(/[.:]?(?:[\s,;"()[]+|$)/);
   const value = getNode(values, path);

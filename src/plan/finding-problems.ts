@@ -1,6 +1,9 @@
 import type { Problem } from '../base/errors.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
-import type { Finding } from '../checks/types.ts';
+import type { Finding, Remedy } from '../checks/types.ts';
+
+const skipFlag = '--skip-check';
+const skipsCheck = ({ flags = '' }: Remedy): boolean => flags.startsWith(skipFlag);
 
 /**
  * Turns failed checks into problems that stop a change.
@@ -11,8 +14,7 @@ export function findingProblems(findings: readonly Finding[], takesValues = true
     .filter(({ status }) => status === 'fail')
     .map(({ check, message, evidence = [], remedies = [] }) => {
       const usable = remedies.filter(
-        ({ changes, flags }) =>
-          takesValues || !(changes || flags) || flags?.startsWith('--skip-check'),
+        (remedy) => takesValues || !(remedy.changes || remedy.flags) || skipsCheck(remedy),
       );
       return {
         message,
@@ -25,11 +27,18 @@ export function findingProblems(findings: readonly Finding[], takesValues = true
     });
 }
 
-/** Ends the problems of failed checks with the way to skip one, unless a fix names it already. */
-export function withSkipHint(problems: readonly Problem[]): readonly Problem[] {
+/** Ends the problems of failed checks with the way to skip one, where that helps. */
+export function withSkipHint(
+  problems: readonly Problem[],
+  findings: readonly Finding[],
+): readonly Problem[] {
   const last = problems.at(-1);
-  if (!last || problems.some(({ next }) => next?.includes('--skip-check'))) return problems;
-  const hint = 'To continue at your own risk, add --skip-check ID=REASON.';
+  const failures = findings.filter(({ status }) => status === 'fail');
+  // Skipping a check of the release itself makes helm fail or overwrite something.
+  const isAboutRelease = failures.some(({ category }) => category === 'release');
+  const isOffered = failures.some(({ remedies }) => remedies?.some(skipsCheck));
+  if (!last || isAboutRelease || isOffered) return problems;
+  const hint = `To continue at your own risk, add ${skipFlag} ID=REASON.`;
   return [...problems.slice(0, -1), { ...last, next: last.next ? `${last.next}\n${hint}` : hint }];
 }
 

@@ -55,6 +55,10 @@ export interface ChangedRow {
   readonly after: string;
   /** The ids of the questions whose answers differ. */
   readonly ids?: readonly string[];
+  /** The new number of replicas, unless an autoscaler decides it. */
+  readonly replicas?: number | undefined;
+  /** Set if the row shows a size to which the volumes grow. */
+  readonly grows?: boolean;
 }
 
 /** The text of a row, without its label. */

@@ -30,11 +30,7 @@ export async function planWithPrompts(
   if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);
   const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);
   const problems = findingProblems(findings, plan.change.action !== 'rollback');
-  // Skipping a check of the release itself makes helm fail or overwrite something, so no hint suggests it.
-  const isAboutRelease = findings.some(
-    (finding) => finding.status === 'fail' && finding.category === 'release',
-  );
-  throwIfProblems(exitCodes.notReady, isAboutRelease ? problems : withSkipHint(problems));
+  throwIfProblems(exitCodes.notReady, withSkipHint(problems, findings));
   return plan;
 }
 

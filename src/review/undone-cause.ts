@@ -7,17 +7,16 @@ import { unpack } from '../shell/command.ts';
 
 /** Drops the advice to inspect or delete a failed pod, or to read its log. The evidence stays. */
 export function withoutPodAdvice(diagnosis: Diagnosis): Diagnosis {
-  const lines = diagnosis.next.split('\n').map(withoutPodCommand).filter(Boolean);
+  const lines = diagnosis.next.split('\n').filter((line) => line !== '' && !needsPod(line));
   return { ...diagnosis, next: lines.join('\n') || 'Fix the cause, then run your command again.' };
 }
 
-/** Drops a command that needs the failed pod, together with the sentence that introduces it. */
-function withoutPodCommand(line: string): string {
+/** Whether a line of advice leads to a command that needs the failed pod. Such a line says nothing else. */
+function needsPod(line: string): boolean {
   const { before, calls } = unpack(line);
-  const needsPod = calls.some(({ args }) => args.includes('pod') || args.includes('logs'));
   // A command on its own line belongs to a fix for the cluster, which no rollback makes needless.
-  if (!needsPod || before.trim() === '') return line;
-  return before.slice(0, before.lastIndexOf('. ') + 1);
+  if (before.trim() === '') return false;
+  return calls.some(({ args }) => args.includes('pod') || args.includes('logs'));
 }
 
 /** Repeats the cause in a few lines at the end of a log, because the rollback's lines have pushed it far up. */

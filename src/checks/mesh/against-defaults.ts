@@ -98,6 +98,7 @@ export const blameNamedProxy = (check: Check): Check => ({
 
 const ownContainer = /containers? ("[^"]+", )*"xerv"/;
 
+/** The names that a mesh gives to its containers and webhooks. The API server quotes them. */
 const traces = {
   sidecar: /istio-(init|proxy|validation)|sidecar-injector\.istio\.io/,
   linkerd: /linkerd-(init|network-validator|proxy(?!-injector))/,

@@ -54,7 +54,7 @@ export async function describeChange(
       ...changedRows(
         shorten(moves ? withQueue(oldSettings, oldQueue) : oldSettings, before, sizes.before),
         shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
-      ),
+      ).map((row) => withAmounts(row, after, sizes)),
     ],
     risks: [
       ...(isRetag ? describeKeptDigest(draft) : []),
@@ -119,6 +119,19 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   if (!smallest || !after) return { before, after, grows: false };
   const grows = isSmaller(smallest, after);
   return { before: before && smallest, after: grows ? after : smallest, grows };
+}
+
+const sizeQuestions = ['storage-size', 'persistence-size'];
+
+/** Adds what the outcome says about replicas and volumes. */
+function withAmounts(
+  row: ChangedRow,
+  { objects }: Rendered,
+  { before, after }: ReturnType<typeof compareSizes>,
+): ChangedRow {
+  if (row.id === 'replicas') return { ...row, replicas: workloadOf(objects).replicas };
+  const isSize = row.id === 'volumes' && row.ids?.every((id) => sizeQuestions.includes(id));
+  return isSize && before && after ? { ...row, grows: isSmaller(before, after) } : row;
 }
 
 /** Shortens the texts for a before-and-after row, whose label already names the setting. */

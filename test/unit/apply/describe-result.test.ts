@@ -7,17 +7,17 @@ const manifestOf = (tag: string) =>
   new Manifest(
     `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: xerv }, spec: { template: { spec: { containers: [{ name: xerv, image: "xerv:${tag}" }] } } } }`,
   );
-const row = (label: string, before: string, after: string) => ({
-  notes: { summary: [{ id: label.toLowerCase(), label, before, after }] },
+const row = (label: string, before: string, after: string, amounts = {}) => ({
+  notes: { summary: [{ id: label.toLowerCase(), label, before, after, ...amounts }] },
 });
 
 test.each([
   ['Upgraded to 0.3.0.', { manifest: manifestOf('0.3.0'), ...row('Version', '0.2.0', '0.3.0') }],
   ['Downgraded to 0.1.0.', { manifest: manifestOf('0.1.0') }],
   ['Switched to 0.1.0.', { manifest: manifestOf('0.1.0'), ranBefore: 1 }],
-  ['Volumes grew to 80Gi.', row('Volumes', '50Gi', '80Gi')],
+  ['Volumes grew to 80Gi.', row('Volumes', '50Gi', '80Gi', { grows: true })],
   ['Changed the settings for volumes.', row('Volumes', 'none', '80Gi')],
-  ['Scaled to 5 replicas.', row('Replicas', '3', '5')],
+  ['Scaled to 5 replicas.', row('Replicas', '3', '5', { replicas: 5 })],
   ['The chart is now 0.6.0.', row('Chart', '0.5.0', '0.6.0')],
   ['Changed priorityClassName.', { values: { priorityClassName: 'high' } }],
   ['Applied the current settings again.', {}],

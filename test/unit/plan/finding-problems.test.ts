@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { skipIfLater } from '../../../src/checks/shared/coming-later.ts';
 import type { Finding } from '../../../src/checks/types.ts';
 import { findingProblems, withSkipHint } from '../../../src/plan/finding-problems.ts';
 import { printed } from '../../support/printed.ts';
@@ -22,11 +23,14 @@ test('a rollback, which takes no values, is not told to set one', () => {
   expect(findingProblems([finding], false)[0]?.next).toBe('Add a node.');
 });
 
-test('failed checks end with the way to skip one, and say it once', () => {
-  const first = { message: 'No KEDA.' };
-  const hinted = withSkipHint([first, { message: 'No room.', next: 'Add a node.' }]);
-  expect(hinted[0]).toEqual(first);
+test('failed checks end with the way to skip one, unless a fix offers it or skipping would harm', () => {
+  const problems = [{ message: 'No KEDA.' }, { message: 'No room.', next: 'Add a node.' }];
+  const failure = (more: Partial<Finding>) => ({ status: 'fail', ...more }) as Finding;
+  const hinted = withSkipHint(problems, [failure({ category: 'pods' })]);
+  expect(hinted[0]).toEqual(problems[0]);
   expect(hinted[1]?.next).toMatch(/^Add a node\.\n.*--skip-check ID=REASON/);
-  expect(withSkipHint(hinted)).toEqual(hinted);
-  expect(withSkipHint([])).toEqual([]);
+  const offered = failure({ remedies: [skipIfLater('XV-301')] });
+  expect(withSkipHint(problems, [offered])).toEqual(problems);
+  expect(withSkipHint(problems, [failure({ category: 'release' })])).toEqual(problems);
+  expect(withSkipHint([], [])).toEqual([]);
 });

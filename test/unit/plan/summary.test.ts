@@ -19,6 +19,7 @@ interface Side {
   readonly values?: Tree;
   readonly image?: string;
   readonly size?: string;
+  readonly replicas?: number;
   readonly resources?: Tree;
 }
 
@@ -35,19 +36,18 @@ const api = {
   },
 };
 
-function manifestOf({ image = 'xerv:0.1.0', size, resources = {} }: Side): Manifest {
+function manifestOf({ image = 'xerv:0.1.0', size, replicas = 1, resources = {} }: Side): Manifest {
   const claim = {
     metadata: { name: 'data' },
     spec: { resources: { requests: { storage: size } } },
   };
   const template = { spec: { containers: [{ name: 'xerv', image, resources }] } };
-  const spec = { replicas: 1, template, volumeClaimTemplates: size ? [claim] : [] };
+  const spec = { replicas, template, volumeClaimTemplates: size ? [claim] : [] };
   const metadata = { name: 'xerv' };
   return new Manifest(stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec }));
 }
 
-/** The rows and the risks of an upgrade. */
-async function describe(before: Side, after: Side, objects: object[] = []): Promise<string[]> {
+function summarise(before: Side, after: Side, objects: object[] = []) {
   const live = { chartValues: {}, values: before.values ?? {}, manifest: manifestOf(before) };
   const effective = coalesce(chartDefaults, after.values ?? {});
   const draft = {
@@ -59,12 +59,17 @@ async function describe(before: Side, after: Side, objects: object[] = []): Prom
     current: { running: [], recorded: [] },
   };
   const data = before.size ? [{ claim: 'data-xerv-0', size: before.size, fate: 'used' }] : [];
-  const { summary, risks } = await describeChange(
+  return describeChange(
     draft as unknown as Draft,
     { action: 'upgrade', target: {} as never, manifest: manifestOf(after), secrets: [] },
     { data, objects } as never,
     new AbortController().signal,
   );
+}
+
+/** The rows and the risks of an upgrade. */
+async function describe(...sides: Parameters<typeof summarise>): Promise<string[]> {
+  const { summary, risks } = await summarise(...sides);
   return [...summary.map((row) => `${row.label}: ${describeSides(row)}`), ...risks];
 }
 
@@ -73,6 +78,12 @@ const redis = (server: Tree) => ({ values: { dispatch: { backend: 'redis', redis
 const bundled = redis({ bundled: { enabled: true } });
 const from = (existingSecret: string) => redis({ existingSecret });
 const typed = (values: Tree) => typedValues(coalesce(chartDefaults, values));
+
+test('the rows carry the amounts that the outcome reports', async () => {
+  const before = { values: raft, size: '50Gi', replicas: 3 };
+  const { summary } = await summarise(before, { values: raft, size: '80Gi', replicas: 5 });
+  expect(summary).toMatchObject([{ replicas: 5 }, { grows: true }]);
+});
 
 test('a change names only what changes, and what a rollback does not undo', async () => {
   const before = { values: raft, size: '50Gi' };

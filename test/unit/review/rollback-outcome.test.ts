@@ -66,7 +66,7 @@ const volumes = `See them all: ${kubectlCommand(target, 'get', 'pv')}`;
 test.for([
   ['its log', `See why it exited: ${ownCommand(target, 'logs', '--previous')}`, again],
   ['the pod', `See why: ${describePod}`, again],
-  ['a fix and the pod', `Make room. See more: ${describePod}`, 'Make room.'],
+  ['a fix and the pod', `Make room.\nSee more: ${describePod}`, 'Make room.'],
   ['the cluster', volumes, volumes],
 ] as const)('advice that names %s fits the state after the rollback', ([, next, expected]) => {
   const change = failure({ diagnoses: [{ ...crash, next }] });

@@ -35,6 +35,6 @@ export function explainAuthFailure(
   const said = oneLine(redact(log.trim().split('\n').at(-1) ?? '')).replace(/\.$/, '');
   return change({
     message: `${pod.metadata.name} serves no requests: its container ${authContainer}, which asks for the API key, keeps stopping${said && `. ${said}`}`,
-    next: `It reads the key from "${source.key}" in Secret ${source.name} at each start. ${diagnosis.next}`,
+    next: `It reads the key from "${source.key}" in Secret ${source.name} at each start.\n${diagnosis.next}`,
   });
 }

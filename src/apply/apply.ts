@@ -9,12 +9,12 @@ import type { ReleaseWriter } from '../release/types.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly } from './end-early.ts';
 import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
-import { clearingMark, markUntouched } from './mark-untouched.ts';
+import { clearUntouchedOnFirstWrite, markUntouched } from './mark-untouched.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
 import { type Attempt, newProgress, type Step, type SteppedChange } from './steps/step.ts';
-import { isHelm, reachesPods } from './steps/step-kind.ts';
+import { isFinalHelm, reachesPods } from './steps/step-kind.ts';
 import { readEarlierPods } from './watched-pods.ts';
 
 /** Runs after the steps and before the outcome is reported. Returns that outcome, or a new one. */
@@ -24,8 +24,9 @@ export type AfterSteps = (
 ) => AsyncGenerator<ReleaseEvent, HeldOutcome>;
 
 /**
- * Runs the steps of a confirmed install, upgrade, rollback or restart. While helm runs, an abort sends it
- * SIGTERM. After that, an abort only stops the watch. This function throws only for bugs.
+ * Runs the steps of an install, upgrade, rollback or restart. It throws only for bugs.
+ * Before helm's last run, an abort ends the change before the next step. While helm runs, an abort sends
+ * it SIGTERM. After the last run, each remaining step handles the abort itself.
  * @returns how the change ended, after it has yielded the outcome event
  */
 export async function* applyRelease(
@@ -34,9 +35,9 @@ export async function* applyRelease(
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const [conflict, depsClearingMark, earlierPods] = await Promise.all([
+  const [conflict, stepDeps, earlierPods] = await Promise.all([
     findConflictWithSteps(deps, change, change.steps),
-    clearingMark(deps, change),
+    clearUntouchedOnFirstWrite(deps, change),
     readEarlierPods(deps, change),
   ]);
   if (conflict)
@@ -54,7 +55,7 @@ export async function* applyRelease(
     reservation: newReservation(),
     progress: { ...newProgress(), earlierPods },
   };
-  const outcomeOfSteps = yield* holdOutcome(runSteps(attempt, change.steps, depsClearingMark));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(attempt, change.steps, stepDeps));
 
   const ended = await markUntouched(attempt, outcomeOfSteps);
   await endReservations(attempt);
@@ -63,11 +64,14 @@ export async function* applyRelease(
   return { outcome: event.outcome, exitCode };
 }
 
-/** @param depsClearingMark is for all steps but the trial, which leaves the release as it is: see {@link clearingMark} */
+/**
+ * @param stepDeps clears the mark `untouched`, which a failed upgrade may have left, with the first write.
+ *   A trial does not get it, because a trial leaves the release as it is.
+ */
 async function* runSteps(
   attempt: Attempt,
   steps: readonly Step[],
-  depsClearingMark: ReleaseWriter,
+  stepDeps: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   for (const [index, step] of steps.entries()) {
     // A watch may still be marking the revision as one that ran.
@@ -77,7 +81,7 @@ async function* runSteps(
     if (cancellation) return yield* endEarly(attempt, cancellation);
 
     const isTrial = step.kind === 'trial';
-    const end = yield* runStep(attempt, step, isTrial ? attempt.deps : depsClearingMark);
+    const end = yield* runStep(attempt, step, isTrial ? attempt.deps : stepDeps);
     if (end) return yield* endEarly(attempt, end);
 
     // A trial takes time, in which someone else may have changed the release.
@@ -94,7 +98,7 @@ function findCancellation(
 ): EarlyEnd | undefined {
   if (!signal.aborted) return undefined;
   if (!progress.startedHelm) return { kind: 'cancelled-before-helm' };
-  if (remainingSteps.some(isHelm)) return { kind: 'cancelled-halfway' };
+  if (remainingSteps.some(isFinalHelm)) return { kind: 'cancelled-halfway' };
   return undefined;
 }
 

@@ -87,8 +87,8 @@ function briefOutcome(
   callers: readonly string[],
   notices: readonly string[],
 ) {
-  const { action, target, live, ranBefore, manifest, notes } = change;
-  if (!live || (action === 'upgrade' && ranBefore === undefined)) return undefined;
+  const { action, target, live, workingRevision, manifest, notes } = change;
+  if (!live || (action === 'upgrade' && workingRevision === undefined)) return undefined;
   const reachability = { closed: notes.blockedPaths, addresses };
   const before = live.manifest.objects;
   const after = manifest.objects;

@@ -54,8 +54,8 @@ function describeUpgrade(change: InstallChange): readonly string[] {
   if (change.secrets.some(({ isReplaced }) => isReplaced))
     return [...changes, 'Replaced the API key.'];
   if (changes.length > 0) return changes;
-  const { live, ranBefore } = change;
-  return live && (live.status === 'failed' || (ranBefore ?? live.revision) !== live.revision)
+  const { live, workingRevision } = change;
+  return live && (live.status === 'failed' || (workingRevision ?? live.revision) !== live.revision)
     ? [`Finished the change of revision ${live.revision}.`]
     : ['Applied the current settings again.'];
 }
@@ -63,14 +63,14 @@ function describeUpgrade(change: InstallChange): readonly string[] {
 const versionsOf = ({ running, manifest }: Change) => [running, manifest.objects].map(versionIn);
 
 function describeVersion(change: InstallChange): string | undefined {
-  const { live, ranBefore, running, manifest } = change;
+  const { live, workingRevision, running, manifest } = change;
   if (isRetagged(imageIn(running), imageIn(manifest.objects)))
     return 'Changed the tag, but the same image runs.';
   const [before, after] = versionsOf(change);
   if (!before || !after || before === after) return undefined;
   if (isNewer(after, before)) return `Upgraded to ${after}.`;
   // Leaving a version that never ran is no downgrade.
-  const isDowngrade = isNewer(before, after) && ranBefore === live?.revision;
+  const isDowngrade = isNewer(before, after) && workingRevision === live?.revision;
   return `${isDowngrade ? 'Downgraded' : 'Switched'} to ${after}.`;
 }
 

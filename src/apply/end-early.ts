@@ -158,12 +158,14 @@ function describeAfterHelm(
   release: ReleaseAfterHelm,
   undone: UndoResult,
 ): string {
-  const { target, ranBefore } = attempt.change;
+  const { target, workingRevision } = attempt.change;
   switch (release.kind) {
     case 'untouched':
       return describeUnapplied(attempt, undone);
     case 'changed':
-      return [describeState(release.history, target, ranBefore), ...undone.statefulSets].join(' ');
+      return [describeState(release.history, target, workingRevision), ...undone.statefulSets].join(
+        ' ',
+      );
     case 'unreadable':
       return `Could not read the release's state: ${release.why}${describeKept(undone.secrets.left)}`;
   }
@@ -175,7 +177,7 @@ function adviseAfterHelm(
   failure: HelmFailure,
 ): string[] {
   if (release.kind === 'untouched') return [];
-  const { target, ranBefore } = change;
+  const { target, workingRevision } = change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const advice = [`See the state: ${ownCommand(target, 'status')}`];
   // helm's record does not show that a rollback was cancelled, so `recoveryCommands` cannot offer
@@ -186,7 +188,7 @@ function adviseAfterHelm(
     history?.revisions.some(({ revision }) => revision === change.revision);
   if (canFinishRollback)
     advice.push(`Finish it: ${ownCommand(target, 'rollback', String(change.revision))}`);
-  return [...advice, ...recoveryCommands(history, target, ranBefore)];
+  return [...advice, ...recoveryCommands(history, target, workingRevision)];
 }
 
 function describeKept(secrets: readonly string[]): string {

@@ -159,11 +159,12 @@ function failureMessage(
 }
 
 function rollbackAdvice(attempt: Attempt): string[] {
-  const { action, target, live, ranBefore } = attempt.change;
+  const { action, target, live, workingRevision } = attempt.change;
   // If the change made no new revision, the revision that ran before is the one that fails now.
-  if (ranBefore !== undefined && ranBefore === ownRevision(attempt)?.revision) return [];
+  if (workingRevision !== undefined && workingRevision === ownRevision(attempt)?.revision)
+    return [];
   if (action === 'rollback' || action === 'restart') return [];
-  if (ranBefore !== undefined) return [rollBackTo(target, ranBefore)];
+  if (workingRevision !== undefined) return [rollBackTo(target, workingRevision)];
   return [
     ...(live
       ? [`No earlier revision is known to have run. See them all: ${ownCommand(target, 'history')}`]

@@ -32,7 +32,7 @@ export async function markUntouched(
  * A change that is refused thus still writes nothing, and a mark that another command sets later stays.
  * helm needs no such access, because a mark counts only on the newest revision.
  */
-export async function clearingMark(
+export async function clearUntouchedOnFirstWrite(
   deps: ReleaseWriter,
   { live }: Attempt['change'],
 ): Promise<ReleaseWriter> {

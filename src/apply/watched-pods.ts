@@ -29,8 +29,8 @@ const isNewPod = ({ progress }: Attempt, { metadata }: Pod): boolean =>
 
 /** Whether a container must stay up. A command that repeats a failed change also answers for that one's pods. */
 export function mustStayUp(attempt: Attempt, pod: Pod, status: ContainerStatus): boolean {
-  const { ranBefore, live } = attempt.change;
-  const hasYetToRun = ranBefore !== live?.revision;
+  const { workingRevision, live } = attempt.change;
+  const hasYetToRun = workingRevision !== live?.revision;
   return isNewPod(attempt, pod) || (hasYetToRun && isBetweenCrashes(status, attempt.deps.now()));
 }
 
@@ -51,7 +51,7 @@ export async function readAdviceContext(attempt: Attempt): Promise<AdviceContext
 async function readValues({ deps, change, signal }: Attempt): Promise<FailingValues | undefined> {
   const { live, notes } = change;
   if (change.action === 'restart') return live && { values: live.values as Tree, ran: live };
-  const ran = await readRevision(deps, live, change.ranBefore, signal);
+  const ran = await readRevision(deps, live, change.workingRevision, signal);
   if (change.action !== 'rollback') return { values: change.values, layers: notes.layers, ran };
   const restored = await readRevision(deps, live, change.revision, signal);
   return restored && { values: restored.values as Tree, ran };

@@ -49,7 +49,7 @@ export interface Invocation {
   readonly program: Command | undefined;
   /** Flags set by an environment variable, not by an argument. */
   readonly fromEnvironment: ReadonlySet<string>;
-  /** Flags given as arguments. */
+  /** Flags given as arguments, and those that the command line implies. */
   readonly typed: GivenFlags;
   /** Which flags and variables are not used, and why. */
   readonly notices: readonly string[];
@@ -71,18 +71,18 @@ export function parseInvocation(
 ): Invocation {
   const parse = (args: readonly string[]) =>
     parseArguments(args, environment, program, hasChart, isPreset);
-  const { invocation: typed, isCutByNpm, guesses: typedGuesses } = parse(given);
-  if (isCutByNpm || (typed.chart && typed.problems.length === 0)) return typed;
+  const { invocation: asTyped, isCutByNpm, guesses: typedGuesses } = parse(given);
+  if (isCutByNpm || (asTyped.chart && asTyped.problems.length === 0)) return asTyped;
   // Correct common slips, such as a split --set or --json, and parse again to suggest the right command.
   const joined = joinSplitSets(given);
   const args = joined.filter((argument) => argument !== '--json');
   const hasJson = args.length < joined.length;
-  if (joined === given && !hasJson && typedGuesses.length === 0) return typed;
+  if (joined === given && !hasJson && typedGuesses.length === 0) return asTyped;
   const { guesses } = parse(args);
   const meant = guesses.reduce((line, guess) => line.with(guess.index, guess.meant), args);
   const { invocation } = parse(meant);
   const { groups } = commandTable[invocation.command];
-  if (hasJson && !flagsOf(groups).some(({ name }) => name === 'output')) return typed;
+  if (hasJson && !flagsOf(groups).some(({ name }) => name === 'output')) return asTyped;
   const messages = [
     ...(joined === given ? [] : ['Each --set takes one PATH=VALUE, without spaces.']),
     ...guesses.map(({ message }) => message),
@@ -118,7 +118,7 @@ function parseArguments(
   const { chart, release, unexpected } = operands;
   // A lone name may as well be the value of a flag that npm took.
   const loose = release && !chart ? [release, ...unexpected] : unexpected;
-  const kept = findFlagsTakenByNpm({ args, flags, given: typed, loose }, environment);
+  const npmProblem = findFlagsTakenByNpm({ args, flags, given: typed, loose }, environment);
   problems.push(
     ...findRewrittenPaths(typed, environment),
     ...addAsFlags(command, operands, typed),
@@ -164,11 +164,11 @@ function parseArguments(
     typed,
     notices,
     // The other problems are consequences of this one.
-    problems: kept ? [kept] : [...problems, ...helm.problems],
+    problems: npmProblem ? [npmProblem] : [...problems, ...helm.problems],
   };
   return {
     invocation,
-    isCutByNpm: kept !== undefined,
+    isCutByNpm: npmProblem !== undefined,
     guesses: findGuesses(operands, flags, isPreset),
   };
 }

@@ -12,7 +12,7 @@ import { skipFindings } from '../plan/input/skips.ts';
 import { printWarnings } from '../plan/input/values-input.ts';
 import { openSession } from '../plan/session.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
-import { makeKeepingDraft } from '../plan/values/manual-changes.ts';
+import { makeDraftWithManualChanges } from '../plan/values/manual-changes.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import type { Target } from '../release/target.ts';
 import { checkOffline } from './check-offline.ts';
@@ -40,7 +40,7 @@ export async function check(context: CommandContext): Promise<ExitCode> {
   try {
     warnOfOtherRelease(context, request.files, session.target);
     const startsFromLive = keepsLiveValues(context, request);
-    const draft = await makeKeepingDraft(context, session, {
+    const draft = await makeDraftWithManualChanges(context, session, {
       ...request,
       startsFromLive,
       // Given values can be judged even if helm's record is unreadable.

@@ -80,7 +80,7 @@ async function planFixedFile(
   const name = given === defaultName ? (await choosePath(context, target)).path : readable;
   const plan = (values: Tree) =>
     planValuesFile(context, target, input, values, problems, {
-      name,
+      fallbackPath: name,
       live: live && comparedReleaseOf(releases, live, context.signal),
     });
   const values = applyChanges(unfixed, fixes);

@@ -60,9 +60,9 @@ export async function installSavedPlan(context: CommandContext, path: string): P
       // The plan has shown them, and nothing has changed since: see findPlanDrift.
       manualChanges: 'overwrite',
       skips: new Map([...Object.entries(saved.skips), ...skips]),
-      action: 'install',
+      requestedAction: 'install',
       startsFromLive: false,
-      valuesFile: saved.valuesFrom === undefined ? 'update-with-copy' : 'update',
+      valuesFilePolicy: saved.valuesFrom === undefined ? 'update-with-copy' : 'update',
     });
     const { liveObjects, findings } = plan;
     const [binding, program] = await Promise.all([

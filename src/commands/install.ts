@@ -34,7 +34,7 @@ export async function upgrade(context: CommandContext): Promise<ExitCode> {
 /** Plans the change, asks for consent, and applies it. If the cluster stays as it is, it asks nothing. */
 async function changeRelease(
   context: CommandContext,
-  action: InstallChange['action'],
+  requestedAction: InstallChange['action'],
 ): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...misnamedConsent(context)];
   const request = await readRequest(context, problems);
@@ -45,8 +45,9 @@ async function changeRelease(
     const layers = request.layers.filter((layer) => !isEmptyFile(layer));
     const hasFileValues = layers.some(({ origin }) => origin.kind === 'file');
     // An install that reads no file may remove values that the user has nowhere else.
-    const valuesFile = action === 'install' && !hasFileValues ? 'update-with-copy' : 'update';
-    const planRequest = { ...request, action, startsFromLive, valuesFile } as const;
+    const valuesFilePolicy =
+      requestedAction === 'install' && !hasFileValues ? 'update-with-copy' : 'update';
+    const planRequest = { ...request, requestedAction, startsFromLive, valuesFilePolicy } as const;
 
     const plan = await planWithPrompts(context, async (manualChanges) => {
       const plan = await makePlan(context, session, { ...planRequest, manualChanges });
@@ -95,8 +96,8 @@ async function describeReset(
  */
 function refuseNameInUse({ invocation }: CommandContext, plan: DraftPlan): void {
   const { command, chart, typed } = invocation;
-  const { target, live, ranBefore, steps } = plan.change;
-  if (command !== 'install' || !chart || !live || ranBefore === undefined) return;
+  const { target, live, workingRevision, steps } = plan.change;
+  if (command !== 'install' || !chart || !live || workingRevision === undefined) return;
   // XV-901 explains a release of another chart.
   if (live.chartName !== plan.draft.chartName) return;
   if (!plan.review.valueChanges?.length && !writesToCluster(steps)) return;

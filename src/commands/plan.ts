@@ -35,7 +35,7 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const plan = await makePlan(context, session, {
       ...request,
       startsFromLive,
-      valuesFile: 'none',
+      valuesFilePolicy: 'none',
       findsNoEffect: true,
     });
     const write = wantsJson(context) ? context.print : context.show;

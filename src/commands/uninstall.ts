@@ -3,7 +3,7 @@ import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import type { CommandContext } from '../command-context.ts';
-import { endSession } from '../files/session-files.ts';
+import { deleteSavedAnswers } from '../files/session-files.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { openSession } from '../plan/session.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
@@ -41,7 +41,7 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
     const reason = absent ?? (isDryRun ? 'Dry run.' : undefined);
     const ending = events ?? nothingChanged(context, reason ?? 'Not confirmed.', !reason);
     const code = await reportAll(context, reporter, ending);
-    if (events && code === exitCodes.done) await endSession(context, session.target);
+    if (events && code === exitCodes.done) await deleteSavedAnswers(context, session.target);
     return code;
   } finally {
     await session.close();

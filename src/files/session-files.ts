@@ -106,8 +106,8 @@ export async function writeSession(
   } catch {}
 }
 
-/** Deletes the session of a release, because a change or a values file has taken its place. */
-export async function endSession(home: Home, owner: Owner): Promise<void> {
+/** Deletes the wizard's saved answers for a release, because a change or a values file has taken their place. */
+export async function deleteSavedAnswers(home: Home, owner: Owner): Promise<void> {
   const own = (await readSessions(home)).filter((session) => isSessionOf(session, owner));
   await Promise.allSettled(own.map(({ path }) => rm(path)));
 }

@@ -1,11 +1,11 @@
 import { watchPods } from '../apply/follow-rollout.ts';
-import { changePodsFirst, podsToChangeFirst } from '../apply/steps/change-pods-first.ts';
+import { changePodsFirst, findInterimReplicas } from '../apply/steps/change-pods-first.ts';
 import { recordDescription } from '../apply/steps/describe-rollback.ts';
 import { awaitVolumes, growVolumes } from '../apply/steps/grow-volumes.ts';
 import {
   allowKeda,
   autoscalersForKeda,
-  findHandOvers,
+  findReplicaHandOvers,
   handOverReplicas,
   replicasBefore,
   startFirstPods,
@@ -28,13 +28,13 @@ import { restartStep } from './restart-step.ts';
 import type { StepsInput } from './steps-input.ts';
 
 interface RolloutInput extends StepsInput {
-  readonly handOvers: ReturnType<typeof neededHandOvers>;
+  readonly replicaHandOvers: ReturnType<typeof neededReplicaHandOvers>;
 }
 
 /** Yields the steps that change the workloads, and wait until their pods are ready. */
 export function* rolloutSteps(given: StepsInput): Iterable<Step> {
-  const input = { ...given, handOvers: neededHandOvers(given) };
-  const interimReplicas = podsToChangeFirst(input);
+  const input = { ...given, replicaHandOvers: neededReplicaHandOvers(given) };
+  const interimReplicas = findInterimReplicas(input);
   const scaling = scaleMembersSteps(input, interimReplicas);
   if (interimReplicas === undefined) yield* oneRevisionSteps(input, scaling);
   else yield* twoRevisionSteps(input, scaling, interimReplicas);
@@ -112,7 +112,7 @@ function scaleMembersSteps(input: StepsInput, interimReplicas: number | undefine
 
 /** Yields the changes that helm cannot make itself, and that must precede its first run. */
 function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
-  const { change, handOvers } = input;
+  const { change, replicaHandOvers } = input;
   const forKeda = autoscalersForKeda(change.recorded, change.manifest.objects);
   if (forKeda.length > 0)
     yield {
@@ -123,16 +123,17 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       run: allowKeda,
     };
   yield* statefulSetSteps(input);
-  if (handOvers.length > 0)
+  if (replicaHandOvers.length > 0)
     yield {
       kind: 'guided',
-      name: `leave the number of pods of ${handOvers.map(({ name }) => name).join(', ')} to ${handOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
+      name: `leave the number of pods of ${replicaHandOvers.map(({ name }) => name).join(', ')} to ${replicaHandOvers[0]?.to === 'helm' ? 'helm' : 'the autoscaler'}`,
       why: 'otherwise helm would reduce the number to 1, or fail',
       writes: true,
       run: handOverReplicas,
     };
   if (change.unrecorded && !input.serverSide && input.objects.some(losesFields))
     yield {
+      // Removing fields can change the pod template, so this counts as a restart.
       kind: 'restart-pods',
       name: 'remove the fields that the new manifest lacks',
       why: 'before helm 3, which removes only what its record has',
@@ -183,10 +184,10 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
 
 /** Yields the run of helm that completes the change, and the description of a rollback. */
 function* finalHelmSteps(
-  { change, isChange, raft, precondition }: StepsInput,
+  { change, runsHelm, raft, precondition }: StepsInput,
   shown: Pick<Step, 'name' | 'why' | 'stops'>,
 ): Iterable<Step> {
-  if (!isChange) return;
+  if (!runsHelm) return;
   const members = applyEffect(raft, wantedReplicas(raft));
   yield { kind: 'helm', ...shown, writes: true, members, precondition, run: runHelm };
   const { description } = change;
@@ -204,9 +205,9 @@ function* finalHelmSteps(
  * Returns the steps that replace pods with an old password, and broken pods that block the rollout.
  * They follow helm, so that all pods keep the old password if helm fails.
  */
-function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInput): Step[] {
+function replacePodsSteps({ restarts, stops, runsHelm, precondition }: StepsInput): Step[] {
   const broken = brokenMembers(stops.outdated);
-  const unblocking = replaceBrokenPods(broken, isChange ? broken : stops.outdated);
+  const unblocking = replaceBrokenPods(broken, runsHelm ? broken : stops.outdated);
   return [
     ...restarts.map((workload) => restartStep(workload, precondition)),
     ...unblocking.map((step) => ({ ...step, precondition })),
@@ -216,7 +217,7 @@ function replacePodsSteps({ restarts, stops, isChange, precondition }: StepsInpu
 /** Yields the steps that end when the pods are ready and the volumes have grown. */
 function* waitingSteps(input: RolloutInput): Iterable<Step> {
   const { change, smallClaims, stops, precondition } = input;
-  if (input.handOvers.length === 0 && startsFromZero(input))
+  if (input.replicaHandOvers.length === 0 && startsFromZero(input))
     yield {
       kind: 'guided',
       name: 'start the first pod',
@@ -261,9 +262,9 @@ const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect
   raft && { kind: 'apply', replicas, spec: raft.spec };
 
 /** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
-function neededHandOvers({ change, live }: StepsInput) {
-  const handOvers = findHandOvers(replicasBefore(change), change.manifest.objects);
-  return handOvers.filter(({ kind, name, to }) => {
+function neededReplicaHandOvers({ change, live }: StepsInput) {
+  const replicaHandOvers = findReplicaHandOvers(replicasBefore(change), change.manifest.objects);
+  return replicaHandOvers.filter(({ kind, name, to }) => {
     const replicas = live(`${kind}/${name}`)?.spec.replicas;
     // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
     return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);

@@ -89,7 +89,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
     };
   yield* deleteLeftovers(input.leftovers);
   // An ended trial pod does no harm, so a command that changes nothing else leaves it alone.
-  if (input.isChange) yield* deleteEndedTrials(input.endedTrials);
+  if (input.runsHelm) yield* deleteEndedTrials(input.endedTrials);
   yield* secretSteps(change.secrets.filter(({ exists }) => !exists));
   yield* change.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey);
 }

@@ -70,7 +70,7 @@ export interface Draft {
   readonly movedPasswords: ExtractedSecrets['movedPasswords'];
   readonly overrides: LiveValueOverrides;
   /** The values that keep manual changes. */
-  readonly kept?: Tree;
+  readonly manualValues?: Tree;
 }
 
 /** What the user asks for, by flags or in the wizard. */
@@ -81,7 +81,7 @@ export interface DraftRequest {
   readonly manualChanges?: ManualChoice | undefined;
   readonly skips?: Skips;
   /** Values that keep the manual changes which no flag overrides. */
-  readonly kept?: Tree;
+  readonly manualValues?: Tree;
   /** The Secrets of a saved plan, which the values already name. */
   readonly secrets?: readonly PlannedSecret[];
   /** Whether to replace the generated API key. */
@@ -128,10 +128,12 @@ export async function makeDraft(
 
   // Stack the user's values. Only the bundled chart gets live overrides and KEDA's access, because we know its values.
   const chartDefaults = metadata.defaults;
-  const { chosen, wanted } = stackOnRelease(request, chartDefaults, live, copy);
-  const given = userValues(wanted.filter(({ origin }) => origin.kind !== 'live'));
+  const { stacked, adapted } = stackOnRelease(request, chartDefaults, live, copy);
+  const given = userValues(adapted.filter(({ origin }) => origin.kind !== 'live'));
   const overrides = await readLiveValueOverrides(api, live, { given, startsFromLive }, signal);
-  const withOverrides = chart.bundled ? withLive(wanted, overrides.values, live) : wanted;
+  const withOverrides = chart.bundled
+    ? withLiveLayerOnTop(adapted, overrides.values, live)
+    : adapted;
   const withSecrets = await moveSecrets(api, target, withOverrides, state, signal);
   const { layers, secrets } = chart.bundled
     ? await giveKedaAccess(api, target, withSecrets, chartDefaults, signal)
@@ -139,9 +141,9 @@ export async function makeDraft(
 
   // Validate and merge them.
   throwIfProblems(exitCodes.usage, [
-    ...chosen.problems,
-    ...findMaskedValues(wanted),
-    ...findUnusedPipeline(wanted, chartDefaults),
+    ...stacked.problems,
+    ...findMaskedValues(adapted),
+    ...findUnusedPipeline(adapted, chartDefaults),
   ]);
   if (chart.bundled) refuseInvalidValues(context, layers, live, metadata.version);
   const values = userValues(layers);
@@ -150,7 +152,7 @@ export async function makeDraft(
   const used = 'auth' in chartDefaults ? effective : deleteNode(effective, ['auth']);
   const generated = await planGeneratedSecrets(api, target, used, signal, request.newApiKey);
   return {
-    session: { ...session, target: { ...target, values: () => userValues(chosen.layers) } },
+    session: { ...session, target: { ...target, values: () => userValues(stacked.layers) } },
     api,
     manualChanges: request.manualChanges,
     skips: request.skips,
@@ -173,9 +175,9 @@ export async function makeDraft(
   };
 }
 
-/** @returns the layers as the user has `chosen` them, and as they are `wanted` for this release and chart */
+/** @returns the user's choices `stacked` on the live values, and those layers `adapted` to this release and chart */
 function stackOnRelease(
-  { chart, input, kept = {}, startsFromLive }: DraftRequest,
+  { chart, input, manualValues = {}, startsFromLive }: DraftRequest,
   chartDefaults: Tree,
   live: Release | undefined,
   copy: Release | undefined,
@@ -183,11 +185,11 @@ function stackOnRelease(
   const base = live ?? copy;
   const values = (base?.values ?? {}) as Tree;
   const start = base && startsFromLive ? { revision: base.revision, values } : undefined;
-  const chosen = stackLayers(input.chosen, start);
-  let layers = withLiveLineEnds(chosen.layers, values, input.chosen.setFiles);
-  layers = withLive(layers, kept, live);
+  const stacked = stackLayers(input.chosen, start);
+  let layers = withLiveLineEnds(stacked.layers, values, input.chosen.setFiles);
+  layers = withLiveLayerOnTop(layers, manualValues, live);
   if (chart.bundled) layers = removeUnknownNulls(layers).layers;
-  return { chosen, wanted: withDroppingNulls(layers, chartDefaults, startsFromLive) };
+  return { stacked, adapted: withDroppingNulls(layers, chartDefaults, startsFromLive) };
 }
 
 /** @throws DeployError: 2, or 3 if the release has a newer chart, whose values are not the user's mistake */
@@ -212,8 +214,8 @@ function liveRelease<R extends Release>(newest: R | undefined): R | undefined {
   return newest?.status === 'uninstalled' ? undefined : newest;
 }
 
-/** Adds a layer of values that come from the live objects. */
-function withLive(layers: Layers, values: Tree, live: Release | undefined): Layers {
+/** Adds values that come from the live objects: manual changes, or overrides. The release's own values lie at the bottom. */
+function withLiveLayerOnTop(layers: Layers, values: Tree, live: Release | undefined): Layers {
   if (Object.keys(values).length === 0) return layers;
   return [...layers, { origin: { kind: 'live', revision: live?.revision ?? 0 }, values }];
 }

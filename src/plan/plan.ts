@@ -1,5 +1,5 @@
 import type { SteppedChange } from '../apply/steps/step.ts';
-import { changesCluster } from '../apply/steps/step-kind.ts';
+import { changesSecretsVolumesOrPods } from '../apply/steps/step-kind.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
@@ -29,7 +29,7 @@ import { ownedProblems } from './owned-release.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { completePreview, type Review, writeReview } from './summary/review.ts';
-import { makeKeepingDraft } from './values/manual-changes.ts';
+import { makeDraftWithManualChanges } from './values/manual-changes.ts';
 import { findNoEffect } from './values/no-effect.ts';
 import { planFiles } from './values-file/plan-files.ts';
 
@@ -71,12 +71,12 @@ export async function makePlan(
 ): Promise<DraftPlan> {
   const { signal, flags } = context;
 
-  // Merge the values.
-  const draft = await makeKeepingDraft(context, session, request);
+  // Look at the target, stack the choices and merge the values.
+  const draft = await makeDraftWithManualChanges(context, session, request);
   const { api, live, state } = draft;
   const { target } = draft.session;
   // The checks would judge an install, which is not what the user asked for.
-  if (request.action === 'upgrade' && state.unrecorded)
+  if (request.requestedAction === 'upgrade' && state.unrecorded)
     throw new DeployError(exitCodes.notReady, {
       ...noRecordProblem(state, target),
       where: releaseRecordCheck.id,
@@ -85,7 +85,7 @@ export async function makePlan(
   // Render and check, and plan the files.
   const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context.invocation);
   const [report, files, otherInstalls] = await Promise.all([
-    checkDraft(context, draft, request.action ?? (live ? 'upgrade' : 'install')),
+    checkDraft(context, draft, request.requestedAction ?? (live ? 'upgrade' : 'install')),
     planFiles(context, draft, request),
     mayBeElsewhere ? describeOtherInstalls(api, target, signal) : [],
   ]);
@@ -93,13 +93,13 @@ export async function makePlan(
   const findings = skipFindings(report.findings, request.skips);
 
   // Compare with the live objects, and choose the steps.
-  const install = toInstallChange(context, draft, { ...report, findings }, files);
+  const withoutSteps = toInstallChange(context, draft, { ...report, findings }, files);
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
       { ...session, api },
       {
-        change: install,
+        change: withoutSteps,
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
@@ -107,7 +107,7 @@ export async function makePlan(
       },
       signal,
     ),
-    request.findsNoEffect ? findNoEffect(context, draft, install.manifest.objects) : [],
+    request.findsNoEffect ? findNoEffect(context, draft, withoutSteps.manifest.objects) : [],
     live && state.history && readRevisions(session, state.history, signal),
   ]);
   signal.throwIfAborted();
@@ -115,23 +115,32 @@ export async function makePlan(
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
 
   // Summarise.
-  const planned = { request, draft, report, findings, files, install, compared, revisions };
+  const planned = {
+    request,
+    draft,
+    report,
+    findings,
+    files,
+    install: withoutSteps,
+    compared,
+    revisions,
+  };
   const preview = completePreview(planned);
   const review = await writeReview(context, { ...planned, valueChanges, otherInstalls });
   const change = {
-    ...install,
+    ...withoutSteps,
     steps,
-    ranBefore: revisions && lastWorkingRevision(revisions),
+    workingRevision: revisions && lastWorkingRevision(revisions),
     atRisk: preview.forgotten,
     notes: {
-      ...install.notes,
+      ...withoutSteps.notes,
       editedPipeline: compared.pipelines.edited,
       summary: review.summary ?? [],
       onlyStoresValues:
         valueChanges.length > 0 &&
         live?.status === 'deployed' &&
         preview.objects.every(({ action }) => action === 'unchanged') &&
-        !steps.some(changesCluster),
+        !steps.some(changesSecretsVolumesOrPods),
     },
   };
   return {
@@ -141,10 +150,10 @@ export async function makePlan(
     preview,
     review,
     ...(flags.isOn('rollback-on-failure') && {
-      onFailure: chooseOnFailure(change, preview, revisions, draft.kept),
+      onFailure: chooseOnFailure(change, preview, revisions, draft.manualValues),
     }),
     draft,
-    liveObjects: compared.live,
+    liveObjects: compared.liveObjects,
     noEffect,
   };
 }

@@ -26,8 +26,8 @@ export interface StepsInput {
   readonly ownSecrets: readonly string[];
   /** The Secrets among `ownSecrets` that may be unused after the change. */
   readonly superseded: readonly string[];
-  /** Whether objects or values change. If not, helm has nothing to do. */
-  readonly isChange: boolean;
+  /** Whether helm must make a revision: values or objects change, the release is not deployed, or an earlier change is unfinished. */
+  readonly runsHelm: boolean;
   readonly stops: StoppingPods;
   /** Ended pods that would stall the rollout. */
   readonly leftovers: readonly Pod[];

@@ -150,7 +150,7 @@ export interface Preview {
   readonly disruption: readonly Disruption[];
   /** What happens to the release's own pipeline; absent if it has none. */
   readonly pipeline?: string;
-  /** Absent if no pipeline is at risk. */
+  /** The pipelines that stopping pods would forget. Absent if there are none. */
   readonly forgotten?: AtRiskPipelines;
   readonly steps: readonly PlanStep[];
   /** What the new chart or XERV version changes for this release. */

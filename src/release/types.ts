@@ -53,9 +53,7 @@ export interface ReleaseReader {
   readonly sleep: (milliseconds: number, signal?: AbortSignal) => Promise<void>;
 }
 
-/**
- * Everything needed to change a release. A session provides it only after the user has confirmed.
- */
+/** Everything needed to run steps. Only the one from `session.withConsent` can write; `withoutConsent` throws on a write. */
 export interface ReleaseWriter extends ReleaseReader {
   readonly api: Api;
   readonly helm: Helm;
@@ -80,16 +78,16 @@ export interface Change extends CurrentObjects {
   /** A XERV that runs without a record. An install takes it over. */
   readonly unrecorded?: Unrecorded | undefined;
   /** The newest revision whose pods were ready: the target of a rollback if this change fails. */
-  readonly ranBefore?: number | undefined;
+  readonly workingRevision?: number | undefined;
   /** What to deploy again when the pods have restarted. */
   readonly atRisk?: AtRiskPipelines | undefined;
   /** How long to watch the rollout, in seconds. */
   readonly timeoutSeconds: number;
-  readonly notes: OutcomeNotes;
+  readonly notes: ChangeNotes;
 }
 
-/** What planning has found out for the text of the outcome. It changes nothing that the steps do. */
-interface OutcomeNotes {
+/** What planning has found out for the texts of the review and the outcome. It changes nothing that the steps do. */
+interface ChangeNotes {
   /** Where the values come from, so that a failure can name their file or flag. */
   readonly layers?: Layers;
   /** The settings that change, as the review shows them. */
@@ -155,7 +153,7 @@ export interface RestartChange extends Change, Partial<Record<keyof HelmFields, 
   readonly action: 'restart';
 }
 
-/** A file to write before any other step. */
+/** A file to write after the trials, and before all other steps. */
 export interface PlannedFile {
   /** Whether an existing file keeps its permissions. One that gets a new password becomes private. */
   readonly keepsMode?: boolean;
@@ -174,5 +172,5 @@ export interface PlannedFile {
   /** Plans again for a file that the user has saved meanwhile; undefined if it cannot be edited. */
   readonly revise?: (current: string) => Pick<PlannedFile, 'text' | 'keepsOld'> | undefined;
   /** Notes in the header that helm has applied the values. */
-  readonly markAsRunning?: (current: string, revision: number) => string;
+  readonly recordAsApplied?: (current: string, revision: number) => string;
 }

@@ -145,12 +145,12 @@ function podLines(plan: Plan): readonly Line[] {
 function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {
   const { change, preview, review } = plan;
   if (change.action === 'restart') return [];
-  const { ranBefore, live, manifest } = change;
-  if (ranBefore === undefined)
+  const { workingRevision, live, manifest } = change;
+  if (workingRevision === undefined)
     return [
       { label: 'To undo', text: 'no revision is known to have run, so none to roll back to' },
     ];
-  if (ranBefore === live?.revision && blocksRollback(live.manifest.objects, manifest.objects))
+  if (workingRevision === live?.revision && blocksRollback(live.manifest.objects, manifest.objects))
     return [
       {
         label: 'To undo',
@@ -159,9 +159,12 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
     ];
   const canRollBack =
     change.action === 'rollback'
-      ? ranBefore === live?.revision && ranBefore !== change.revision
+      ? workingRevision === live?.revision && workingRevision !== change.revision
       : preview.wayBack !== undefined;
-  return labelled('To undo', canRollBack ? [describe(ranBefore), ...(review.undoNotes ?? [])] : []);
+  return labelled(
+    'To undo',
+    canRollBack ? [describe(workingRevision), ...(review.undoNotes ?? [])] : [],
+  );
 }
 
 /** The row "Backend" names the change of the backend, so its warning says only what to do. */

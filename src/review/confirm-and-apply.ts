@@ -1,7 +1,7 @@
 import { applyRelease } from '../apply/apply.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
-import { endSession } from '../files/session-files.ts';
+import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createQuietFormatter } from '../plain/event-lines.ts';
 import type { Plan } from '../plan/plan.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
@@ -35,7 +35,7 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
   const afterSteps = rollBackOnFailure(context, reporter, confirmed);
   const events = applyRelease(deps, confirmed.change, context.signal, afterSteps);
   const code = await reportAll(context, reporter, events);
-  if (code === exitCodes.done) await endSession(context, change.target);
+  if (code === exitCodes.done) await deleteSavedAnswers(context, change.target);
   return code;
 }
 

@@ -3,7 +3,7 @@
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
-import { isHelm } from '../apply/steps/step-kind.ts';
+import { isFinalHelm } from '../apply/steps/step-kind.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -194,7 +194,7 @@ async function prepareRollback(
       failed: { valuesFile, live, kept },
     },
   );
-  if (!rollback.change.steps.some(isHelm)) return nothingChanged;
+  if (!rollback.change.steps.some(isFinalHelm)) return nothingChanged;
   throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings, false));
   const typed = typedNameFor(rollback.findings, plan.change.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);

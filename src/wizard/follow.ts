@@ -1,6 +1,6 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import { describeForcedExit } from '../commands/report-failure.ts';
-import { endSession } from '../files/session-files.ts';
+import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
@@ -15,7 +15,7 @@ export async function follow(
   state: WizardState,
   title: string,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
-  ranBefore?: number,
+  workingRevision?: number,
 ): Promise<Ending | Failure> {
   const { ui, context, ended, choices } = state;
   // The exit code of an earlier change no longer holds.
@@ -29,7 +29,7 @@ export async function follow(
   const { outcome, event } = await ui.follow(title, events).finally(withdraw);
   ended.push({ outcome, event });
   context.concluded(outcome.exitCode);
-  if (event.outcome === 'done') await endSession(context, choices);
+  if (event.outcome === 'done') await deleteSavedAnswers(context, choices);
   // After Ctrl+C the wizard asks nothing more.
   if (event.outcome === 'failed' && !context.signal.aborted)
     return {
@@ -37,7 +37,7 @@ export async function follow(
       title,
       outcome,
       event,
-      ranBefore: event.untouched ? undefined : ranBefore,
+      workingRevision: event.untouched ? undefined : workingRevision,
     };
   return endingOf(context, { outcome, event });
 }

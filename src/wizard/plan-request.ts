@@ -25,11 +25,11 @@ export async function planRequest(state: WizardState): Promise<PlanRequest> {
       warnings: warningsOf(state),
     },
     layers: typedLayers(choices, state),
-    action: isChange ? 'upgrade' : 'install',
+    requestedAction: isChange ? 'upgrade' : 'install',
     manualChanges: state.manualChanges,
     newApiKey: replacesApiKey(state),
     startsFromLive: isChange && !choices.resetValues,
-    valuesFile: (await writesMergedFile(state)) ? 'replace-unapplied' : 'none',
+    valuesFilePolicy: (await writesMergedFile(state)) ? 'replace-unapplied' : 'none',
     isRetry: isRetrying(state),
   };
 }

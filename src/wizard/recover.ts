@@ -71,7 +71,7 @@ async function recoverBy(
   state: WizardState,
   failure: Failure,
 ): Promise<Ending | Failure | NewAttempt | undefined> {
-  const { event, ranBefore } = failure;
+  const { event, workingRevision } = failure;
   const attemptWith = (answered: WizardState | undefined): NewAttempt | undefined =>
     answered && { kind: answered.choices === state.choices ? 'retry' : 'edited', state: answered };
   const repair = repairs.find(({ value }) => value === action);
@@ -80,7 +80,7 @@ async function recoverBy(
     case 'leave':
       return endingOf(state.context, failure);
     case 'rollback':
-      return ranBefore === undefined ? undefined : rollBack(state, ranBefore);
+      return workingRevision === undefined ? undefined : rollBack(state, workingRevision);
     case 'logs':
       return showLogs(state);
     case 'edit':
@@ -120,16 +120,16 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */
 function recoveryOptions(failure: Failure): readonly Option[] {
-  const { event, outcome, ranBefore, isUninstall } = failure;
+  const { event, outcome, workingRevision, isUninstall } = failure;
   const leave = { value: 'leave', label: 'Leave it as it is' };
   if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting' };
   const retry = { value: 'retry', label: 'Try again' };
   return [
-    ...(ranBefore === undefined || !hasTouched
+    ...(workingRevision === undefined || !hasTouched
       ? []
-      : [{ value: 'rollback', label: `Roll back to revision ${ranBefore}` }]),
+      : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}` }]),
     ...repairs
       .filter(({ isFor }) => event.diagnoses.some(isFor))
       .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),

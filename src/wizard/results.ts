@@ -16,7 +16,7 @@ export interface Failure extends Followed {
   /** The title of the change, such as `Upgrading XERV`. */
   readonly title: string;
   /** The revision to roll back to. */
-  readonly ranBefore: number | undefined;
+  readonly workingRevision: number | undefined;
   /** Set if an uninstall has failed, which no setting repairs. */
   readonly isUninstall?: true;
 }

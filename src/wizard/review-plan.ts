@@ -120,7 +120,7 @@ async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | 
   const { session, change } = plan;
   const events = applyRelease(session.withConsent(consentGiven), change, state.context.signal);
   const title = change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
-  const result = await follow(state, title, events, change.ranBefore);
+  const result = await follow(state, title, events, change.workingRevision);
   if (result.kind === 'ended') return result;
   const recovery = await recover(state, result);
   return recovery.kind === 'ended' ? recovery : replan(recovery.state);
@@ -181,7 +181,7 @@ async function save(state: WizardState, plan: DraftPlan): Promise<Ending | Repla
   const planning: Planning = (await writesMergedFile(state))
     ? { kind: 'planned', plan }
     : await state.ui.busy('Checking the plan', () =>
-        tryPlan(state, plan.session, { valuesFile: 'replace-unapplied' }),
+        tryPlan(state, plan.session, { valuesFilePolicy: 'replace-unapplied' }),
       );
   if (planning.kind === 'refused')
     return replan((await showProblems(state, planning.problems)).state);

@@ -1,7 +1,7 @@
 import { writeValuesFile } from '../apply/steps/write-values.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { UsedSecret } from '../cluster/objects/secret-references.ts';
-import { endSession } from '../files/session-files.ts';
+import { deleteSavedAnswers } from '../files/session-files.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLines } from '../plain/line.ts';
 import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
@@ -56,7 +56,7 @@ export async function savePlannedValues(
     if (reply.kind !== 'chosen' || !file) return undefined;
     const saved = await ui.follow(savingTitle, saveValues(state, file, release, secrets));
     if (saved.event.outcome === 'done') {
-      await endSession(context, target);
+      await deleteSavedAnswers(context, target);
       // `completeEnding` reports all changes but the last, so this ending must report the last.
       const lastChange = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
       const { exitCode, lines } = endingOf(context, saved);

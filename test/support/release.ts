@@ -168,7 +168,7 @@ export async function makePlan(
     manifest: new Manifest(rendered.value),
     claimsToKeep: claimsToProtect(live?.manifest.objects ?? [], objects),
     timeoutSeconds: options.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
-    ranBefore: state.history && lastWorkingRevision(state.history),
+    workingRevision: state.history && lastWorkingRevision(state.history),
     valuesFile: options.valuesFile,
     notes: {},
   };

@@ -15,12 +15,12 @@ interface GrowthInput {
 }
 
 /**
- * Whether the running pods have to change before an upgrade adds others. Their required
- * anti-affinity keeps new pods away, whatever the new rules say. And a raft member that joins first
- * would start with the old rules, and restart afterwards.
+ * Finds the number of replicas for a first run of helm, if the running pods must change before others join.
+ * Their required anti-affinity keeps new pods away, whatever the new rules say. And a raft member that
+ * joins first would start with the old rules, and restart afterwards.
  * @returns the number of running pods; undefined if helm can change and add pods at once
  */
-export function podsToChangeFirst({ change, live, objects }: GrowthInput): number | undefined {
+export function findInterimReplicas({ change, live, objects }: GrowthInput): number | undefined {
   const plannedObjects = change.manifest.objects;
   const [main] = workloadsOf(plannedObjects);
   if (change.action !== 'upgrade' || !change.chart.bundled || !main) return undefined;

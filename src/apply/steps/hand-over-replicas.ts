@@ -20,7 +20,7 @@ export const replicasBefore = ({ recorded, running }: CurrentObjects): readonly 
   recorded.length > 0 ? recorded : running;
 
 /** A manifest without `replicas` leaves the number to an autoscaler. */
-export function findHandOvers(
+export function findReplicaHandOvers(
   former: readonly ManifestObject[],
   planned: readonly ManifestObject[],
 ): HandOver[] {
@@ -49,7 +49,7 @@ export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | unde
   const { live, target } = change;
   const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
   if (!read.ok) return stepFailure(attempt, read.failure, 'read helm’s record');
-  const handOvers = findHandOvers(replicasBefore(change), change.manifest.objects);
+  const handOvers = findReplicaHandOvers(replicasBefore(change), change.manifest.objects);
   for (const { kind, name, to } of handOvers) {
     const path = `${collectionOf(kind, target.namespace)}/${name}`;
     const freed = await freeReplicas(deps.api, path);

@@ -6,7 +6,7 @@ import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { dropStaleNote } from './note-change.ts';
 import type { Attempt, CreatedRevision, StepEnd } from './step.ts';
-import { markValuesAsRunning } from './write-values.ts';
+import { recordValuesAsApplied } from './write-values.ts';
 
 type HelmChange = InstallChange | RollbackChange;
 type HelmInput = Pick<InstallChange, 'chart' | 'values' | 'description'>;
@@ -16,7 +16,7 @@ export async function runHelm(attempt: Attempt): Promise<StepEnd | undefined> {
   attempt.progress.startedHelm = true;
   await dropStaleNote(attempt);
   const end = await applyWithHelm(attempt);
-  if (!end) await markValuesAsRunning(attempt);
+  if (!end) await recordValuesAsApplied(attempt);
   return end;
 }
 
@@ -34,8 +34,11 @@ export async function applyWithHelm(attempt: Attempt): Promise<StepEnd | undefin
     ? []
     : await Promise.all([readHistory(change.live?.revision), releases.rememberMarks(release)]);
   // Mark the revision now: only its pods may prove that it ran, and helm is about to replace them.
-  if (change.ranBefore !== undefined && !historyBefore?.ranRevisions.includes(change.ranBefore)) {
-    await releases.mark({ ...release, revision: change.ranBefore }, 'ran');
+  if (
+    change.workingRevision !== undefined &&
+    !historyBefore?.ranRevisions.includes(change.workingRevision)
+  ) {
+    await releases.mark({ ...release, revision: change.workingRevision }, 'ran');
     restoreMarks = await releases.rememberMarks(release);
   }
 
@@ -60,7 +63,7 @@ function callHelm(
 ) {
   const { release, namespace } = change.target;
   // Even if nobody saw the current revision run, `--rollback-on-failure` may return to it.
-  const rollbackGoal = change.ranBefore ?? change.live?.revision;
+  const rollbackGoal = change.workingRevision ?? change.live?.revision;
   const keptRevisions = rollbackGoal === undefined ? 0 : revisionsToKeep(history, rollbackGoal);
   const common = {
     release,

@@ -22,7 +22,7 @@ const isOneOf =
 
 const guidedKinds = ['scale-members', 'replace-stateful-set', 'guided'] as const;
 
-export const isHelm = isOneOf('helm');
+export const isFinalHelm = isOneOf('helm');
 
 /** Whether a step makes a part of the change that one run of helm cannot. No other tool may manage that release. */
 export const isGuided = isOneOf(...guidedKinds);
@@ -42,7 +42,7 @@ export const needsOwnRow = isOneOf(
 );
 
 /** Whether a step besides helm changes a Secret, a volume or a pod of the release. */
-export const changesCluster = isOneOf(
+export const changesSecretsVolumesOrPods = isOneOf(
   ...guidedKinds,
   'create-secrets',
   'restart-pods',

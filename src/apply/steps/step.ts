@@ -46,7 +46,7 @@ export interface Progress {
   startedHelm: boolean;
   /** Set if helm has failed, and its record shows that the release is as it was before. */
   helmChangedNothing?: true;
-  /** The revision that changed the running pods before more pods join: see `podsToChangeFirst`. */
+  /** The revision that changed the running pods before more pods join: see `findInterimReplicas`. */
   halfwayRevision?: number;
   /** The last revision that helm created for this change, even if that revision failed. */
   createdRevision?: CreatedRevision;
@@ -131,7 +131,7 @@ export interface Step extends Omit<PlanStep, 'step'> {
   readonly reserves?: readonly string[];
   /** The text for the finished step, if the step's name would then mislead. */
   readonly doneText?: string;
-  /** Runs before the first step. Returns a problem if this step would no longer do what was reviewed. */
+  /** Runs before the first step, and after each trial. Returns a problem if this step would no longer do what was reviewed. */
   readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
   readonly run: (
     attempt: Attempt,

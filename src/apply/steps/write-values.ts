@@ -13,7 +13,7 @@ import { type Attempt, concluded, type Progress, type StepEnd } from './step.ts'
 
 const writeOptions = { mode: 0o600, keepsEncoding: true };
 
-/** This step comes first, so that the user can repeat the change whatever happens next. */
+/** Only the trials come before this step, so that the user can repeat the change whatever happens next. */
 export async function* writeValues({
   deps,
   change,
@@ -73,7 +73,7 @@ async function withLateEdits(file: PlannedFile): Promise<Pick<PlannedFile, 'text
 }
 
 /** Notes in the header that helm has applied the values. */
-export async function markValuesAsRunning({
+export async function recordValuesAsApplied({
   deps: { cleanup },
   change: { valuesFile },
   progress: { createdRevision },
@@ -82,10 +82,10 @@ export async function markValuesAsRunning({
   readonly change: Partial<Pick<HelmFields, 'valuesFile'>>;
   readonly progress: Pick<Progress, 'createdRevision'>;
 }): Promise<void> {
-  if (!valuesFile?.markAsRunning || !createdRevision) return;
+  if (!valuesFile?.recordAsApplied || !createdRevision) return;
   const current = await readCurrent(valuesFile.path);
   if (current === undefined) return;
-  const text = valuesFile.markAsRunning(current, createdRevision.revision);
+  const text = valuesFile.recordAsApplied(current, createdRevision.revision);
   const options = { ...writeOptions, keepsMode: true, backup: false, cleanup };
   // A failed write is no reason to stop a rollout: the next change renews the header.
   await writeFileAtomically(valuesFile.path, text, options).catch(() => undefined);

@@ -57,7 +57,7 @@ export async function compareWithLive(
 ): Promise<{
   readonly preview: Preview;
   readonly steps: readonly Step[];
-  readonly live: ReadonlyMap<string, LiveObject>;
+  readonly liveObjects: ReadonlyMap<string, LiveObject>;
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
   /** Notices about untried images, new passwords and the API key. */
@@ -73,9 +73,14 @@ export async function compareWithLive(
     listOurSecrets(api, target, signal),
     runs ? listEndedTrialPods(api, target, signal) : [],
   ]);
-  const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
+  const liveObjects = await readLiveObjects(
+    api,
+    target.namespace,
+    [...recorded, ...wanted],
+    signal,
+  );
   const withReplicas = keepReplicas(
-    { wanted, dryRuns: input.dryRuns, recorded, live },
+    { wanted, dryRuns: input.dryRuns, recorded, live: liveObjects },
     replicasBefore(change),
   );
   const { dryRuns } = withReplicas;
@@ -90,37 +95,37 @@ export async function compareWithLive(
     const wanted = sizes.get(name);
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });
-  const isChange =
-    input.changesValues || !isSame(change.live, objects) || isUnfinished(change.live, live);
-  const password = await findPasswordRestarts(api, change, workloads, isChange, signal);
-  const { restarts } = password;
+  const runsHelm =
+    input.changesValues || !isSame(change.live, objects) || isUnfinished(change.live, liveObjects);
+  const password = await findPasswordRestarts(api, change, workloads, runsHelm, signal);
+  const passwordRestarts = password.restarts;
   const apiKey = compareApiKey(change, workloads);
-  const restarted = restarts.map(({ kind, name }) => `${kind}/${name}`);
+  const restarted = passwordRestarts.map(({ kind, name }) => `${kind}/${name}`);
   const disruption = [
-    ...(isChange ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
-    ...restarts.map(describeRestart),
+    ...(runsHelm ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
+    ...passwordRestarts.map(describeRestart),
   ];
-  const stops = podsToStop(workloads, smallClaims, isChange);
+  const stops = podsToStop(workloads, smallClaims, runsHelm);
   const mayStop = smallClaims.length > 0 || disruption.some(({ restarts }) => restarts > 0);
   const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
-  const stopping = [...Object.values(stops), ...restarts.map(({ pods }) => pods)].flat();
+  const stopping = [...Object.values(stops), ...passwordRestarts.map(({ pods }) => pods)].flat();
   const stoppingIfKnown = hasUnknownPods ? undefined : [...new Set(stopping)];
   const xervPods = workloads
     .flatMap((workload) => workload.pods ?? [])
     .filter((pod) => !bundledServerOf(pod));
   const [pipelines, { trials, untried }] = await Promise.all([
     planPipelines(access, change, { stopping: stoppingIfKnown, running: xervPods }, signal),
-    planTrials(api, target, isChange ? findTrials(change, workloads, objects) : [], signal),
+    planTrials(api, target, runsHelm ? findTrials(change, workloads, objects) : [], signal),
   ]);
   const { atRisk } = pipelines;
   const raft = raftOf(wanted, workloads);
   const ownSecrets = secrets.ok ? secrets.value.map(({ name }) => name) : [];
-  const superseded = isChange
+  const superseded = runsHelm
     ? await findSupersededSecrets(access.releases, change, ownSecrets, access.historyLimit)
     : [];
   const steps = chooseSteps({
     change,
-    live: (object) => parseLiveWorkload(live.get(object)),
+    live: (object) => parseLiveWorkload(liveObjects.get(object)),
     objects,
     dryRuns,
     serverSide,
@@ -128,7 +133,7 @@ export async function compareWithLive(
     pipelines,
     ownSecrets,
     superseded,
-    isChange,
+    runsHelm,
     stops,
     retriedPods: input.isRetry
       ? workloads.flatMap(({ pods = [] }) => pods).filter((pod) => !stopping.includes(pod))
@@ -137,10 +142,10 @@ export async function compareWithLive(
     trials,
     endedTrials,
     raft: raft?.after,
-    restarts,
+    restarts: passwordRestarts,
     precondition: async (deps) => {
       const problems = await Promise.all([
-        findChangeSinceReview(deps.api, target.namespace, [...recorded, ...wanted], live),
+        findChangeSinceReview(deps.api, target.namespace, [...recorded, ...wanted], liveObjects),
         pipelines.precondition(deps),
       ]);
       return problems.find(Boolean);
@@ -148,10 +153,10 @@ export async function compareWithLive(
   });
   const lostMajority = raft && findLostMajority(target, raft.members, steps);
   return {
-    live,
+    liveObjects,
     steps,
     pipelines,
-    restarts,
+    restarts: passwordRestarts,
     notices: [...untried, ...apiKey.notices, ...password.notices],
     preview: {
       action,

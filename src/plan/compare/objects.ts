@@ -1,4 +1,4 @@
-import { findHandOvers } from '../../apply/steps/hand-over-replicas.ts';
+import { findReplicaHandOvers } from '../../apply/steps/hand-over-replicas.ts';
 import {
   isKeptByHelm,
   isPartOfRelease,
@@ -124,7 +124,7 @@ const replicas = ['spec', 'replicas'];
 export function keepReplicas<
   T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'recorded' | 'live'>,
 >(input: T, before = input.recorded): T {
-  const kept = findHandOvers(before, input.wanted)
+  const kept = findReplicaHandOvers(before, input.wanted)
     .filter(({ to }) => to === 'autoscaler')
     .map(({ kind, name }) => `${kind}/${name}`);
   if (kept.length === 0) return input;

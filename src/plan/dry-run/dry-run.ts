@@ -1,4 +1,4 @@
-import { autoscalersForKeda, findHandOvers } from '../../apply/steps/hand-over-replicas.ts';
+import { autoscalersForKeda, findReplicaHandOvers } from '../../apply/steps/hand-over-replicas.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
@@ -219,7 +219,7 @@ function mayForceConflicts(
   { recorded, isOwnerPaused }: Pick<DryRunInput, 'recorded' | 'isOwnerPaused'>,
 ): boolean {
   if (result.ok) return false;
-  const getsReplicasBack = findHandOvers(recorded, [object]).some(({ to }) => to === 'helm');
+  const getsReplicasBack = findReplicaHandOvers(recorded, [object]).some(({ to }) => to === 'helm');
   const conflicts = readConflicts(result.failure.message);
   return (
     conflicts.length > 0 &&

@@ -34,9 +34,9 @@ export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveS
   readonly layers?: Layers;
   readonly saved?: FilesRequest['saved'];
   readonly skips: Skips;
-  /** `upgrade` fails if nothing is installed. Without an action, the live release decides. */
-  readonly action?: InstallChange['action'];
-  readonly valuesFile: UpdatePolicy | 'none';
+  /** `upgrade` fails if nothing is installed. The change's own `action` depends only on whether a release exists. */
+  readonly requestedAction?: InstallChange['action'];
+  readonly valuesFilePolicy: UpdatePolicy | 'none';
   /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
   readonly isRetry?: boolean;
   /** Whether to look for values that change no object. This takes up to eight more renderings. */

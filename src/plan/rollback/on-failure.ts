@@ -1,5 +1,5 @@
 import type { SteppedChange } from '../../apply/steps/step.ts';
-import { isHelm } from '../../apply/steps/step-kind.ts';
+import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { isKeptOnUninstall, keyOf } from '../../cluster/objects/manifest.ts';
 import type { Preview } from '../../release/preview.ts';
 import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
@@ -27,7 +27,7 @@ export function chooseOnFailure(
   kept: Tree | undefined,
 ): OnFailure {
   if (!revisions) return onFailedInstall(change, preview);
-  if (change.steps.some(isHelm)) return onFailedUpgrade(currentRevision(revisions), kept);
+  if (change.steps.some(isFinalHelm)) return onFailedUpgrade(currentRevision(revisions), kept);
   return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
 }
 

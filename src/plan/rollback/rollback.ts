@@ -1,5 +1,5 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
-import { isHelm } from '../../apply/steps/step-kind.ts';
+import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
@@ -159,7 +159,7 @@ export async function makeRollbackPlan(
     secrets,
     live,
     ...current,
-    ranBefore: lastWorkingRevision(history),
+    workingRevision: lastWorkingRevision(history),
     manifest: goal.manifest,
     lacksReplicas: storedWithReplicas.manifest !== stored.manifest && !kept,
     claimsToKeep: claimsToProtect(current.recorded, objects),
@@ -192,7 +192,7 @@ export async function makeRollbackPlan(
     ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
   const settings = await describeChange(draft, rollback, compared.preview, signal);
-  const makesRevision = compared.steps.some(isHelm);
+  const makesRevision = compared.steps.some(isFinalHelm);
   const described = reviewDescription(description, makesRevision);
   const { steps, preview } = compared;
   const review = {

@@ -1,4 +1,4 @@
-import { isHelm } from '../../apply/steps/step-kind.ts';
+import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { servers } from '../../base/backends.ts';
 import { isInRange, isNewer } from '../../base/versions.ts';
 import { limitsNote } from '../../base/xerv-features.ts';
@@ -96,7 +96,12 @@ export function completePreview({ draft, files, install, compared, revisions }: 
     ...(forgottenFiles && { forgottenFiles }),
     ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
     upgradeNotes: notesOf(draft, install.manifest),
-    ...wayBackOf(draft, install.manifest.objects, workingRevision, compared.steps.some(isHelm)),
+    ...wayBackOf(
+      draft,
+      install.manifest.objects,
+      workingRevision,
+      compared.steps.some(isFinalHelm),
+    ),
   };
 }
 
@@ -113,14 +118,18 @@ export async function writeReview(
   const { api, live } = draft;
   const { target, manifest, valuesFile } = install;
   const { preview, steps, restarts } = compared;
-  const { forgotten, merge, undone } = files;
+  const { forgotten: forgottenFiles, merge, undone } = files;
   const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
-  const makesRevision = steps.some(isHelm);
+  const makesRevision = steps.some(isFinalHelm);
   const change = await describeChange(draft, install, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
-  const risks = [...(forgotten ? [forgotten.message] : []), ...change.risks, ...compared.notices];
+  const risks = [
+    ...(forgottenFiles ? [forgottenFiles.message] : []),
+    ...change.risks,
+    ...compared.notices,
+  ];
   const { choices, ...installNotes } = await describeFirstInstall(context, planned);
   return {
     // The review of a change lists a new Secret among its steps.

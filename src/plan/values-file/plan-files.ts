@@ -26,14 +26,14 @@ export async function planFiles(
   const { input } = request;
   const record = draft.live ?? draft.copy;
   const live = record && comparedReleaseOf(session.releases, record, context.signal);
-  const complete = await findCompleteFiles(context, draft, input);
+  const completeFiles = await findCompleteFiles(context, draft, input);
   const editArguments = skipArguments(request.skips);
   const policy = narrowPolicy(request, draft);
-  const options = { live, complete, editArguments };
+  const options = { live, completeFiles, editArguments };
   const problems: Problem[] = [];
   const [written, undoneByHeader, report] = await Promise.all([
     policy === 'none' || wantsNoFile(context)
-      ? { file: undefined, notices: [], editFiles: complete }
+      ? { file: undefined, notices: [], editFiles: completeFiles }
       : planValuesFile(context, target, input, values, problems, { ...options, policy }),
     describeUndone(context, target, input, live, values),
     compareUserFiles(context, draft, request),
@@ -43,7 +43,7 @@ export async function planFiles(
 }
 
 /** Only a first install replaces a file, and a change on top of the live values needs no copy of it. */
-function narrowPolicy({ valuesFile: policy, startsFromLive }: PlanRequest, draft: Draft) {
+function narrowPolicy({ valuesFilePolicy: policy, startsFromLive }: PlanRequest, draft: Draft) {
   const { live, copy, state } = draft;
   if (policy === 'replace-unapplied' && (live || copy || state.unrecorded)) return 'update';
   if (policy === 'update-with-copy' && (live || copy) && startsFromLive) return 'update';

@@ -36,7 +36,7 @@ export type UpdatePolicy =
 export type Destination =
   /** --values-out names the file. It gets all values, even passwords. */
   | 'named-by-user'
-  /** The program names the file, as when `uninstall` saves the values. It gets all values, unless that would add a password. */
+  /** The program names the file, as `check --fix` does. It gets all values, unless that would add a password. */
   | 'named-by-caller'
   /** The usual file is one of several given files that make all values. Merging the others into it would hide their later edits. */
   | 'one-of-several'
@@ -73,24 +73,24 @@ interface Rewritten {
 export function rewrite(document: ValuesDocument, change: FileChange): Rewritten {
   const { live, values: wanted, checksums, isTopmostFile } = change;
   const old = document.toString();
-  const written = document.toTree();
-  const before = live?.values ?? valuesThatRan(written, checksums);
-  const source = isTopmostFile ? withoutMovedUrls(written, wanted) : written;
+  const inFile = document.toTree();
+  const before = live?.values ?? valuesThatRan(inFile, checksums);
+  const source = isTopmostFile ? withoutMovedUrls(inFile, wanted) : inFile;
   const values = change.destination === 'usual' ? mergeChanges(source, before, wanted) : wanted;
-  const keepsFileValues = areEqual(values, written);
+  const keepsFileValues = areEqual(values, inFile);
   const changesNoValue =
     areEqual(live?.values, wanted) && (isTopmostFile || parseHeader(old) !== undefined);
   if (keepsFileValues && changesNoValue)
     return { text: old, values, replaced: [], keepsOld: false };
-  const changed = compareValues(written, values);
-  const replaced = findDrift(written, before, checksums).edits.filter(({ path }) =>
+  const changed = compareValues(inFile, values);
+  const replaced = findDrift(inFile, before, checksums).edits.filter(({ path }) =>
     changed.some((difference) => overlap(difference.path, path)),
   );
   const body = keepsFileValues ? old : document.with(values).toString();
   // Without a release, the checksums record the new values at once.
   // Otherwise a second attempt would take them for the user's edits.
   const updated = live
-    ? updateChecksums(checksums, written, live.values, live.revision)
+    ? updateChecksums(checksums, inFile, live.values, live.revision)
     : updateChecksums(checksums, values, isTopmostFile ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, updated));
   // Without a release, the file is the only record of the old values.
@@ -123,7 +123,7 @@ function losesValue(difference: Difference): boolean {
 }
 
 /** Updates the file's header once helm has made the revision. */
-export function markAsRunning(text: string, change: FileChange, revision: number): string {
+export function recordAsApplied(text: string, change: FileChange, revision: number): string {
   const parsed = parseDocument(text, change.shown);
   if (!parsed.ok || !parseHeader(text)) return text;
   const checksums = parseChecksums(text) ?? change.checksums;

@@ -32,7 +32,7 @@ interface Unwritten {
   readonly values: Tree;
   readonly isFirstInstall: boolean;
   /** The given files, if they alone make these values. See `findCompleteFiles`. */
-  readonly complete: readonly string[];
+  readonly completeFiles: readonly string[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments: readonly string[];
 }
@@ -43,15 +43,15 @@ export async function explainUnwritten(
   input: GivenValues,
   file: Unwritten,
 ): Promise<{ readonly notices: readonly string[]; readonly nextEdit: Command } | undefined> {
-  const { path, shown, inFile, values, complete } = file;
+  const { path, shown, inFile, values, completeFiles } = file;
   const passwords = findNewPasswords(values, inFile);
   if (passwords.length === 0) return undefined;
   // For "Apply my edits", the wizard's layer has the file's name but the release's values, too.
-  const isMerged = complete.length === 1 && (await includesFile(context, complete, path));
+  const isMerged = completeFiles.length === 1 && (await includesFile(context, completeFiles, path));
   const layers = isMerged ? [] : fileLayers(input);
   const nextEdit =
-    complete.length > 0 && !isMerged
-      ? commandWithFiles(file, 'install', complete)
+    completeFiles.length > 0 && !isMerged
+      ? commandWithFiles(file, 'install', completeFiles)
       : commandWithFiles(file, 'upgrade', filesToRepeat(layers, values));
   const notices = [
     `${describeUnwritten(shown, passwords)} Apply your next edit with: ${nextEdit}`,

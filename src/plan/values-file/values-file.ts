@@ -19,7 +19,7 @@ import { describeHeldPasswords, describeSuspected, findNewPasswords } from './pa
 import {
   type Destination,
   type FileChange,
-  markAsRunning,
+  recordAsApplied,
   rewrite,
   type UpdatePolicy,
 } from './rewrite.ts';
@@ -52,10 +52,10 @@ export interface PlannedValuesFile {
 interface FileOptions {
   /** The current release, or undefined before the first install. */
   readonly live?: LiveValues | undefined;
-  /** A file that gets exactly these values, unless --values-out names another. */
-  readonly name?: string | undefined;
-  /** The given files, if they alone make these values. */
-  readonly complete?: readonly string[];
+  /** The file that gets exactly these values, unless --values-out names another. */
+  readonly fallbackPath?: string | undefined;
+  /** The given files, if they alone make these values. Otherwise empty. */
+  readonly completeFiles?: readonly string[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
   readonly policy?: UpdatePolicy;
@@ -71,25 +71,36 @@ export async function planValuesFile(
   input: GivenValues,
   values: Tree,
   problems: Problem[],
-  { live, name, complete = [], editArguments = [], policy = 'update' }: FileOptions = {},
+  {
+    live,
+    fallbackPath,
+    completeFiles = [],
+    editArguments = [],
+    policy = 'update',
+  }: FileOptions = {},
 ): Promise<PlannedValuesFile> {
-  const { path, notice } = await choosePath(context, target, name);
+  const { path, notice } = await choosePath(context, target, fallbackPath);
   const shown = shownPath(path, context.workingDirectory);
-  const isAmongComplete = await includesFile(context, complete, path);
+  const isAmongComplete = await includesFile(context, completeFiles, path);
   let destination: Destination = 'usual';
   if (namedPath(context) !== undefined) destination = 'named-by-user';
-  else if (name !== undefined) destination = 'named-by-caller';
-  else if (isAmongComplete && complete.length > 1) destination = 'one-of-several';
+  else if (fallbackPath !== undefined) destination = 'named-by-caller';
+  else if (isAmongComplete && completeFiles.length > 1) destination = 'one-of-several';
   const old = await readWritten(context, path);
   const inFile = old.document?.toTree();
-  const file = { target, path, shown, inFile, values, complete, editArguments };
+  const file = { target, path, shown, inFile, values, completeFiles, editArguments };
 
   // These are the reasons to write no file.
-  const withoutFile = (...notices: string[]) => ({ file: undefined, notices, editFiles: complete });
+  const withoutFile = (...notices: string[]) => ({
+    file: undefined,
+    notices,
+    editFiles: completeFiles,
+  });
   const otherOwner = old.owner && describeOtherOwner(context, path, old.owner, target);
   if (otherOwner !== undefined) {
     const next = 'Name another file with --values-out, or move this one.';
     if (context.flags.isOn('dry-run')) return withoutFile(`${otherOwner} ${next}`);
+    // The caller throws this problem, so the file that is planned below is never written.
     problems.push({ message: otherOwner, next, where: '--values-out' });
   }
   if (destination === 'usual' && old.text.trim() !== '' && !old.document)
@@ -106,8 +117,8 @@ export async function planValuesFile(
   const planned = await planText(context, change);
 
   // The next edit goes to the given files, unless this change rewrites one of them.
-  let editFiles = complete;
-  if (complete.length === 0 || (isAmongComplete && !areEqual(inFile, values)))
+  let editFiles = completeFiles;
+  if (completeFiles.length === 0 || (isAmongComplete && !areEqual(inFile, values)))
     editFiles = isStream(path) ? [] : [shown];
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
@@ -147,8 +158,8 @@ async function planReplacement(wanted: WantedChange) {
   const file = {
     text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
     replacement: `This replaces ${shown}. ${await describeCopy(path, shown)}`,
-    markAsRunning: (text: string, revision: number) =>
-      markAsRunning(text, { ...wanted, checksums }, revision),
+    recordAsApplied: (text: string, revision: number) =>
+      recordAsApplied(text, { ...wanted, checksums }, revision),
   };
   return { values, notices: [], file };
 }
@@ -165,42 +176,59 @@ function planNewFile(context: CommandContext, wanted: WantedChange) {
 
 /** An existing file is edited in place. */
 async function planEdit(context: CommandContext, wanted: WantedChange, document: ValuesDocument) {
-  const { target, path, shown, live, values, isTopmostFile, destination } = wanted;
+  const { target, path, shown, live, values } = wanted;
   const before = wanted.old.text;
   const compared = live && (await compareFile(shown, document, live));
   const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
   const change = { ...wanted, checksums };
-  const { text, keepsOld, replaced, removes, values: written } = rewrite(document, change);
+  const rewritten = rewrite(document, change);
+  const { text, keepsOld, replaced, removes } = rewritten;
+  // These edits of the user stay in the file, but this change does not apply them.
   const pendingEdits = compared
     ? editsLeft(compared, values, replaced)
-    : findUnapplied(written, values);
-  // A failed command leaves the name of its Secret in the file. That name is not the user's edit.
-  const isByUser = ({ path }: Difference) => !isTopmostFile && path.at(-1) !== 'existingSecret';
-  const lostEdits = replaced.filter(isByUser);
-  // The values of an uninstalled release are not edits, so a new install removes them from the file.
-  const mayHoldUninstalled = !live && destination === 'usual';
-  const uninstalled = (mayHoldUninstalled ? findUnapplied(document.toTree(), values) : [])
-    .filter(isByUser)
-    .filter(
-      ({ path }) => ![...pendingEdits, ...lostEdits].some((named) => overlap(named.path, path)),
-    );
+    : findUnapplied(rewritten.values, values);
   const notices = [
     ...describeEdits(compared ?? { shown, edits: pendingEdits, newer: [] }, pendingEdits, target),
-    ...(lostEdits.length > 0
-      ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
-      : []),
-    ...describeUnapplied(shown, uninstalled),
+    ...describeLosses(wanted, document.toTree(), replaced, pendingEdits),
     ...(removes ? [`This removes values from ${shown}. ${await describeCopy(path, shown)}`] : []),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
   const file = { text, before, keepsOld, hasEdits: pendingEdits.length > 0 };
-  return { values: written, notices, file: { ...file, ...laterUpdates(context, change) } };
+  return { values: rewritten.values, notices, file: { ...file, ...laterUpdates(context, change) } };
+}
+
+/** Names what the user had in the file, and what the change replaces or leaves out. */
+function describeLosses(
+  { shown, live, values, isTopmostFile, destination }: WantedChange,
+  inFile: Tree,
+  replaced: readonly Difference[],
+  pendingEdits: readonly Difference[],
+): string[] {
+  // The user knows a file that the command has read.
+  if (isTopmostFile) return [];
+  // A failed command leaves the name of its Secret in the file. That name is not the user's edit.
+  const isByUser = ({ path }: Difference) => path.at(-1) !== 'existingSecret';
+  const lostEdits = replaced.filter(isByUser);
+  const isNamed = (value: Difference) =>
+    [...pendingEdits, ...lostEdits].some((edit) => overlap(edit.path, value.path));
+  // Without a release, the file may hold the values of an uninstalled one. The install does not use them.
+  const oldValues = !live && destination === 'usual' ? findUnapplied(inFile, values) : [];
+  return [
+    ...(lostEdits.length > 0
+      ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
+      : []),
+    ...describeUnapplied(
+      shown,
+      oldValues.filter((value) => isByUser(value) && !isNamed(value)),
+    ),
+  ];
 }
 
 /** Returns the functions with which the steps update the file, whose text may have changed since the review. */
 function laterUpdates(context: CommandContext, change: FileChange) {
   return {
-    markAsRunning: (current: string, revision: number) => markAsRunning(current, change, revision),
+    recordAsApplied: (current: string, revision: number) =>
+      recordAsApplied(current, change, revision),
     revise: (current: string) => {
       const edited = parseWritten(context, current);
       // The user may have taken a password out after the review's warning.

@@ -12,7 +12,7 @@ const referenceKeys = ['existingSecret', 'existingSecretKey', 'secretKeys', 'url
  * Returns the paths of the values that a draft has only from the live release. It leaves out what
  * no file of the user would hold: references to our Secrets, and values taken from the live objects.
  */
-export function findInherited({ layers, values, overrides, kept }: Draft): Path[] {
+export function findInherited({ layers, values, overrides, manualValues }: Draft): Path[] {
   return compareValues({}, values)
     .map(({ path }) => path)
     .filter(
@@ -20,7 +20,7 @@ export function findInherited({ layers, values, overrides, kept }: Draft): Path[
         originOf(layers, path)?.kind === 'live' &&
         getNode(values, path) !== null &&
         !hasNode(overrides.values, path) &&
-        !hasNode(kept, path) &&
+        !hasNode(manualValues, path) &&
         !refersToOwnSecret(values, path),
     );
 }

@@ -15,15 +15,17 @@ export function readManualChoice(flags: FlagValues): ManualChoice | undefined {
 }
 
 /** Makes a draft. With `--manual-changes keep`, the draft's values include the manual changes. */
-export async function makeKeepingDraft(
+export async function makeDraftWithManualChanges(
   context: CommandContext,
   session: Session,
   request: DraftRequest,
 ): Promise<Draft> {
   const draft = await makeDraft(context, session, request);
-  const kept =
+  const manualValues =
     request.manualChanges === 'keep' && (await readManualValues(context, draft, 'upgrade'));
-  return kept ? { ...(await makeDraft(context, session, { ...request, kept })), kept } : draft;
+  return manualValues
+    ? { ...(await makeDraft(context, session, { ...request, manualValues })), manualValues }
+    : draft;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { endSession } from '../../files/session-files.ts';
+import { deleteSavedAnswers } from '../../files/session-files.ts';
 import type { Line } from '../../plain/line.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { withoutChoices } from '../choose-release.ts';
@@ -107,7 +107,7 @@ async function handleKey(
     return switched ? { kind: 'switched', state: switched } : home;
   }
   if (id === discardKey.id) {
-    if (isSavedChange(home.draft)) await endSession(home.draft.context, home.draft.choices);
+    if (isSavedChange(home.draft)) await deleteSavedAnswers(home.draft.context, home.draft.choices);
     return withoutDraft(home);
   }
   if (id === detailsKey.id) {

@@ -3,7 +3,7 @@ import { describeDuration } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
 import type { CommandContext } from '../../command-context.ts';
 import {
-  endSession,
+  deleteSavedAnswers,
   isSessionOf,
   readSessions,
   type SessionFile,
@@ -85,7 +85,7 @@ export async function dropSessions(state: WizardState): Promise<void> {
   const { context, choices } = state;
   const fromHere = (await readSessions(context)).filter((session) => isFromHere(session, state));
   for (const owner of [choices, ...fromHere.map(({ draft }) => draft)])
-    await endSession(context, owner);
+    await deleteSavedAnswers(context, owner);
 }
 
 /** Returns the flags that resume this session and no other, or undefined if it has ended. */

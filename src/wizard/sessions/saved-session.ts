@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { serverNames } from '../../base/backends.ts';
 import { hasSuspectedForm } from '../../base/suspected-passwords.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
-import { endSession, type Unsaved, writeSession } from '../../files/session-files.ts';
+import { deleteSavedAnswers, type Unsaved, writeSession } from '../../files/session-files.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
 import { type Known, leadsToSecret, maskNode } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
@@ -68,14 +68,14 @@ export function withSaving(start: WizardState): WizardState {
     // The values file keeps its own edits, and the home screen offers them again.
     if (state.editedFile) return;
     if (changesNothing(state)) {
-      if (saved) await endSession(context, saved);
+      if (saved) await deleteSavedAnswers(context, saved);
       return;
     }
     // The session follows an install that the user moves to another target.
     const hasMoved = (['context', 'namespace', 'release'] as const).some(
       (key) => saved?.[key] !== choices[key],
     );
-    if (saved && hasMoved) await endSession(context, saved);
+    if (saved && hasMoved) await deleteSavedAnswers(context, saved);
     saved = choices;
     await saveSession(state, currentValues(state).given);
     state.onSaved?.(choices);

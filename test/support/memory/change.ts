@@ -212,7 +212,7 @@ const plainInput: Omit<StepsInput, 'change' | 'live'> = {
   pipelines: { returning: [], leftOut: [], hasStash: false, answered: [] },
   ownSecrets: [],
   superseded: [],
-  isChange: true,
+  runsHelm: true,
   stops: { surplus: [], outdated: [], growing: [] },
   leftovers: [],
   trials: [],

@@ -14,7 +14,7 @@ const row = (label: string, before: string, after: string, amounts = {}) => ({
 test.each([
   ['Upgraded to 0.3.0.', { manifest: manifestOf('0.3.0'), ...row('Version', '0.2.0', '0.3.0') }],
   ['Downgraded to 0.1.0.', { manifest: manifestOf('0.1.0') }],
-  ['Switched to 0.1.0.', { manifest: manifestOf('0.1.0'), ranBefore: 1 }],
+  ['Switched to 0.1.0.', { manifest: manifestOf('0.1.0'), workingRevision: 1 }],
   ['Volumes grew to 80Gi.', row('Volumes', '50Gi', '80Gi', { grows: true })],
   ['Changed the settings for volumes.', row('Volumes', 'none', '80Gi')],
   ['Scaled to 5 replicas.', row('Replicas', '3', '5', { replicas: 5 })],
@@ -31,7 +31,7 @@ test.each([
     manifest,
     values: {},
     secrets: [],
-    ranBefore: 2,
+    workingRevision: 2,
     notes: {},
     ...fields,
   };

@@ -27,7 +27,7 @@ test.each<{ when: string; act: (change: Change) => unknown }>([
 
 test('a command that changes nothing marks nothing', async () => {
   const { runAll, sent } = await openChange();
-  expect(await runAll({ isChange: false })).toMatchObject({ exitCode: 0 });
+  expect(await runAll({ runsHelm: false })).toMatchObject({ exitCode: 0 });
   expect(sent).toEqual([]);
 });
 

@@ -2,7 +2,11 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
-import { endSession, readSessions, writeSession } from '../../../src/files/session-files.ts';
+import {
+  deleteSavedAnswers,
+  readSessions,
+  writeSession,
+} from '../../../src/files/session-files.ts';
 import { expectMode } from '../../support/file-mode.ts';
 import { foldersWith } from '../../support/folders.ts';
 
@@ -34,7 +38,7 @@ test.each(Object.keys(owner))(
     await save({ [key]: 'other-1' });
     await save({ [key]: 'other-2' });
     await save();
-    await endSession(home, owner);
+    await deleteSavedAnswers(home, owner);
     const other = { draft: { [key]: expect.stringContaining('other') } };
     expect(await readSessions(home)).toMatchObject([other, other]);
   },
@@ -46,7 +50,8 @@ test('ending all sessions deletes no other file', async () => {
   await save();
   const others = ['debug.log', 'my-session.json', 'session.json.copy'];
   for (const name of others) writeFileSync(join(folder, name), '');
-  for (const release of ['other', owner.release]) await endSession(home, { ...owner, release });
+  for (const release of ['other', owner.release])
+    await deleteSavedAnswers(home, { ...owner, release });
   expect(readdirSync(folder).sort()).toEqual(others);
 });
 

@@ -28,7 +28,7 @@ test('the screen of a change ends with every new risk, and names the earlier war
   const earlier = warning('XV-205');
   const fresh = ['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5', 'XV-6'].map((check) => warning(check));
   const plan = {
-    change: { ...change, ranBefore: 4 },
+    change: { ...change, workingRevision: 4 },
     findings: [earlier, ...fresh, warning('XV-7', { status: 'pass' })],
     preview,
     review: {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { CommandContext } from '../../../src/command-context.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
-import { endSession, readSessions } from '../../../src/files/session-files.ts';
+import { deleteSavedAnswers, readSessions } from '../../../src/files/session-files.ts';
 import { stateDirectory } from '../../../src/files/state-directory.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
 import { saveSession } from '../../../src/wizard/sessions/saved-session.ts';
@@ -46,7 +46,8 @@ test('opens a session of release 0.2.0 until a newer one is saved', async () => 
   await saveSession({ context, secrets: {}, choices: { ...choices, release: 'newer' } });
   expect(await readSession(context)).toMatchObject({ release: 'newer' });
 
-  for (const release of ['xerv', 'newer']) await endSession(context, { ...choices, release });
+  for (const release of ['xerv', 'newer'])
+    await deleteSavedAnswers(context, { ...choices, release });
   expect(await readdir(directory)).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { podsToChangeFirst } from '../../../../src/apply/steps/change-pods-first.ts';
+import { findInterimReplicas } from '../../../../src/apply/steps/change-pods-first.ts';
 import type { Attempt } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { makeSet } from '../../../support/snapshots.ts';
@@ -37,7 +37,7 @@ spec:
   const live = {
     manifest: new Manifest(manifest.text.replace('replicas: 5', `replicas: ${recorded}`)),
   };
-  return podsToChangeFirst({
+  return findInterimReplicas({
     change: {
       action,
       recorded: live.manifest.objects,

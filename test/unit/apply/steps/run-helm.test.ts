@@ -27,14 +27,14 @@ test.each([true, false])(
 );
 
 test('the running revision is marked before helm replaces its pods', async () => {
-  const { run, requests, marks } = await openChange({ change: { ranBefore: 1 } });
+  const { run, requests, marks } = await openChange({ change: { workingRevision: 1 } });
   await run('helm upgrade');
   expect(requests().indexOf('helm upgrade')).toBe(1);
   expect(marks()).toEqual([['ran'], []]);
 });
 
 test('a mark that helm drops is put back', async () => {
-  const { api, run, marks } = await openChange({ change: { ranBefore: 1 } });
+  const { api, run, marks } = await openChange({ change: { workingRevision: 1 } });
   const labels = { 'create-xerv-deploy/ran-revision': null };
   api.before(/^helm/, () =>
     api.patch('Secret', 'sh.helm.release.v1.xerv.v1', { metadata: { labels } }),

@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { findHandOvers, withReplicas } from '../../../../src/apply/steps/hand-over-replicas.ts';
+import {
+  findReplicaHandOvers,
+  withReplicas,
+} from '../../../../src/apply/steps/hand-over-replicas.ts';
 import {
   findMemberChange,
   haveSettled,
@@ -67,14 +70,14 @@ describe('the number of pods', () => {
   const scaled = deployment('');
 
   test('is handed over to an autoscaler and back', () => {
-    expect(findHandOvers(fixed, scaled)).toMatchObject([{ name: 'xerv', to: 'autoscaler' }]);
-    expect(findHandOvers(scaled, fixed)).toMatchObject([{ name: 'xerv', to: 'helm' }]);
+    expect(findReplicaHandOvers(fixed, scaled)).toMatchObject([{ name: 'xerv', to: 'autoscaler' }]);
+    expect(findReplicaHandOvers(scaled, fixed)).toMatchObject([{ name: 'xerv', to: 'helm' }]);
     for (const [former, wanted] of [
       [fixed, deployment('replicas: 3')],
       [scaled, scaled],
       [[], scaled],
     ] as const)
-      expect(findHandOvers(former, wanted)).toEqual([]);
+      expect(findReplicaHandOvers(former, wanted)).toEqual([]);
   });
 
   test('is restored with the revision that had it', () => {

@@ -211,13 +211,13 @@ describe('the files to edit', () => {
     const context = contextOf(...args);
     const values = userValues(layers);
     const input = { topmostFile: { path: top, document: ValuesDocument.of({ k1: 1 }) } };
-    const complete = await findCompleteFiles(
+    const completeFiles = await findCompleteFiles(
       context,
       { layers, values, movedPasswords: [] },
       input,
     );
     const { editFiles, file } = await planValuesFile(context, target, input, values, [], {
-      complete,
+      completeFiles,
     });
     expect([editFiles, file !== undefined]).toEqual([expected, writes]);
   });

@@ -56,7 +56,7 @@ async function plan(
   const input = { layers, topmostFile };
   const context = contextOf(...args);
   const planned = await planValuesFile(context, target, input, values, [], {
-    complete: await findCompleteFiles(context, { layers, values, movedPasswords: [] }, input),
+    completeFiles: await findCompleteFiles(context, { layers, values, movedPasswords: [] }, input),
     live: live && { revision: 1, values: live, valuesOf: async () => undefined },
   });
   if (planned.notices.length > 0) expectNoSecret(planned.notices, 'hunter2');

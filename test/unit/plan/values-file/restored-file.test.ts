@@ -6,7 +6,7 @@ const failed = {
   ...place,
   before: 'mine',
   text: 'failed',
-  markAsRunning: (text: string, revision: number) => `${text} at ${revision}`,
+  recordAsApplied: (text: string, revision: number) => `${text} at ${revision}`,
 };
 const usual = (before: string) => ({
   file: { ...place, before, text: 'rolled back', keepsOld: false },

@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { markValuesAsRunning, writeValuesFile } from '../../../../src/apply/steps/write-values.ts';
+import {
+  recordValuesAsApplied,
+  writeValuesFile,
+} from '../../../../src/apply/steps/write-values.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
@@ -105,7 +108,7 @@ function openSite(env: Record<string, string> = {}) {
       for await (const _ of writeValuesFile(deps, change));
       if (!fails && (hasNewChart || !areEqual(live?.values, values))) {
         const made = { revision: revisions.push(values) };
-        await markValuesAsRunning({ deps, change, progress: { createdRevision: made } });
+        await recordValuesAsApplied({ deps, change, progress: { createdRevision: made } });
       }
       return printCommands([...undone, ...planned.notices].join('\n'));
     },

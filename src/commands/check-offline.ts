@@ -31,7 +31,11 @@ export async function checkOffline(
   const helm = openOfflineHelm(context);
   const saved = await readFactsFile(flags.text('facts') ?? '-', { stdin });
   const cluster = savedClusterReader(saved.facts);
-  const target = { ...saved.target, ...commandTarget(context.invocation, saved.target) };
+  const target = {
+    ...saved.target,
+    ...commandTarget(context.invocation, saved.target),
+    values: () => userValues(layers),
+  };
   const [{ defaults }, version] = await Promise.all([
     describeChart(helm, chart, signal),
     helm.version({ signal }),
@@ -55,6 +59,7 @@ export async function checkOffline(
       values: typedValuesFor(chart, effective),
       effective,
       given,
+      layers: chart.bundled ? layers : undefined,
       live: undefined,
       helm: version.ok ? version.value.version : '',
       objects: parseManifest(manifest),

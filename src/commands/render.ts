@@ -69,7 +69,10 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   warnOfIgnoredChoices(context, { chart, layers, values });
   for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
     context.showOnStderr(`Warning: ${message} ${next}\n`);
-  const target = commandTarget(context.invocation, { namespace, release });
+  const target = {
+    ...commandTarget(context.invocation, { namespace, release }),
+    values: () => userValues(layers),
+  };
   if (chart.bundled) warnOfMemory(context, { target, layers, given: values });
   warnOfOtherRelease(context, files, { namespace, release });
   await writeNamedFile(context, { namespace, release }, values, input);

@@ -56,9 +56,9 @@ export function actionsFor(
 
 /** Gives each warning with a fix a key. Its id is the warning's position in the list. */
 export function warningKeys(state: WizardState, warnings: readonly Finding[]): KeyAction[] {
-  // These letters also work with Ctrl, beside the field for a typed name.
-  const letters = [...'gnptx'];
-  // A piped `f` fixes only the warning of a KEDA that never scales.
+  // These letters also work with Ctrl, beside the field for a typed name. Users would read `n` as no.
+  const letters = isScripted(state) ? [] : [...'gptx'];
+  // Piped answers have only `f`, and only for the warning of a KEDA that never scales.
   const mayTakeF = ({ check }: Finding) => check === 'XV-210' || !isScripted(state);
   const first = warnings.find((warning) => fixOf(warning) && mayTakeF(warning));
   return warnings.flatMap((warning, index) => {

@@ -31,14 +31,13 @@ export function offerAnotherBackend(
   const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
   const set = [...typed('set'), `dispatch.backend=${server}`];
   const byFlag = chosenBy === 'set' ? { set } : { backend: [server] };
-  const isAddition = kindOf(request) === 'preset' && chosenBy === 'live';
+  // On a release, the backend's preset would also replace settings such as the resources.
+  const isAddition = !live && kindOf(request) === 'preset' && chosenBy === 'live';
   const changes = {
     // The backend's preset goes first, so that the user's presets override it.
     ...(isAddition ? { preset: [server, ...presets] } : byFlag),
     ...(!named && { [`${server}-bundled`]: [true] }),
     ...(kindOf(request) === 'live' && command !== 'upgrade' && { 'reuse-values': [true] }),
-    // Without --yes, the command asks for the release's name.
-    ...(live && typed('yes').includes(true) && { confirm: [target.release] }),
   };
   const loss = live ? ' Queued work does not move to it.' : '';
   const own = {

@@ -45,6 +45,8 @@ export function actAs(user: User, cancellation: () => AbortController) {
       const agrees = !screen.refusal && key === (screen.typed?.word ?? 'y');
       return agrees ? { kind: 'chosen', value: 'y' } : ask(screen);
     }
+    if (key === 'tab' && screen.isOptional && !screen.value)
+      return { kind: 'action', id: 'skip', value: '' };
     if (key === 'enter' || key === 'tab') {
       const value = ticked?.join() ?? cursor?.value ?? screen.value ?? '';
       return { kind: 'chosen', value, ...(key === 'tab' && { skipsToReview: true }) };

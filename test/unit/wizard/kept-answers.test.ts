@@ -116,3 +116,15 @@ test('the folder’s release with kept data comes before another release', async
   ]);
   expect(await rows(piped)).toEqual(['installed, no file here', 'not installed']);
 });
+
+describe('Tab in an empty field', () => {
+  test('skips to the review', async () => {
+    const { last } = await (await openLab()).wizard([raftPreset, 'Other…', 'tab'], here);
+    expect(last?.title).toBe('Install XERV on lab?');
+  });
+
+  test('cannot skip the address of a server', async () => {
+    const { last } = await (await openLab()).wizard(['Custom', 'Redis', 'Type its URL…'], here);
+    expect(last).toMatchObject({ isOptional: false });
+  });
+});

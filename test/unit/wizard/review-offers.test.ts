@@ -1,3 +1,5 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
@@ -27,7 +29,7 @@ describe('several replicas on Memory', () => {
     [[], 'install --preset evaluation --replicas 3 --yes'],
     [[], 'install --backend memory --replicas 3 --redis-url redis://redis.example.com --yes'],
     [[], 'install --set dispatch.backend=memory,replicaCount=3 --yes'],
-    [[evaluation], 'upgrade --replicas 3 --yes'],
+    [[evaluation], 'upgrade --replicas 3 --yes --confirm=xerv'],
   ])('after %j, the command that "%s" offers works', async (history, line) => {
     const { run, api } = await openLab(...history);
     const { code, text } = await run(offered((await run(line)).text) ?? '');
@@ -35,10 +37,29 @@ describe('several replicas on Memory', () => {
     expect(api.find('Deployment', 'xerv')?.spec.replicas).toBe(3);
   });
 
-  test('the offered command skips no question that the typed one would ask', async () => {
-    const { text } = await (await openLab(evaluation)).run('upgrade --preset keda');
-    expect(offered(text)).toContain('--preset redis --preset keda --redis-bundled');
+  test.each(['', '--yes'])('the offered command adds no consent to "%s"', async (flag) => {
+    const { text } = await (await openLab(raft)).run(`install --replicas 3 ${flag}`);
+    expect(offered(text)).toContain('--backend redis --redis-bundled');
     expect(offered(text)).not.toContain('--confirm');
+  });
+
+  test('an upgrade gets no preset, which would replace the live resources', async () => {
+    const { text } = await (await openLab(evaluation)).run('upgrade --preset keda');
+    expect(offered(text)).toContain('--preset keda --backend redis --redis-bundled');
+  });
+
+  test('render prints a harmless variable, so that its command can be pasted', async () => {
+    const { run, directory } = await openLab();
+    await writeFile(join(directory, 'mine.yaml'), 'extraEnv: [{name: MODE, value: a}]');
+    const { stderr } = await run('render --preset keda -f mine.yaml --set extraEnv[0].value=b');
+    expect(offered(stderr)).toContain('extraEnv[0].value=b');
+  });
+
+  test('check offers the same with saved facts', async () => {
+    const { run } = await openLab();
+    await run('check --facts-out facts.json');
+    const { text } = await run('check --facts facts.json --preset keda');
+    expect(offered(text)).toContain('--preset redis --preset keda');
   });
 
   test.each([[['enter', 'Run one for me']], [['Raft']]])(
@@ -77,9 +98,18 @@ describe('the fixes of warnings', () => {
     expect(last?.text).not.toContain('XV-604');
   });
 
-  test('a piped f applies none', async () => {
+  test('a small screen shows three warnings without their fixes, and n fixes none', async () => {
+    const third = '--set extraEnv[0].name=RUST_LOG,extraEnv[0].value=debug --log-level warn';
+    const { last } = await (await openLab()).wizard(['tab'], `${flags} ${third}`);
+    const lines = last?.briefLines ?? [];
+    const first = lines.findIndex(({ text }) => text.includes('XV-205'));
+    expect(lines.slice(first, first + 3).map(({ sign }) => sign)).toEqual(Array(3).fill('warning'));
+    expect(keys(last)).not.toContain('n');
+  });
+
+  test('piped answers get no new key', async () => {
     const { last } = await (await openLab()).wizard(['tab'], `${flags} --plain`);
-    expect(keys(last)).toMatch(/^gne/);
+    expect(keys(last)).toMatch(/^e/);
   });
 
   test.each([

@@ -130,10 +130,10 @@ export async function makeDraft(
   const chartDefaults = metadata.defaults;
   const { stacked, adapted } = stackOnRelease(request, chartDefaults, live, copy);
   const given = userValues(adapted.filter(({ origin }) => origin.kind !== 'live'));
-  const overrides = await readLiveValueOverrides(api, live, { given, startsFromLive }, signal);
-  const withOverrides = chart.bundled
-    ? withLiveLayerOnTop(adapted, overrides.values, live)
-    : adapted;
+  const overrides = chart.bundled
+    ? await readLiveValueOverrides(api, live, { given, startsFromLive }, signal)
+    : { values: {}, notices: [] };
+  const withOverrides = withLiveLayerOnTop(adapted, overrides.values, live);
   const withSecrets = await moveSecrets(api, target, withOverrides, state, signal);
   const { layers, secrets } = chart.bundled
     ? await giveKedaAccess(api, target, withSecrets, chartDefaults, signal)

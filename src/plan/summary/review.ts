@@ -192,7 +192,7 @@ async function warnOfKeptData(context: CommandContext, { draft, request, compare
   if (!mounts || ['tag', 'digest'].some((key) => getNode(values, ['image', key]))) return [];
   if (await hasSavedFile(context, session.target, request.input)) return [];
   return [
-    `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or the earlier values with -f.`,
+    `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or use the values file that the uninstall saved, if it saved one.`,
   ];
 }
 

@@ -123,17 +123,24 @@ export function keptValuesLines({ toWrite, unsaved, warnings = [] }: KeptValues)
 
 /** Returns the values file of an uninstalled release, as the user sees its path. */
 export async function findKeptValues(context: CommandContext, target: Target): Promise<KeptValues> {
-  const file = (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn);
+  const file = await findOwnFile(context, target);
   return { valuesFile: file?.shown, values: file?.document?.toTree() };
 }
 
 /** Whether the input has the file that the uninstall saved. Outside its folder, only the header tells. */
 export async function hasSavedFile(context: CommandContext, target: Target, input: ValuesInput) {
-  const { values } = await findKeptValues(context, target);
-  if (values) return input.chosen.files?.some((file) => areEqual(file.values, values as Tree));
-  const owner = parseHeader(input.topmostFile?.document.toString() ?? '');
+  const { document } = (await findOwnFile(context, target)) ?? {};
+  const text = (document ?? input.topmostFile?.document)?.toString() ?? '';
+  // The header of a file that never ran names no revision.
+  if (parseChecksums(text)?.revision === undefined) return false;
+  if (document)
+    return input.chosen.files?.some(({ values }) => areEqual(values, document.toTree()));
+  const owner = parseHeader(text);
   return owner !== undefined && !describeOtherOwner(context, '', owner, target);
 }
+
+const findOwnFile = async (context: CommandContext, target: Target) =>
+  (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn);
 
 /** Reads the release's usual file and a spare file beside it, unless the values go to a stream. */
 async function readCandidateFiles(context: CommandContext, target: Target) {

@@ -1,6 +1,7 @@
-import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { root } from '../../../scripts/setup.mjs';
 import { setNode } from '../../../src/values/tree.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -252,6 +253,13 @@ describe('a first install on kept data', () => {
     expect((await run('install -f mine.yaml --dry-run')).text).toContain(warning);
   });
 
+  test('warns of a file that the wizard has saved, and that never ran', async () => {
+    const { run, wizard, directory } = await uninstalled(raft);
+    await rm(join(directory, 'xerv-values.yaml'));
+    await wizard(['Production Raft cluster', 'tab', 'w', 'y'], '--context lab');
+    expect((await run('install -f xerv-values.yaml --dry-run')).text).toContain(warning);
+  });
+
   test('warns of a file that is older than the saved one', async () => {
     const { run } = await openLab();
     await run(`${raft} --yes`);
@@ -274,4 +282,14 @@ test.each([
   const { code, text } = await run('upgrade --log-level warn --yes');
   expect(code, text).toBe(0);
   expect(text.includes(`The values pin XERV ${row.version}, but chart`)).toBe(row.says);
+});
+
+test('the review of another chart names no live value that it does not keep', async () => {
+  const { api, run } = await openLab(raft);
+  api.patch('StatefulSet', 'xerv', { spec: { podManagementPolicy: 'OrderedReady' } });
+  const review = async (flag: string) =>
+    (await run(`upgrade --manual-changes overwrite --dry-run ${flag}`)).text;
+  const notice = 'keeps podManagementPolicy OrderedReady';
+  expect(await review('')).toContain(notice);
+  expect(await review(`--chart ${join(root, 'charts/xerv')}`)).not.toContain(notice);
 });

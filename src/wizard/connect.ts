@@ -3,6 +3,7 @@ import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { looksLikeProduction } from '../checks/shared/production.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
+import { otherServer } from '../cli/helm/variables.ts';
 import { shareReads } from '../cluster/api/share-reads.ts';
 import { listContexts } from '../cluster/kubeconfig/kubeconfig.ts';
 import type { ReadApi } from '../cluster/types.ts';
@@ -57,6 +58,8 @@ export async function connect(
       };
     }
     const isOffer = 'namespace' in result;
+    // Only another command line can say which of the two servers the user means.
+    if (!isOffer && result.includes(otherServer)) throw new DeployError(exitCodes.usage, result);
     const next = isOffer
       ? await chooseNamespace(attempt, result, backLabel)
       : await chooseRecovery(attempt, result, name, backLabel);

@@ -88,7 +88,7 @@ function notUsed(variable: string, flags: string, why?: string): string {
   return `Warning: ${variable} is not used${why ? `: ${why}` : ''}. To use it, add ${flags}`;
 }
 
-const otherServer: Problem = {
+export const otherServer: Problem = {
   message: 'HELM_KUBEAPISERVER may name another cluster than your kubeconfig.',
   why: 'helm would connect to that server, but this program connects only through a kubeconfig.',
   next: 'Name the cluster with --context NAME or --kubeconfig FILE.',

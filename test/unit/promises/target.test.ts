@@ -226,3 +226,9 @@ test.each([
   expect(result.writes.length === 0).toBe(code === 2);
   expect(result.stderr.includes('--context NAME or --kubeconfig FILE')).toBe(code === 2);
 });
+
+test('the wizard, too, refuses to uninstall if HELM_KUBEAPISERVER names another server', async () => {
+  const { wizard, env } = await openLab('install');
+  env.HELM_KUBEAPISERVER = 'https://other.invalid';
+  expect(await wizard([], 'uninstall xerv')).toMatchObject({ code: 2, screens: [], writes: [] });
+});

@@ -154,8 +154,8 @@ function failureMessage(
 ): string {
   const [diagnosis] = result.diagnoses;
   if (result.kind === 'failing') return `The rollout failed: ${diagnosis?.message ?? 'see below'}`;
-  const waiting = result.state.waitingFor.join('; ');
-  return `The rollout did not finish within ${timeoutSeconds} s; still waiting for ${waiting || 'the cluster'}`;
+  const waiting = `still waiting for ${result.state.waitingFor.join('; ') || 'the cluster'}`;
+  return `The rollout did not finish within ${timeoutSeconds} s: ${diagnosis?.message ?? waiting}`;
 }
 
 function rollbackAdvice(attempt: Attempt): string[] {

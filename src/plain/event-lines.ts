@@ -1,5 +1,6 @@
 import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
+import { describeValues } from '../release/rollout/name-values.ts';
 import type { Target } from '../release/target.ts';
 import { briefEvidence } from './brief-evidence.ts';
 import { hanging, indented } from './indented.ts';
@@ -132,6 +133,7 @@ export function formatCause(
     ...diagnoses.flatMap((diagnosis) => [
       diagnosis.message,
       ...briefEvidence(diagnosis).map((line) => `| ${line}`),
+      ...describeValues(diagnosis),
     ]),
     ...problems.flatMap((problem) => [problem.message, problem.why ?? '']),
     state,

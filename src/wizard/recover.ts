@@ -5,6 +5,7 @@ import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
+import { withoutPodAdvice } from '../review/undone-cause.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
@@ -113,9 +114,11 @@ function failureLines({ event }: Failure): readonly Line[] {
 function manualAdvice(diagnosis: Diagnosis): string[] {
   const definition = diagnosis[rejectedPipeline];
   if (definition) return [`Correct ${definition}, then try again.`];
-  const isInjected =
-    (isAboutImage(diagnosis) || isOutOfMemory(diagnosis)) && !isChangeable(diagnosis);
-  return isInjected ? [adviceForKeys(diagnosis.next)] : describeValues(diagnosis);
+  const values = describeValues(diagnosis);
+  if (isAboutImage(diagnosis) || isOutOfMemory(diagnosis))
+    return isChangeable(diagnosis) ? values : [adviceForKeys(diagnosis.next)];
+  // The advice begins with the values. "Logs" stands for the commands that look at the pod.
+  return values.length > 0 ? adviceForKeys(withoutPodAdvice(diagnosis).next).split('\n') : [];
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */

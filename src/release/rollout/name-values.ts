@@ -13,7 +13,12 @@ import { sourceOf, withSource } from '../../values/name-value.ts';
 import { overlap, printPath } from '../../values/path.ts';
 import { getNode, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Diagnosis, NamedValue } from '../events.ts';
-import { upgradeWithImage, xervValues } from './causes/container-values.ts';
+import {
+  hasXervImage,
+  upgradeWithImage,
+  valuesOfContainer,
+  xervValues,
+} from './causes/container-values.ts';
 import type { CauseContext, FailingValues, PossibleCause } from './causes/possible-cause.ts';
 import { templateOf, valueOfField } from './pod-fields.ts';
 
@@ -22,7 +27,7 @@ const maxChanges = 5;
 /** Adds the values to a diagnosis: as data, and as the first lines of its advice. */
 export function nameValues(found: PossibleCause, context: CauseContext): PossibleCause {
   if (!found.suspect) return found;
-  const { pod, fields, isSymptom } = found.suspect;
+  const { pod, container, fields, isSymptom } = found.suspect;
   const { failing, target } = context;
   const paths = fields.flatMap((field) => valuesOfField(pod, field, context));
   const changes = (failing && (isSymptom || paths.length === 0) ? findChanges(failing) : [])
@@ -37,7 +42,12 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   const advice = [...describeValues(diagnosis), diagnosis.next];
   if (!diagnosis.next && paths.length === 0)
     advice.push(`See why: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`);
-  if (changes.some(isImage) && ['crash-loop', 'not-ready'].includes(diagnosis.cause))
+  const runsXervImage = !container || hasXervImage(valuesOfContainer(pod, container, context));
+  if (
+    runsXervImage &&
+    changes.some(isImage) &&
+    ['crash-loop', 'not-ready'].includes(diagnosis.cause)
+  )
     advice.push(
       advise('Or try another image', upgradeWithImage(context, xervValues, 'REPOSITORY:TAG')),
     );

@@ -9,7 +9,11 @@ const sidecar =
   'podLabels: {team: flows}\nextraContainers:\n  - {name: shipper, image: own/shipper:1}\n';
 
 /** The sidecar's restarts after some seconds, and whether it is down then. */
-type Course = (seconds: number) => { readonly restarts: number; readonly isDown?: boolean };
+type Course = (seconds: number) => {
+  readonly restarts: number;
+  readonly isDown?: boolean;
+  readonly exitCode?: number;
+};
 
 const steady: Course = () => ({ restarts: 0 });
 const recovers: Course = (seconds) => ({ restarts: Math.min(2, Math.floor(seconds / 4)) });
@@ -21,9 +25,9 @@ async function openWith(course: Course): Promise<Lab> {
   const lab = await openLab('install');
   await writeFile(join(lab.directory, 'mine.yaml'), sidecar);
   lab.api.onRequest = () => {
-    const { restarts, isDown } = course(lab.waited());
+    const { restarts, isDown, exitCode = 1 } = course(lab.waited());
     const at = new Date(Date.now() + lab.waited() * 1000).toISOString();
-    const terminated = { exitCode: 1, startedAt: at, finishedAt: at };
+    const terminated = { exitCode, startedAt: at, finishedAt: at };
     const statuses = lab.api.all('Pod').filter(({ spec }) => spec.restartPolicy !== 'Never');
     for (const status of statuses.flatMap((pod): Stored[] => pod.status.containerStatuses))
       if (status.name === 'shipper')
@@ -61,6 +65,25 @@ test.each([
 ])('the time limit ends the wait with $code', async ({ course, code }) => {
   const lab = await openWith(course);
   expect(await lab.run(`${upgrade} --timeout 11s`)).toMatchObject({ code });
+});
+
+test('after the time limit, the first line names the container', async () => {
+  const { text } = await (await openWith(recovers)).run(`${upgrade} --timeout 11s`);
+  expect(text).toMatch(/did not finish within 11 s: .*ontainer shipper /);
+});
+
+test('standard error names the value, and a new image of XERV is no advice for a sidecar', async () => {
+  const lab = await openWith(keepsDying);
+  const { stderr, text } = await lab.run(`${upgrade} --xerv-version 0.1.1`);
+  expect(stderr).toContain('extraContainers[0] (mine.yaml, line 3)');
+  expect(text).not.toContain('another image');
+});
+
+test('the wizard’s failure screen has the advice that no option carries out', async () => {
+  const lab = await openWith(() => ({ restarts: 2, isDown: true, exitCode: 0 }));
+  const edit = '--set extraContainers[0].name=shipper,extraContainers[0].image=own/shipper:1';
+  const { last } = await lab.wizard(['Review my changes', 'y'], `--context lab ${edit}`);
+  expect(last?.text).toMatch(/Check the value extraContainers\[0\].*belongs in initContainers/s);
 });
 
 test('a sidecar that keeps ending fails the change, and status and a second run agree', async () => {
@@ -120,4 +143,21 @@ test('logs names the init container at which a pod waits', async () => {
   expect((await run('logs')).text).toMatch(
     /waits for init container seed.* logs (-c|--container) seed/,
   );
+});
+
+test.each([
+  { when: 'a minute ago', minutes: 1, replicas: 1, isBlamed: true },
+  { when: 'an hour ago', minutes: 60, replicas: 1, isBlamed: false },
+  { when: 'before a scale to zero', minutes: 1, replicas: 0, isBlamed: false },
+])('status blames a sysctl that a node refused $when: $isBlamed', async (row) => {
+  const { api, run } = await openLab('install');
+  const [pod = {}] = api.all('Pod');
+  pod.metadata.creationTimestamp = new Date(Date.now() - row.minutes * 60_000).toISOString();
+  pod.status = { phase: 'Failed', reason: 'SysctlForbidden' };
+  const deployment = api.find('Deployment', 'xerv') ?? {};
+  deployment.spec.replicas = row.replicas;
+  deployment.status = { observedGeneration: deployment.metadata.generation };
+
+  const { text } = await run('status');
+  expect(text.includes('is forbidden'), text).toBe(row.isBlamed);
 });

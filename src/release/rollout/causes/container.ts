@@ -131,7 +131,7 @@ function crashCause(
     key: `${pod.metadata.uid}/${settles === 'never' ? 'restarted' : 'crash'}`,
     group: `crash ${status.name} ${kill ? fields : lastEnd(status)?.exitCode}`,
     settles,
-    suspect: { pod, fields, isSymptom },
+    suspect: { pod, container: status.name, fields, isSymptom },
     diagnosis: {
       cause: 'crash-loop',
       object: `Pod ${pod.metadata.name}`,

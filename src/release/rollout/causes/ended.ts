@@ -67,12 +67,14 @@ export function findForbiddenSysctl(
   workload: WorkloadSnapshot,
   context: CauseContext,
 ): PossibleCause | undefined {
-  const { name, pods, leftovers = [] } = workload;
-  const { isNewPod = () => true } = context;
+  const { name, replicas, pods, leftovers = [] } = workload;
+  const { now, isNewPod = () => true } = context;
   const current = [...pods, ...leftovers].filter((pod) => isCurrentPod(workload, pod));
-  const refused = current.findLast((pod) => endReason(pod) === 'SysctlForbidden' && isNewPod(pod));
+  const refused = current
+    .filter(({ metadata }) => secondsSince(metadata.creationTimestamp, now) < recentSeconds)
+    .findLast((pod) => endReason(pod) === 'SysctlForbidden' && isNewPod(pod));
   const isAdmitted = (pod: Pod) => !hasEnded(pod) && containersOf(pod).length > 0;
-  if (!refused || current.some(isAdmitted)) return undefined;
+  if (!refused || replicas === 0 || current.some(isAdmitted)) return undefined;
   const [, sysctl = ''] = /sysctl: "([^"]+)"/.exec(refused.status.message ?? '') ?? [];
   return {
     key: `${name}/sysctl`,

@@ -73,6 +73,8 @@ export interface PossibleCause {
 
 interface Suspect {
   readonly pod: Pod;
+  /** The container that crashes or is not ready, if it is known. */
+  readonly container?: string | undefined;
   /** The fields that have failed: see `pod-fields.ts`. A container that a webhook has added has none. */
   readonly fields: readonly (Path | undefined)[];
   /** Set if the fields may be right, as a probe is that finds a broken server. */

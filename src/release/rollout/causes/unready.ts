@@ -37,7 +37,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
     key: `${uid}/unready`,
     group: `unready ${container} ${why}`,
     settles: 'never',
-    suspect: { pod, ...suspect },
+    suspect: { pod, container, ...suspect },
     diagnosis: {
       cause: 'not-ready',
       object: `Pod ${name}`,

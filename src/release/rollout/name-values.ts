@@ -43,11 +43,8 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   if (!diagnosis.next && paths.length === 0)
     advice.push(`See why: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`);
   const runsXervImage = !container || hasXervImage(valuesOfContainer(pod, container, context));
-  if (
-    runsXervImage &&
-    changes.some(isImage) &&
-    ['crash-loop', 'not-ready'].includes(diagnosis.cause)
-  )
+  const mayBeImage = ['crash-loop', 'not-ready'].includes(diagnosis.cause) && changes.some(isImage);
+  if (mayBeImage && runsXervImage)
     advice.push(
       advise('Or try another image', upgradeWithImage(context, xervValues, 'REPOSITORY:TAG')),
     );

@@ -17,7 +17,7 @@ export type Seen = Partial<ChoiceScreen & TextScreen & ReviewScreen> & {
 
 /**
  * One action for each screen: `enter`, `tab`, `esc`, the letter of a key, the label of an option, or a
- * text. After the last one, the user presses Ctrl+C.
+ * text. `skip` is Tab in an emptied field. After the last one, the user presses Ctrl+C.
  */
 export type User = readonly string[] | ((screen: Seen) => string | undefined);
 
@@ -45,8 +45,7 @@ export function actAs(user: User, cancellation: () => AbortController) {
       const agrees = !screen.refusal && key === (screen.typed?.word ?? 'y');
       return agrees ? { kind: 'chosen', value: 'y' } : ask(screen);
     }
-    if (key === 'tab' && screen.isOptional && !screen.value)
-      return { kind: 'action', id: 'skip', value: '' };
+    if (key === 'skip' && screen.isOptional) return { kind: 'action', id: 'skip', value: '' };
     if (key === 'enter' || key === 'tab') {
       const value = ticked?.join() ?? cursor?.value ?? screen.value ?? '';
       return { kind: 'chosen', value, ...(key === 'tab' && { skipsToReview: true }) };

@@ -67,6 +67,7 @@ test.each([
 test.each([
   { name: 'CPU', cursor: 'CPU' },
   { name: 'the preset without a metrics API', hasMetrics: false },
+  { name: 'the preset if the metrics API is unknown', isHidden: true },
   { name: 'the preset for a script', line: piped },
   {
     name: 'the triggers of the user',
@@ -75,6 +76,7 @@ test.each([
 ])('the KEDA preset starts on $name', async (row) => {
   const { hasMetrics = true, line = here, cursor = 'Queue and workflow runs' } = row;
   const { wizard, api } = await openLab();
+  if (row.isHidden) api.refuse(/apiservices/i);
   if (hasMetrics)
     api.put({
       kind: 'APIService',
@@ -119,7 +121,7 @@ test('the folder’s release with kept data comes before another release', async
 
 describe('Tab in an empty field', () => {
   test('skips to the review', async () => {
-    const { last } = await (await openLab()).wizard([raftPreset, 'Other…', 'tab'], here);
+    const { last } = await (await openLab()).wizard([raftPreset, 'Other…', 'skip'], here);
     expect(last?.title).toBe('Install XERV on lab?');
   });
 

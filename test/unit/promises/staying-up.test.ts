@@ -72,11 +72,10 @@ test('after the time limit, the first line names the container', async () => {
   expect(text).toMatch(/did not finish within 11 s: .*ontainer shipper /);
 });
 
-test('standard error names the value, and a new image of XERV is no advice for a sidecar', async () => {
+test('standard error names the value', async () => {
   const lab = await openWith(keepsDying);
-  const { stderr, text } = await lab.run(`${upgrade} --xerv-version 0.1.1`);
+  const { stderr } = await lab.run(upgrade);
   expect(stderr).toContain('extraContainers[0] (mine.yaml, line 3)');
-  expect(text).not.toContain('another image');
 });
 
 test('the wizard’s failure screen has the advice that no option carries out', async () => {

@@ -67,7 +67,7 @@ test.each([
 test.each([
   { name: 'CPU', cursor: 'CPU' },
   { name: 'the preset without a metrics API', hasMetrics: false },
-  { name: 'the preset if the metrics API is unknown', isHidden: true },
+  { name: 'the preset while the metrics API is down', available: 'False' },
   { name: 'the preset for a script', line: piped },
   {
     name: 'the triggers of the user',
@@ -76,13 +76,12 @@ test.each([
 ])('the KEDA preset starts on $name', async (row) => {
   const { hasMetrics = true, line = here, cursor = 'Queue and workflow runs' } = row;
   const { wizard, api } = await openLab();
-  if (row.isHidden) api.refuse(/apiservices/i);
   if (hasMetrics)
     api.put({
       kind: 'APIService',
       metadata: { name: 'v1beta1.metrics.k8s.io' },
       spec: { service: { namespace: 'kube-system', name: 'metrics-server' } },
-      status: { conditions: [{ type: 'Available', status: 'True' }] },
+      status: { conditions: [{ type: 'Available', status: row.available ?? 'True' }] },
     });
   const { last } = await wizard(
     ({ title }) => (title === 'What should replicas scale on?' ? undefined : 'enter'),

@@ -157,3 +157,12 @@ test('a sidecar that recovers after two restarts passes once it has run for 15 s
   const cutShort = await watchSlip('sidecar-recovers', { timeoutSeconds: since + 5 });
   expect(cutShort).toMatchObject({ kind: 'timeout', diagnosis: { cause: 'crash-loop' } });
 });
+
+test.each([
+  ['other-port', true],
+  ['sidecar-liveness', false],
+])('beside a new image of XERV, %s gets the advice to try another: %s', async (name, isAdvised) => {
+  const values = { ...(await readSlip(name)).values, image: { tag: '0.1.1' } };
+  const { text } = await watchSlip(name, { failing: { values, ran: { revision: 1, values: {} } } });
+  expect(text.includes('another image')).toBe(isAdvised);
+});

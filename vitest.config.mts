@@ -75,25 +75,6 @@ const journey = 'journey';
 /** `npm run test:extended` runs the tests with this tag, and `.ci/run` leaves them out. */
 const extended = 'extended';
 
-/** These files take ten seconds or more each, so `npm test` leaves them out. */
-const slowFiles = [
-  'test/chart/advice.test.ts',
-  'test/chart/alerts-promtool.test.ts',
-  'test/chart/archive.test.ts',
-  'test/chart/drop-in.test.ts',
-  'test/chart/flag-effects.test.ts',
-  'test/chart/helm-3.test.ts',
-  'test/chart/kube-versions.test.ts',
-  'test/chart/random-values.test.ts',
-  'test/chart/recorded-checks.test.ts',
-  'test/chart/released-values.test.ts',
-  'test/chart/secret-urls.test.ts',
-  'test/unit/plan/values-file/edits.test.ts',
-  'test/unit/plan/values-file/users-file.test.ts',
-  'test/unit/values/helm-yaml.test.ts',
-  'test/unit/values/merge.test.ts',
-];
-
 /** `npm run test:newest` runs these projects, except the tests that compare recordings of 1.34. */
 const newestProjects = ['cluster', 'terminal'];
 const recordings = 'test/cluster/recorded-*.test.ts';
@@ -105,7 +86,8 @@ const recordings = 'test/cluster/recorded-*.test.ts';
 function select(name: string, mode: string): Project & { tagsFilter?: string[] } {
   const include = [`test/${name}/**/*.test.ts`];
   const isCore = coreProjects.includes(name);
-  const slow = slowFiles.filter((file) => file.startsWith(`test/${name}/`));
+  // These files take ten seconds or more each, so `npm test` leaves them out.
+  const slow = [`test/${name}/**/*.slow.test.ts`];
   switch (mode) {
     case 'core':
       return isCore ? { include, exclude: slow } : selectByTag(name, journey);

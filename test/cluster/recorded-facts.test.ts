@@ -26,7 +26,7 @@ const redis = (url: string): Tree => ({ dispatch: { backend: 'redis', redis: { u
 
 /**
  * Records the facts that checks get on a real control plane, for each situation. The tables of
- * test/chart/recorded-checks.test.ts run on them. `npm run record-facts` regenerates them.
+ * test/chart/recorded-checks.slow.test.ts run on them. `npm run record-facts` regenerates them.
  */
 describeCluster('recorded facts', (shared) => {
   let cluster: SharedCluster;

@@ -1,3 +1,4 @@
+import type { Problem } from '../base/errors.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
@@ -17,6 +18,15 @@ export interface ContextNamespace {
   readonly command: string;
   /** Whether the user named no other namespace, so that the release may be looked for here. */
   readonly isLikely: boolean;
+}
+
+/** Suggests the context's namespace to a user who has no access to this one. */
+export function useContextNamespace({
+  contextNamespace: own,
+}: Pick<CheckInput, 'contextNamespace'>): Pick<Problem, 'next'> {
+  return own
+    ? { next: `The namespace of your context is ${own.namespace}. To use it: ${own.command}` }
+    : {};
 }
 
 /** Whether manual changes become values of the release, or get lost. */

@@ -56,6 +56,11 @@ test.each([
     /^(?!cluster\/(process\/(exec|process-group)|api\/proxy)\.ts)/,
     /^(execa|node:child_process)$/,
   ],
+  [
+    'release and apply use no check, only what checks share',
+    /^(release|apply)\//,
+    /^checks\/(?!shared\/|types\.ts|output-schema\.ts)/,
+  ],
   ['plain only formats', /^plain\//, /^(files|cluster|facts|apply)\//],
   [
     'ui only draws',

@@ -1,7 +1,7 @@
 import { serverNames, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import { counted } from '../../base/text.ts';
-import { eraseVolumes, freeVolumes } from '../../checks/storage/released-volumes.ts';
+import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';

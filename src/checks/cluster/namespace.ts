@@ -1,11 +1,10 @@
-import type { Problem } from '../../base/errors.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { withNewProject } from '../../cluster/failures/new-project.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, useContextNamespace } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
 import { orPass, report, unanswered } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -60,15 +59,6 @@ async function namespaceBlockers(api: ReadApi, name: string): Promise<string[]> 
     .filter(({ type, status }) => status === 'True' && /Finalizers|Failure/.test(type))
     .map(({ message }) => message ?? '')
     .filter((message) => message !== '');
-}
-
-/** Suggests the context's namespace to a user who has no access to this one. */
-export function useContextNamespace({
-  contextNamespace: own,
-}: Pick<CheckInput, 'contextNamespace'>): Pick<Problem, 'next'> {
-  return own
-    ? { next: `The namespace of your context is ${own.namespace}. To use it: ${own.command}` }
-    : {};
 }
 
 export const namespaceCheck: Check = {

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { textAt } from '../../cluster/objects/rendered.ts';
 import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { albDefaults } from '../../facts/reads/ingress-classes.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
@@ -12,12 +13,6 @@ import type { CheckResult } from '../types.ts';
 const targetType = 'alb.ingress.kubernetes.io/target-type';
 const probePath = 'alb.ingress.kubernetes.io/healthcheck-path';
 const successCodes = 'alb.ingress.kubernetes.io/success-codes';
-
-/** The default target type by controller: the AWS Load Balancer Controller, and EKS Auto Mode. */
-export const albDefaults: ReadonlyMap<string, string> = new Map([
-  ['ingress.k8s.aws/alb', 'instance'],
-  ['eks.amazonaws.com/alb', 'ip'],
-]);
 
 /** Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/ */
 export function judgeAlb(

@@ -8,8 +8,6 @@ import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
-import { type Check, type CheckResult, subjects } from '../types.ts';
-import { controllerOf } from './ingress.ts';
 import {
   certificateArn,
   coversHost,
@@ -18,7 +16,9 @@ import {
   isServedByAlb,
   listenPorts,
   tlsEntriesOf,
-} from './ingress-tls.ts';
+} from '../shared/ingress-tls.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
+import { controllerOf } from './ingress.ts';
 
 const ingressesOf = ({ objects }: Pick<CheckInput, 'objects'>) =>
   findExposures(objects).flatMap(({ kind, object }) => (kind === 'Ingress' ? [object] : []));

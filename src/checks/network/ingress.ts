@@ -1,13 +1,13 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
-import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { orElse, pass, warn } from '../results.ts';
+import { ingressClassOf } from '../shared/ingress-tls.ts';
 import type { Check, Remedy } from '../types.ts';
 import { judgeAlb, judgeGkeIngress } from './cloud-load-balancers.ts';
-import { ingressClassOf } from './ingress-tls.ts';
 
 const isExposedBy = (kind: Exposure['kind']) => (input: Pick<CheckInput, 'objects'>) =>
   findExposures(input.objects).some((exposure) => exposure.kind === kind);
@@ -30,23 +30,9 @@ export function isServedByGke(distribution: string, { ingress }: CheckInput['val
   );
 }
 
-/**
- * Serves an Ingress without a class, although its own class is no default.
- * Source: openshift/route-controller-manager, pkg/route/ingress
- */
-const openShiftRouter = 'openshift.io/ingress-to-route';
-
 /** The class that the Ingress names, also in the old annotation; empty if none. */
 export const classNameOf = ({ ingress }: CheckInput['values']): string =>
   ingress.className || String(ingress.annotations['kubernetes.io/ingress.class'] ?? '');
-
-/** The class that serves an Ingress with this class name. */
-export function findClass(classes: ValueOf<typeof ingressClasses>, wanted: string) {
-  return wanted
-    ? classes.find(({ name }) => name === wanted)
-    : (classes.find(({ isDefault }) => isDefault) ??
-        classes.find(({ controller }) => controller === openShiftRouter));
-}
 
 /** The controller of a rendered Ingress, if its class can be read. */
 export async function controllerOf(

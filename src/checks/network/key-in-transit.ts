@@ -7,9 +7,9 @@ import { gateways } from '../../facts/reads/gateways.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
+import { hostsOf, ingressTls } from '../shared/ingress-tls.ts';
 import { type Check, subjects } from '../types.ts';
 import { controllerOf } from './ingress.ts';
-import { hostsOf, ingressTls } from './ingress-tls.ts';
 
 export const keyInTransitCheck: Check = {
   id: 'XV-719',

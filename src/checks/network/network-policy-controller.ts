@@ -1,14 +1,14 @@
 import { textsAt } from '../../cluster/objects/rendered.ts';
 import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { warn } from '../results.ts';
 import type { CheckResult, Remedy } from '../types.ts';
-import { classNameOf, findClass } from './ingress.ts';
+import { classNameOf } from './ingress.ts';
 import { admitsAddresses, findForIngress } from './network-policy-load-balancers.ts';
 
 type Values = CheckInput['values'];

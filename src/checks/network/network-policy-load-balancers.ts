@@ -1,7 +1,7 @@
 import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
-import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { getNode, type TreeNode } from '../../values/tree.ts';
@@ -9,7 +9,7 @@ import { warn } from '../results.ts';
 import type { CheckResult, Remedy } from '../types.ts';
 import { gkeGatewayController } from './cloud-load-balancers.ts';
 import { parentsOf } from './gateway.ts';
-import { classNameOf, findClass, isServedByGke } from './ingress.ts';
+import { classNameOf, isServedByGke } from './ingress.ts';
 
 type Values = CheckInput['values'];
 

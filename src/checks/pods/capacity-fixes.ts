@@ -3,6 +3,7 @@ import type { NodeFact } from '../../facts/scheduling/nodes.ts';
 import { requestOf, type Unplaced } from '../../facts/scheduling/place.ts';
 import { nodeResources, type PodSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { isForWorkloads } from '../shared/taints.ts';
 import {
   fewerReplicas,
   resourceChanges,
@@ -11,7 +12,6 @@ import {
 } from '../shared/workloads.ts';
 import type { Remedy, ValueChange } from '../types.ts';
 import { withStopFirst } from './rollouts.ts';
-import { isForWorkloads } from './taints.ts';
 
 type Change = (workload: ScheduledWorkload) => ScheduledWorkload;
 

@@ -13,15 +13,15 @@ import { nodeResources } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { amountText } from '../shared/amounts.ts';
+import { describeLostVolume, lostVolumeRemedies } from '../shared/lost-volumes.ts';
+import { explainTaints, explainWithoutWorkers, isControlPlane } from '../shared/taints.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
-import { describeLostVolume, lostVolumeRemedies } from '../storage/lost-volumes.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { capacityFixes } from './capacity-fixes.ts';
 import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
 import { findGrowth } from './node-growth.ts';
 import { stopFirst } from './rollouts.ts';
 import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
-import { explainTaints, explainWithoutWorkers, isControlPlane } from './taints.ts';
 
 /** Room on the nodes. */
 export const capacityChecks: readonly Check[] = [

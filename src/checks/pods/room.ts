@@ -11,8 +11,8 @@ import {
   type VolumeTopology,
 } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { type LostVolume, lostVolume } from '../shared/lost-volumes.ts';
 import { newClaims } from '../storage/claims.ts';
-import { type LostVolume, lostVolume } from '../storage/lost-volumes.ts';
 import { needsOneMore, type Rollouts, rolloutsOf } from './rollouts.ts';
 
 export type Nodes = ValueOf<typeof nodes>;

@@ -20,13 +20,13 @@ import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { orPass, report, unanswered } from '../results.ts';
-import { storageClassPath } from '../storage/claims.ts';
 import {
   adviseDeleting,
   type EmptyClaims,
   findEmptyStatefulSet,
   isUnbound,
-} from '../storage/empty-claims.ts';
+} from '../shared/empty-claims.ts';
+import { storageClassPath } from '../storage/claims.ts';
 import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import {
   describeKept,

@@ -20,12 +20,17 @@ import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
+import { adviseDeleting, findEmptyStatefulSet, isUnbound } from '../shared/empty-claims.ts';
+import {
+  isStatic,
+  releasedProblems,
+  requestedSize,
+  type StaticClaim,
+} from '../shared/released-volumes.ts';
 import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import { storageClassPath } from './claims.ts';
-import { adviseDeleting, findEmptyStatefulSet, isUnbound } from './empty-claims.ts';
 import { type WantedClaim, withoutFreeVolume } from './free-volumes.ts';
 import { liveVolume } from './possible-volumes.ts';
-import { isStatic, releasedProblems, requestedSize, type StaticClaim } from './released-volumes.ts';
 import { stopsReadyPod } from './stops-ready-pod.ts';
 
 type Input = Pick<CheckInput, 'target' | 'objects' | 'values' | 'current'>;

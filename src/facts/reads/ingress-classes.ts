@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { ownOfKind, replacing } from '../own-objects.ts';
-import { defineRead, unwrap } from '../reads.ts';
+import { defineRead, unwrap, type ValueOf } from '../reads.ts';
 
 const schema = z.array(
   z.strictObject({ name: z.string(), controller: z.string(), isDefault: z.boolean() }),
@@ -33,3 +33,23 @@ export const ingressClasses = defineRead({
   withRelease: (live, input) =>
     replacing(live, ownOfKind(input, 'IngressClass', ingressClass).map(toClass)),
 });
+
+/** The default target type by controller: the AWS Load Balancer Controller, and EKS Auto Mode. */
+export const albDefaults: ReadonlyMap<string, string> = new Map([
+  ['ingress.k8s.aws/alb', 'instance'],
+  ['eks.amazonaws.com/alb', 'ip'],
+]);
+
+/**
+ * Serves an Ingress without a class, although its own class is no default.
+ * Source: openshift/route-controller-manager, pkg/route/ingress
+ */
+const openShiftRouter = 'openshift.io/ingress-to-route';
+
+/** The class that serves an Ingress with this class name. */
+export function findClass(classes: ValueOf<typeof ingressClasses>, wanted: string) {
+  return wanted
+    ? classes.find(({ name }) => name === wanted)
+    : (classes.find(({ isDefault }) => isDefault) ??
+        classes.find(({ controller }) => controller === openShiftRouter));
+}

@@ -1,6 +1,5 @@
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
-import { useContextNamespace } from '../../checks/cluster/namespace.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { withNewProject } from '../../cluster/failures/new-project.ts';
@@ -10,7 +9,7 @@ import { type Owner, ownerOf } from '../../cluster/objects/object-owner.ts';
 import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import type { ApiFailure, ApiResult, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
-import type { NamespaceState } from '../../facts/check-input.ts';
+import { type NamespaceState, useContextNamespace } from '../../facts/check-input.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { ReleaseReader } from '../types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../volumes/claims.ts';

@@ -1,6 +1,6 @@
 import type { ServerName } from '../../base/backends.ts';
-import type { LostVolume } from '../../checks/storage/lost-volumes.ts';
-import type { ReleasedVolumes } from '../../checks/storage/released-volumes.ts';
+import type { LostVolume } from '../../checks/shared/lost-volumes.ts';
+import type { ReleasedVolumes } from '../../checks/shared/released-volumes.ts';
 import type { ManifestObject, WorkloadKind } from '../../cluster/objects/manifest.ts';
 import type {
   Event,

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { tlsEntriesOf } from '../../checks/network/ingress-tls.ts';
+import { tlsEntriesOf } from '../../checks/shared/ingress-tls.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event } from '../../cluster/objects/objects.ts';

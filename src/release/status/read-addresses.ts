@@ -1,6 +1,5 @@
 import * as z from 'zod/mini';
-import { findClass } from '../../checks/network/ingress.ts';
-import { ingressClassOf, isServedByAlb } from '../../checks/network/ingress-tls.ts';
+import { ingressClassOf, isServedByAlb } from '../../checks/shared/ingress-tls.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event, type Metadata, node, secret, service } from '../../cluster/objects/objects.ts';
@@ -8,7 +7,7 @@ import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
 import { mountsOf } from '../../facts/access/mounts.ts';
-import { listIngressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, listIngressClasses } from '../../facts/reads/ingress-classes.ts';
 import { readNodeDistribution } from '../../facts/reads/server.ts';
 import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
 import { redactLine } from '../rollout/diagnose.ts';

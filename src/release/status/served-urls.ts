@@ -1,4 +1,4 @@
-import { ingressTls } from '../../checks/network/ingress-tls.ts';
+import { ingressTls } from '../../checks/shared/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Metadata } from '../../cluster/objects/objects.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { type LostVolume, lostVolume } from '../../checks/storage/lost-volumes.ts';
+import { type LostVolume, lostVolume } from '../../checks/shared/lost-volumes.ts';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import {
   type Pod,

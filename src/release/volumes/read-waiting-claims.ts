@@ -1,4 +1,4 @@
-import { findReleased, isStatic, requestedSize } from '../../checks/storage/released-volumes.ts';
+import { findReleased, isStatic, requestedSize } from '../../checks/shared/released-volumes.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { persistentVolume, storageClass } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';

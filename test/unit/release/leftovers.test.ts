@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { finalState, nextSteps } from '../../../src/apply/uninstall/messages.ts';
 import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
-import { findReleased } from '../../../src/checks/storage/released-volumes.ts';
+import { findReleased } from '../../../src/checks/shared/released-volumes.ts';
 import { type Pod, persistentVolume } from '../../../src/cluster/objects/objects.ts';
 import { describeLeftovers } from '../../../src/release/pods/leftovers.ts';
 import { describePod } from '../../../src/release/rollout/pod-state.ts';

@@ -1,9 +1,9 @@
-import { adviseDeleting, isUnbound } from '../../../checks/storage/empty-claims.ts';
+import { adviseDeleting, isUnbound } from '../../../checks/shared/empty-claims.ts';
 import {
   describeReleased,
   type ReleasedVolumes,
   releasedRemedies,
-} from '../../../checks/storage/released-volumes.ts';
+} from '../../../checks/shared/released-volumes.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
 import { claimName } from '../../../cluster/objects/stateful-set-claims.ts';

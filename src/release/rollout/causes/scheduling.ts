@@ -2,7 +2,7 @@ import {
   describeLostVolume,
   type LostVolume,
   lostVolumeRemedies,
-} from '../../../checks/storage/lost-volumes.ts';
+} from '../../../checks/shared/lost-volumes.ts';
 import type { Event, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';

@@ -4,7 +4,7 @@ import {
   explainWithoutWorkers,
   isControlPlane,
   isForWorkloads,
-} from '../../../checks/pods/taints.ts';
+} from '../../../checks/shared/taints.ts';
 import type { Remedy } from '../../../checks/types.ts';
 import { ownCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';

@@ -244,7 +244,7 @@ test('XV-704 suggests only Gateways that accept the route', async () => {
 
 describe('fixes', async () => {
   const fixable: Row[] = [];
-  // The key shows only in rendered pods: test/chart/recorded-checks.test.ts tries that fix.
+  // The key shows only in rendered pods: test/chart/recorded-checks.slow.test.ts tries that fix.
   for (const row of table.filter(([id]) => id !== 'XV-701'))
     if (!staysOpen.includes(row[1]) && withChanges(await runCheck(row[0], row[2])))
       fixable.push(row);

@@ -163,7 +163,7 @@ describe('a failure of the API key container', () => {
     [
       'a bad key',
       ended({ exitCode: 1, message: 'The API key is empty.\n' }),
-      /serves no requests.*The API key is empty .*Secret xerv-api-key.*logs --previous -c auth/,
+      /serves no requests.*The API key is empty .*Secret xerv-api-key.*logs --previous -c auth/s,
     ],
     ['its memory', ended({ exitCode: 137, reason: 'OOMKilled' }), /auth\.resources\.limits/],
     ['its image', waiting('ErrImagePull', 'not found'), /haproxy:3\.2.*--set auth\.image=/s],

@@ -5,7 +5,7 @@ import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
-import { withoutPodAdvice } from '../review/undone-cause.ts';
+import { unpack } from '../shell/command.ts';
 import { evidenceLines } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
@@ -117,8 +117,9 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
   const values = describeValues(diagnosis);
   if (isAboutImage(diagnosis) || isOutOfMemory(diagnosis))
     return isChangeable(diagnosis) ? values : [adviceForKeys(diagnosis.next)];
-  // The advice begins with the values. "Logs" stands for the commands that look at the pod.
-  return values.length > 0 ? adviceForKeys(withoutPodAdvice(diagnosis).next).split('\n') : [];
+  // The advice begins with the values. The options stand for its commands.
+  const hasNoCommand = (line: string) => unpack(line).calls.length === 0;
+  return values.length > 0 ? diagnosis.next.split('\n').filter(hasNoCommand) : [];
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */

@@ -115,16 +115,7 @@ export async function makePlan(
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
 
   // Summarise.
-  const planned = {
-    request,
-    draft,
-    report,
-    findings,
-    files,
-    install: withoutSteps,
-    compared,
-    revisions,
-  };
+  const planned = { request, draft, report, findings, files, withoutSteps, compared, revisions };
   const preview = completePreview(planned);
   const review = await writeReview(context, { ...planned, valueChanges, otherInstalls });
   const change = {

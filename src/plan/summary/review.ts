@@ -82,23 +82,29 @@ interface Planned {
   readonly report: CheckReport;
   readonly findings: readonly Finding[];
   readonly files: PlannedFiles;
-  readonly install: InstallChange;
+  readonly withoutSteps: InstallChange;
   readonly compared: Awaited<ReturnType<typeof compareWithLive>>;
   readonly revisions: Revisions | undefined;
 }
 
 /** Adds to the preview what the values files and helm's history say. */
-export function completePreview({ draft, files, install, compared, revisions }: Planned): Preview {
+export function completePreview({
+  draft,
+  files,
+  withoutSteps,
+  compared,
+  revisions,
+}: Planned): Preview {
   const { forgotten: forgottenFiles, merge } = files;
   const workingRevision = revisions && lastWorkingRevision(revisions);
   return {
     ...compared.preview,
     ...(forgottenFiles && { forgottenFiles }),
     ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
-    upgradeNotes: notesOf(draft, install.manifest),
+    upgradeNotes: notesOf(draft, withoutSteps.manifest),
     ...wayBackOf(
       draft,
-      install.manifest.objects,
+      withoutSteps.manifest.objects,
       workingRevision,
       compared.steps.some(isFinalHelm),
     ),
@@ -114,15 +120,15 @@ export async function writeReview(
   },
 ): Promise<Review> {
   const { signal, flags } = context;
-  const { request, draft, findings, files, install, compared, revisions } = planned;
+  const { request, draft, findings, files, withoutSteps, compared, revisions } = planned;
   const { api, live } = draft;
-  const { target, manifest, valuesFile } = install;
+  const { target, manifest, valuesFile } = withoutSteps;
   const { preview, steps, restarts } = compared;
   const { forgotten: forgottenFiles, merge, undone } = files;
   const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
   const makesRevision = steps.some(isFinalHelm);
-  const change = await describeChange(draft, install, preview, signal);
+  const change = await describeChange(draft, withoutSteps, preview, signal);
   const described = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
   const risks = [
@@ -169,14 +175,21 @@ export async function writeReview(
 /** Returns the parts of the review that only a first install has. */
 async function describeFirstInstall(
   { env, signal }: CommandContext,
-  { draft, install, compared, report: { cluster } }: Planned,
+  { draft, withoutSteps, compared, report: { cluster } }: Planned,
 ): Promise<Pick<Review, 'choices' | 'totals' | 'limits' | 'takenSettings'>> {
   const { live, chart, effective } = draft;
   if (live) return { choices: [] };
-  const { unrecorded, manifest } = install;
+  const { unrecorded, manifest } = withoutSteps;
   const hasImage = Boolean(env.XERV_PLAYGROUND || unrecorded);
   return {
-    choices: await describeInstall(draft, install, compared.preview, cluster, signal, hasImage),
+    choices: await describeInstall(
+      draft,
+      withoutSteps,
+      compared.preview,
+      cluster,
+      signal,
+      hasImage,
+    ),
     ...(unrecorded && { takenSettings: compareTakenSettings(unrecorded, manifest.objects) }),
     totals: await describeTotals(manifest.objects, cluster),
     ...(chart.bundled && { limits: limitsNote(typedValuesFor(chart, effective)) }),

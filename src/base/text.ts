@@ -6,6 +6,10 @@ export const withoutFullStop = (sentence: string): string => sentence.replace(/\
 export const asClause = (sentence: string): string =>
   sentence.charAt(0).toLowerCase() + withoutFullStop(sentence).slice(1);
 
+/** Shortens a text to this many characters, the last of which is an ellipsis. */
+export const truncate = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text;
+
 /** `1 volume`, `3 volumes`. */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;

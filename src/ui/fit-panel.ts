@@ -1,4 +1,4 @@
-import { counted } from '../base/text.ts';
+import { counted, truncate } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import { wrap } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -64,11 +64,8 @@ export function fitPanel(
 
 const isWarning = ({ sign }: Line) => sign === 'warning';
 
-function giveWay(note: Note, columns: number): Note {
-  const room = columns - signWidth;
-  const isCut = note.givesWay && note.text.length > room;
-  return isCut ? { ...note, text: `${note.text.slice(0, room - 1)}…` } : note;
-}
+const giveWay = (note: Note, columns: number): Note =>
+  note.givesWay ? { ...note, text: truncate(note.text, columns - signWidth) } : note;
 
 /** Each pod keeps its name and its state, and each fact its whole text. */
 function fitColumns({ pods, facts }: Panel, columns: number, shell: Shell) {

@@ -1,4 +1,4 @@
-import { cut, firstShown } from '../base/text.ts';
+import { cut, firstShown, truncate } from '../base/text.ts';
 import { maskValues } from './masked-manifest.ts';
 import { printPath } from './path.ts';
 import { areEqual, getChild, isList, isTree, type Path, type Tree, type TreeNode } from './tree.ts';
@@ -162,5 +162,5 @@ function textOf({ masked }: Side): string {
 
 function shorten(text: string, start: number): string {
   const shown = start > 0 ? `…${text.slice(start)}` : text;
-  return shown.length > maxValueLength ? `${shown.slice(0, maxValueLength - 1)}…` : shown;
+  return truncate(shown, maxValueLength);
 }

@@ -1,3 +1,4 @@
+import { truncate } from '../base/text.ts';
 import { briefEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLogText } from '../plain/log-lines.ts';
@@ -61,5 +62,5 @@ export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
 function fitRows(text: string, rows: number): string {
   // Wrapping between words leaves the end of a row empty.
   const length = rows === 1 ? room.columns : rows * (room.columns - 10);
-  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
+  return truncate(text, length);
 }

@@ -146,7 +146,7 @@ function shorten(
       ...texts,
       image: undefined,
       replicas: workloadOf(objects).replicas?.toString(),
-      ...(size && { 'storage-size': size, 'persistence-size': size }),
+      ...(size && Object.fromEntries(sizeQuestions.map((id) => [id, size]))),
     },
   };
 }

@@ -24,6 +24,7 @@ export function endedCause(pod: Pod, context: CauseContext): PossibleCause {
 
 /** Older leftovers say nothing about the pods that are missing now. */
 const recentSeconds = 600;
+const ageOf = ({ metadata }: Pod, now: number) => secondsSince(metadata.creationTimestamp, now);
 
 /** The kubelet's words for a pod that it evicts or refuses because a resource has run out. */
 const lacksResource = /^OutOf|low on resource|exceeds|Pressure/;
@@ -35,10 +36,10 @@ export function findRepeatedEnds(
 ): PossibleCause[] {
   const { name, replicas, pods, leftovers = [] } = workload;
   const ready = pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
-  const ageOf = ({ metadata }: Pod) => secondsSince(metadata.creationTimestamp, context.now);
+  const { now } = context;
   const recent = leftovers
-    .filter((pod) => isCurrentPod(workload, pod) && ageOf(pod) < recentSeconds)
-    .sort((one, other) => ageOf(one) - ageOf(other));
+    .filter((pod) => isCurrentPod(workload, pod) && ageOf(pod, now) < recentSeconds)
+    .sort((one, other) => ageOf(one, now) - ageOf(other, now));
   const [newest] = recent;
   // One shutdown of a node can end all pods once.
   if (!newest || ready.length >= replicas || recent.length <= replicas) return [];
@@ -71,7 +72,7 @@ export function findForbiddenSysctl(
   const { now, isNewPod = () => true } = context;
   const current = [...pods, ...leftovers].filter((pod) => isCurrentPod(workload, pod));
   const refused = current
-    .filter(({ metadata }) => secondsSince(metadata.creationTimestamp, now) < recentSeconds)
+    .filter((pod) => ageOf(pod, now) < recentSeconds)
     .findLast((pod) => endReason(pod) === 'SysctlForbidden' && isNewPod(pod));
   const isAdmitted = (pod: Pod) => !hasEnded(pod) && containersOf(pod).length > 0;
   if (!refused || replicas === 0 || current.some(isAdmitted)) return undefined;

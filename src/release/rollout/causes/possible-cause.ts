@@ -1,3 +1,4 @@
+import { truncate } from '../../../base/text.ts';
 import type { Event, Metadata, Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import type { Release } from '../../../cluster/types.ts';
@@ -174,7 +175,7 @@ export function quoteEvent(event: Event): string {
 /** Puts a message on one line of at most 600 characters. */
 export function oneLine(text: string | null | undefined): string {
   const line = (text ?? '').replace(/\s+/g, ' ').trim();
-  return line.length > 600 ? `${line.slice(0, 599)}…` : line;
+  return truncate(line, 600);
 }
 
 /** The flag with which `logs` reads a container. It reads XERV's by default. */

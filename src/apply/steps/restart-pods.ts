@@ -15,8 +15,8 @@ import { findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.
 import { createNodeWait, type NodeWait } from '../../release/rollout/node-wait.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
+import { confirmedCauses, type Sighting } from '../../release/rollout/sightings.ts';
 import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
-import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
 import { ownFields } from '../field-manager.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';

@@ -18,7 +18,7 @@ import { nameValues } from '../../release/rollout/name-values.ts';
 import { allContainersOf, containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
-import { confirmedCauses, type Sighting } from '../../release/rollout/watch.ts';
+import { confirmedCauses, type Sighting } from '../../release/rollout/sightings.ts';
 import type { Attempt } from '../steps/step.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { harmlessStartOf, type Trial, trialSeconds, validatorOf } from './trial-pod.ts';

@@ -8,11 +8,8 @@ import {
   type PossibleCause,
 } from '../../../../src/release/rollout/causes/possible-cause.ts';
 import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
-import {
-  confirmedCauses,
-  type Sighting,
-  watchRollout,
-} from '../../../../src/release/rollout/watch.ts';
+import { confirmedCauses, type Sighting } from '../../../../src/release/rollout/sightings.ts';
+import { watchRollout } from '../../../../src/release/rollout/watch.ts';
 import { makePod, makeSet } from '../../../support/snapshots.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };

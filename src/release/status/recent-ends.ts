@@ -13,7 +13,7 @@ import {
 } from '../rollout/causes/container.ts';
 import { adviseMoreMemory } from '../rollout/causes/container-values.ts';
 import type { CauseContext } from '../rollout/causes/possible-cause.ts';
-import { containersOf, nameBriefly } from '../rollout/pod-state.ts';
+import { containersOf, isInitContainer, nameBriefly } from '../rollout/pod-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
 
 const dayMilliseconds = 24 * 3600 * 1000;
@@ -74,7 +74,7 @@ function causeOf(reason: string | null | undefined): End['cause'] {
 function needsAttention(end: End): boolean {
   // A node's reboot is no fault of the release, so only the lost pipelines matter.
   if (end.cause === 'unknown') return losesPipelines(end);
-  return end.cause === 'memory' || end.container === xervContainer;
+  return end.cause === 'memory' || !isInitContainer(end.pod, end.container);
 }
 
 const losesPipelines = ({ pod, container }: End): boolean =>

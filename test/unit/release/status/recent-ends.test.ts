@@ -82,6 +82,19 @@ test.each<Row & { says: RegExp }>([
     container: { name: 'istio-proxy' },
     says: /webhook/,
   },
+  {
+    when: 'a sidecar crashed',
+    end: { reason: 'Error', exitCode: 1 },
+    container: { name: 'auth' },
+    says: /^Container auth of xerv-0 ended 3 minutes ago(?!.*pipelines).*logs --previous -c auth/,
+  },
+  {
+    when: 'a native sidecar ended without an error',
+    end: { reason: 'Completed', exitCode: 0 },
+    container: { name: 'shipper' },
+    pod: { spec: { initContainers: [{ name: 'shipper', restartPolicy: 'Always' }] } },
+    says: /^Container shipper of xerv-0 ended/,
+  },
 ])('there is a notice if $when', ({ says, ...row }) => {
   expect(noticesOf(podOf(row))).toEqual([expect.stringMatching(says)]);
 });
@@ -89,7 +102,13 @@ test.each<Row & { says: RegExp }>([
 test.each<Row>([
   { when: 'nothing ended', container: { lastState: {} } },
   { when: 'it is over a day ago', end: { finishedAt: '2026-02-01T09:59:00Z' } },
-  { when: 'another container crashed', end: { reason: 'Error' }, container: { name: 'auth' } },
+  { when: 'a reboot ended a sidecar', end: { reason: 'Unknown' }, container: { name: 'auth' } },
+  {
+    when: 'an init container needed a second try',
+    end: { reason: 'Error' },
+    container: { name: 'prepare' },
+    pod: { spec: { initContainers: [{ name: 'prepare' }] } },
+  },
   { when: 'a diagnosis explains it', pod: { ready: false } },
   { when: 'the pod is being deleted', pod: { deleted: '2026-02-02T09:56:00Z' } },
 ])('there is no notice if $when', (row) => {

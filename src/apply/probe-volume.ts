@@ -1,8 +1,13 @@
 import { inParallel } from '../base/in-parallel.ts';
 import { compareNames } from '../base/text.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
+import { xervContainer } from '../cluster/objects/xerv-workloads.ts';
 import type { Diagnosis } from '../release/events.ts';
-import { adviseOwningVolume } from '../release/rollout/causes/container-values.ts';
+import {
+  adviseWritableData,
+  type DataMount,
+  findDataMount,
+} from '../release/rollout/causes/data-mount.ts';
 import type { AdviceContext } from '../release/rollout/causes/possible-cause.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import type { ReleaseWriter } from '../release/types.ts';
@@ -12,14 +17,6 @@ export type VolumeProbe =
   | { readonly kind: 'writable' }
   | { readonly kind: 'unwritable'; readonly diagnosis: Diagnosis }
   | { readonly kind: 'unknown'; readonly why: string };
-
-interface DataVolume {
-  readonly pod: string;
-  readonly node: string;
-  readonly container: string;
-  readonly path: string;
-  readonly claim: string;
-}
 
 /** Each probe starts a kubectl. */
 const parallelProbes = 5;
@@ -36,11 +33,12 @@ export async function probeVolume(
 ): Promise<VolumeProbe> {
   const volumes = pods
     .filter(isPodReady)
-    .map(findDataVolume)
-    .filter((data) => data !== undefined)
-    .sort((a, b) => compareNames(a.pod, b.pod));
+    .sort((a, b) => compareNames(a.metadata.name, b.metadata.name))
+    .flatMap((pod) => findDataMount(pod, context) ?? [])
+    // XERV can always write to an emptyDir that the chart mounts.
+    .filter(({ volume, usersMount }) => usersMount || !volume.emptyDir);
   // The map keeps the last member on each node, which has the newest volume.
-  const newestByNode = new Map(volumes.map((volume) => [volume.node, volume]));
+  const newestByNode = new Map(volumes.map((volume) => [volume.pod.spec.nodeName, volume]));
   const probes = await inParallel([...newestByNode.values()], parallelProbes, (volume) =>
     probePod(deps, context, volume, signal),
   );
@@ -52,12 +50,22 @@ export async function probeVolume(
 async function probePod(
   { runInPod }: Pick<ReleaseWriter, 'runInPod'>,
   context: AdviceContext,
-  { pod, container, path, claim }: DataVolume,
+  data: DataMount,
   signal: AbortSignal | undefined,
 ): Promise<VolumeProbe> {
+  const { path, volume } = data;
+  const pod = data.pod.metadata.name;
+  // The pod itself shows this, so it also holds for a user who may not run commands there.
+  if (data.isReadOnly)
+    return diagnoseUnwritable(
+      data,
+      `volume ${volume.name} is mounted read-only at ${path}`,
+      context,
+    );
+
   const command = ['test', '-w', path];
   const result = await runInPod(
-    { namespace: context.target.namespace, pod, container, command, readOnly: true },
+    { namespace: context.target.namespace, pod, container: xervContainer, command, readOnly: true },
     signal,
   );
   if (!result.ran) return { kind: 'unknown', why: result.why };
@@ -67,27 +75,27 @@ async function probePod(
       kind: 'unknown',
       why: `“${command.join(' ')}” ended with exit code ${result.exitCode}`,
     };
+
+  const claim = volume.persistentVolumeClaim?.claimName;
+  const place = claim ? `the volume of PVC ${claim}` : `volume ${volume.name}`;
+  return diagnoseUnwritable(data, `${command.join(' ')}: no permission, on ${place}`, context);
+}
+
+function diagnoseUnwritable(
+  data: DataMount,
+  evidence: string,
+  context: AdviceContext,
+): VolumeProbe {
+  const { name } = data.pod.metadata;
+  const place = data.usersMount ? data.path : 'its volume';
   return {
     kind: 'unwritable',
     diagnosis: {
       cause: 'unwritable-data',
-      object: `Pod ${pod}`,
-      message: `${pod} runs, but cannot write to its volume, so every new pipeline fails`,
-      evidence: [`${command.join(' ')}: no permission, on the volume of PVC ${claim}`],
-      next: adviseOwningVolume(context),
+      object: `Pod ${name}`,
+      message: `${name} runs, but cannot write to ${place}, so every new pipeline fails`,
+      evidence: [evidence],
+      ...adviseWritableData(data, context),
     },
   };
-}
-
-/** Returns where a pod writes its data, if that is on a PVC. */
-function findDataVolume({ metadata, spec }: Pod): DataVolume | undefined {
-  for (const { name, env, volumeMounts } of spec.containers) {
-    const path = env.find((variable) => variable.name === 'XERV_DATA_DIR')?.value;
-    const mount = volumeMounts.find(({ mountPath }) => mountPath === path);
-    const volume = spec.volumes.find((candidate) => candidate.name === mount?.name);
-    const claim = volume?.persistentVolumeClaim?.claimName;
-    if (path && claim)
-      return { pod: metadata.name, node: spec.nodeName ?? '', container: name, path, claim };
-  }
-  return undefined;
 }

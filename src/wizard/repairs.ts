@@ -1,4 +1,4 @@
-import { containerValues, type Diagnosis, nodeArchitecture } from '../release/events.ts';
+import { containerValues, type Diagnosis, nodeArchitecture, readyFix } from '../release/events.ts';
 import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
 import { buildImage } from './build-image.ts';
 import { changeImage, changeMemory } from './change-container.ts';
@@ -49,7 +49,7 @@ export const repairs: readonly Repair[] = [
   {
     value: 'own-volume',
     label: 'Make XERV the owner of its volume',
-    isFor: ({ cause }) => cause === 'unwritable-data',
+    isFor: (diagnosis) => diagnosis.cause === 'unwritable-data' && readyFix in diagnosis,
     ask: async (state) =>
       withChoices(state, {
         edits: { ...state.choices.edits, 'volumePermissions.enabled': 'true' },

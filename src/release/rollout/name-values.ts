@@ -62,7 +62,10 @@ function valuesOfField(
   return !failing || getNode(failing.values, path) !== undefined || hasDefault(path) ? [path] : [];
 }
 
-function findSources(paths: readonly Path[], failing: FailingValues | undefined): NamedValue[] {
+export function findSources(
+  paths: readonly Path[],
+  failing: FailingValues | undefined,
+): NamedValue[] {
   const distinct = new Map(paths.map((path) => [printPath(path), path]));
   return [...distinct].map(([printed, path]) => {
     const source = sourceOf(failing?.layers ?? [], path);
@@ -71,7 +74,7 @@ function findSources(paths: readonly Path[], failing: FailingValues | undefined)
 }
 
 /** Says which values a diagnosis points to, and which have changed. It prints no value's content. */
-export function describeValues({ values, changes, changedSince }: Diagnosis): string[] {
+export function describeValues({ values, changes, changedSince }: Partial<Diagnosis>): string[] {
   const list = (named: readonly NamedValue[]) =>
     joinWithAnd(named.map(({ path, source }) => withSource(path, source)));
   const since = changedSince ? `since revision ${changedSince}` : 'from the defaults';

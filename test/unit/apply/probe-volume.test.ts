@@ -67,7 +67,7 @@ test('advises the typed install again if its failure removes the release', async
   });
 });
 
-test('probes no pod if the data is not on a PVC', async () => {
+test('probes no pod if the data is on the chart’s emptyDir', async () => {
   const runInPod = () => Promise.reject(new Error('asked'));
 
   expect(

@@ -140,10 +140,3 @@ export function adviseMoreMemory(pod: Pod, container: string, context: CauseCont
     upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),
   );
 }
-
-/** The advice for a volume that XERV may not write to. */
-export const adviseOwningVolume = (context: AdviceContext): string =>
-  advise(
-    'Make XERV the owner of its volume',
-    upgradeWithValues(context, [[['volumePermissions', 'enabled'], true]]),
-  );

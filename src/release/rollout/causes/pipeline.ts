@@ -3,7 +3,8 @@ import { advise } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { rejectedPipeline } from '../../events.ts';
-import { adviseOwningVolume, upgradeWithFlag } from './container-values.ts';
+import { upgradeWithFlag } from './container-values.ts';
+import { adviseWritableData, findDataMount } from './data-mount.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */
@@ -25,26 +26,27 @@ export const nameDefinition = (context: CauseContext): string =>
 
 /** Explains a container that was stopped because XERV did not load the release's pipeline. */
 export function pipelineCause(
-  { metadata: { name, uid } }: Pod,
+  pod: Pod,
   status: ContainerStatus,
   context: CauseContext,
 ): PossibleCause | undefined {
+  const { name, uid } = pod.metadata;
   const { target, redact } = context;
   const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
   const start = ended.indexOf(marker);
   if (status.ready || start === -1) return undefined;
   const answer = readAnswer(ended.slice(start + marker.length));
   const said = oneLine(redact(answer.text));
-  const isUnwritable = /^E601.*Permission denied/.test(said);
+  const data = findDataMount(pod, context);
+  const isUnwritable =
+    said.startsWith('E601') && (data?.isReadOnly || said.includes('Permission denied'));
   const nextStep = () => {
     if (answer.isRejection)
       return advise(
         `Correct ${nameDefinition(context)}, then upgrade`,
         upgradeWithFlag(context, 'pipeline', typedFile(context) ?? 'FILE'),
       );
-    return isUnwritable
-      ? adviseOwningVolume(context)
-      : `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
+    return `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
   };
   return {
     key: `${uid}/pipeline`,
@@ -56,7 +58,7 @@ export function pipelineCause(
       message: `${name} ${answer.isRejection ? 'rejected' : 'could not load'} the pipeline: ${said}`,
       evidence: [`container ${status.name} was stopped because its postStart hook failed`],
       ...(answer.isRejection && { [rejectedPipeline]: nameDefinition(context) }),
-      next: nextStep(),
+      ...(isUnwritable ? adviseWritableData(data, context) : { next: nextStep() }),
     },
   };
 }

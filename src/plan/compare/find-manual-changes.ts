@@ -49,7 +49,7 @@ export async function findManualChanges(
     const given = before.get(name);
     if (action !== 'changed' || object?.state !== 'present' || !given) return [];
     return changes
-      .filter((change) => !isRestart(change))
+      .filter((change) => !isRestart(change) && !isOmittedZero(change, given))
       .map(({ path }) => ({
         object: name,
         path,
@@ -71,6 +71,15 @@ export async function findManualChanges(
 function isRestart({ path, before }: FieldChange): boolean {
   const keys = path.endsWith('.annotations') && isTree(before) ? Object.keys(before) : [path];
   return keys.every((key) => key.includes(restartedAt));
+}
+
+/**
+ * Whether a field is absent only because the API server omits most that are 0, false or empty.
+ * If the dry run brings the same value back, the server does store it, so someone has removed it.
+ */
+function isOmittedZero({ path, before, after }: FieldChange, recorded: Tree): boolean {
+  const value = readField(recorded, path);
+  return before === undefined && !value && after !== value;
 }
 
 /** Whether a field manager is no person. helm 3 names itself after its file, such as `helm3`. */

@@ -60,6 +60,14 @@ export const dyingSidecar: Slip = sidecar(
   'sleep 3; echo lost the collector; exit 1',
 );
 
+/** It lives long enough for its pod to get ready, but not for `minReadySeconds`. */
+export const slowlyDyingSidecar: Slip = sidecar('sidecar-dies-later', 'sleep 8; exit 1');
+
+/** It stands for a version of XERV that crashes after its start. */
+export const dyingServer: Slip = server('server-dies-soon', 'command', {
+  command: ['sh', '-c', 'xerv serve --host 0.0.0.0 --port 8080 & sleep 8; exit 1'],
+});
+
 /** The control: it fails twice at once, and then stays up. */
 export const recoveringSidecar: Slip = sidecar(
   'sidecar-recovers',

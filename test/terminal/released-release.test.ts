@@ -3,6 +3,7 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { isNewer } from '../../src/base/versions.ts';
 import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
@@ -87,6 +88,17 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       });
       const before = await identities();
       expect(before).toHaveLength(6);
+
+      const pods = async () =>
+        (await here('get', 'pods', '-o=jsonpath={.items[*].metadata.uid}')).stdout;
+      const podsBefore = await pods();
+      const plain = await run(['upgrade', '--yes']);
+      expect(plain.code, plain.stdout + plain.stderr).toBe(0);
+      expect(plain.stdout.replaceAll(/\s+/g, ' ')).toContain('set minReadySeconds to 0');
+      const pause = await here('get', 'statefulset/xerv', '-o=jsonpath={.spec.minReadySeconds}');
+      expect(pause.stdout).toBe('10');
+      // The pods of older releases restart for a new mount.
+      if (isNewer(version, '0.4.0')) expect(await pods()).toBe(podsBefore);
 
       const upgraded = await run(['upgrade', '--log-level', 'warn', '--yes', '-o', 'json']);
       expect(outcomeOf(upgraded), upgraded.stderr).toMatchObject({ outcome: 'done' });

@@ -1,5 +1,8 @@
 /** @typedef {import('./container.mjs').Container} Container */
 
+/** A second more than the chart's `minReadySeconds`, in milliseconds. */
+const BACKDATING = 11_000;
+
 /**
  * What a kubelet reports of a pod, derived from its containers.
  * @param {import('./pod.mjs').Pod} pod
@@ -42,7 +45,8 @@ export function makePodStatus(pod) {
       const same = pod.reported?.conditions.find(
         (/** @type {any} */ one) => one.type === type && one.status === status,
       );
-      const lastTransitionTime = same?.lastTransitionTime ?? new Date().toISOString();
+      const lastTransitionTime =
+        same?.lastTransitionTime ?? makeTransitionTime(object, type === 'Ready' && isTrue);
       // null removes what was reported before.
       const { reason = null, message = null } = (!isTrue && why) || {};
       return { type, status, reason, message, lastTransitionTime };
@@ -50,6 +54,16 @@ export function makePodStatus(pod) {
     initContainerStatuses: initContainers.map(({ status }) => status),
     containerStatuses: containers.map(({ status }) => status),
   };
+}
+
+/**
+ * Dates a pod's readiness back, so that it is available at once and rollouts stay quick.
+ * @param {any} object the pod
+ * @param {boolean} becomesReady
+ */
+function makeTransitionTime({ metadata }, becomesReady) {
+  const isBackdated = becomesReady && metadata.annotations?.['test.xerv.io/backdate'] !== 'false';
+  return new Date(Date.now() - (isBackdated ? BACKDATING : 0)).toISOString();
 }
 
 /** @param {{phase?: string} | undefined} status */

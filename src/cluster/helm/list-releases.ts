@@ -159,8 +159,10 @@ function toRow(
 function stateOf(workloads: readonly BriefWorkload[], record: NewestRevision | undefined): string {
   if (record && record.status !== 'deployed') return record.status;
   if (workloads.every(({ spec }) => spec.replicas === 0)) return 'no-pods';
+  // A pod that keeps dying is ready now and then, so a new revision needs available pods.
+  const working = record?.hasRun ? 'readyReplicas' : 'availableReplicas';
   const isRolledOut = workloads.every(({ spec, status }) =>
-    [status.replicas, status.readyReplicas, status.updatedReplicas].every(
+    [status.replicas, status[working], status.updatedReplicas].every(
       (count) => count === spec.replicas,
     ),
   );

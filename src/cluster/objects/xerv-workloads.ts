@@ -67,7 +67,12 @@ export const briefWorkload = z.object({
     selector: z.object({ matchLabels: mapOf(z.string()) }),
     template: z.object({ spec: z.object({ containers: listOf(container) }) }),
   }),
-  status: z.object({ replicas: count, readyReplicas: count, updatedReplicas: count }),
+  status: z.object({
+    replicas: count,
+    readyReplicas: count,
+    availableReplicas: count,
+    updatedReplicas: count,
+  }),
 });
 export type BriefWorkload = z.infer<typeof briefWorkload>;
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { inParallel } from '../../base/in-parallel.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
-import type { Pod } from '../../cluster/objects/objects.ts';
+import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import { followsTemplate, hasImagesOf } from '../rollout/pod-template.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
@@ -19,7 +19,7 @@ import type { ReleaseReader } from '../types.ts';
 export interface Revisions extends ReleaseHistory {
   /** The earlier revision whose pods still serve. */
   readonly serving?: number;
-  /** Whether the pods of the newest revision have yet to become ready for the first time. */
+  /** Whether the pods of the newest revision have yet to become available for the first time. */
   readonly isUnfinished?: boolean;
   /** Set if the newest revision is not known to have run, but the ready pods are its own. */
   readonly isServing?: boolean;
@@ -70,7 +70,18 @@ export async function readRevisions(
 
 function isRolledOut(workload: WorkloadSnapshot): boolean {
   const ready = workload.pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
-  return ready.length >= workload.replicas;
+  return countAvailable(workload, ready) >= workload.replicas;
+}
+
+/**
+ * Counts the ready pods that have lasted for `minReadySeconds`: one that keeps dying is ready now and
+ * then, too. It asks their controllers, because our clock may differ from the cluster's.
+ */
+function countAvailable(workload: WorkloadSnapshot, ready: readonly Pod[]): number {
+  const controllers = new Set(ready.map((pod) => replicaSetOf(pod, workload) ?? workload.live));
+  const counts = [...controllers].map((controller) => controller?.status?.availableReplicas ?? 0);
+  const available = counts.reduce((sum, count) => sum + count, 0);
+  return Math.min(ready.length, available);
 }
 
 function withRan(history: ReleaseHistory, revision: number): ReleaseHistory {
@@ -84,7 +95,7 @@ function templateOf({ manifest }: Release, { kind, name }: WorkloadSnapshot) {
     ?.object.spec.template;
 }
 
-/** The revision that made the ready pods, and whether all of the remaining pods are its own and ready. */
+/** The revision that made the ready pods, and whether all remaining pods are its own and available. */
 async function findServing(
   { releases }: Reader,
   history: ReleaseHistory,
@@ -123,6 +134,7 @@ async function findServing(
     revision: release.revision,
     isWhole:
       pods.every((pod) => isPodReady(pod) && releaseOf(pod) === release) &&
+      countAvailable(workload, pods) === pods.length &&
       !workloads.some((one) => mayHaveFailedIn(release, one, history)),
   };
 }
@@ -144,11 +156,13 @@ function mayHaveFailedIn(
 }
 
 /** Webhooks change pods, so the template of a pod's ReplicaSet is more reliable. */
-function originOf(pod: Pod, { replicaSets }: WorkloadSnapshot): unknown {
+function originOf(pod: Pod, workload: WorkloadSnapshot): unknown {
+  return replicaSetOf(pod, workload)?.spec.template ?? pod;
+}
+
+function replicaSetOf(pod: Pod, { replicaSets }: WorkloadSnapshot): Workload | undefined {
   const owners = pod.metadata.ownerReferences.map(({ uid }) => uid);
-  return (
-    replicaSets.find(({ metadata }) => owners.includes(metadata.uid ?? ''))?.spec.template ?? pod
-  );
+  return replicaSets.find(({ metadata }) => owners.includes(metadata.uid ?? ''));
 }
 
 /** Reads a revision of the release to which `known` belongs. Undefined if helm has pruned it. */
@@ -169,7 +183,7 @@ export type RevisionState = 'ran' | 'failed' | 'unknown';
 
 /**
  * helm's `deployed` and `superseded` only say that the objects were applied. A failed rollout counts
- * as working if its pods became ready later.
+ * as working if its pods became available later.
  */
 export function stateOf(history: ReleaseHistory, revision: number): RevisionState {
   if (history.ranRevisions.includes(revision)) return 'ran';

@@ -19,7 +19,12 @@ import { isInstalled, nothingInstalled, releaseStateProblems } from '../record/r
 import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
-import { lastWorkingRevision, readRevision, readRevisions } from '../record/working-revisions.ts';
+import {
+  lastWorkingRevision,
+  readRevision,
+  readRevisions,
+  stateOf,
+} from '../record/working-revisions.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
@@ -32,7 +37,7 @@ import { versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
-import { judgeHealth } from './health.ts';
+import { judgeHealth, withoutPause } from './health.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
@@ -176,7 +181,9 @@ async function readRecordedRelease(
     readLeftWorkloads(deps, target, current, signal),
   ]);
   const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
-  const rollout = rolloutState(snapshot, now);
+  const hasRun = stateOf(revisions, revision) === 'ran';
+  const progress = hasRun ? withoutPause(snapshot) : snapshot;
+  const rollout = rolloutState(progress, now);
   const short = await findShortfall(deps.api, target, objects, { ...rollout, now }, signal);
   const hasFault = looksWrong(snapshot, now);
   const ran = hasFault
@@ -191,7 +198,7 @@ async function readRecordedRelease(
     target,
     (name) => snapshot.workloads.find((one) => one.name === name)?.live,
   );
-  const judged = judgeHealth(newest, snapshot, possibleCauses, now);
+  const judged = judgeHealth(newest, progress, possibleCauses, now);
   const latest = judgeRevision(revisions, judged.health, target);
   const seen = ends || latest.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;

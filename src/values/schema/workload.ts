@@ -22,8 +22,8 @@ export const workloadSettings = {
   revisionHistoryLimit: value(whole(0), 10, 'Number of old workload revisions to keep.'),
   minReadySeconds: value(
     whole(0),
-    0,
-    'Seconds for which a new pod must have been ready before the next one is replaced.',
+    10,
+    'Seconds for which a new pod of XERV must stay ready before the rollout continues. A pod that dies sooner stops a rolling update. 0: no pause.',
   ),
   terminationGracePeriodSeconds: value(
     whole(0),

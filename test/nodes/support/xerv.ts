@@ -3,16 +3,23 @@ import type { TestContext } from 'vitest';
 import { kubectl, type SharedCluster } from '../../support/cluster.ts';
 import { openWorkplace, type Workplace } from '../../support/on-cluster.ts';
 
-/** The built program on a new namespace, whose pods end with the test. */
+/**
+ * The built program on a new namespace, whose pods end with the test. To save time, its `install`
+ * turns off the pause after each new pod, unless the test asks for `pauses`.
+ */
 export async function openPlace(
   cluster: SharedCluster,
   { onTestFinished }: Pick<TestContext, 'onTestFinished'>,
+  { pauses = false } = {},
 ): Promise<Workplace> {
   const namespace = `test-${randomBytes(4).toString('hex')}`;
   onTestFinished(async () => {
     await kubectl(cluster, ['delete', 'namespace', namespace, '--wait=false']);
   });
-  return openWorkplace(cluster, namespace, { onFinished: onTestFinished });
+  const place = await openWorkplace(cluster, namespace, { onFinished: onTestFinished });
+  const flagsFor = ([command]: readonly string[]) =>
+    command === 'install' && !pauses ? ['--set=minReadySeconds=0'] : [];
+  return { ...place, run: (args, options) => place.run([...args, ...flagsFor(args)], options) };
 }
 
 const pipeline = `name: hello

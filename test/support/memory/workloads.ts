@@ -95,6 +95,7 @@ export function rollOut(api: MemoryApi, object: Stored): void {
     });
   }
   const ready = works ? replicas : 0;
+  if (!isSet) history.status = { availableReplicas: ready };
   Object.assign(metadata, {
     generation: 1,
     annotations: { ...metadata.annotations, ...annotations },

@@ -46,6 +46,8 @@ export interface NewestRevision extends RevisionName {
   readonly status: string;
   /** Whether we saw its rollout fail. */
   readonly hasFailed?: boolean;
+  /** Whether we saw it run. */
+  readonly hasRun?: boolean;
 }
 
 /** The newest revision of every release of any chart, from labels alone. */
@@ -60,6 +62,7 @@ export async function listNewestRevisions(
   const value = newestOfEach(listed.value).map((one) => ({
     ...one,
     hasFailed: marked([one], 'failed').length > 0,
+    hasRun: marked([one], 'ran').length > 0,
   }));
   return { ok: true, value };
 }

@@ -120,8 +120,9 @@ async function choose(wizard: WizardRun, option: string): Promise<void> {
 
 /** Ends the wizard once it has saved its session, and returns the session. */
 async function leave(wizard: WizardRun): Promise<object> {
+  // The folder appears only with the first saved answers.
   const name = await eventually(async () =>
-    (await readdir(wizard.sessions)).find((one) => /^session.*\.json$/.test(one)),
+    (await readdir(wizard.sessions).catch(() => [])).find((one) => /^session.*\.json$/.test(one)),
   );
   await wizard.on(/./, 'ctrl-c');
   await wizard.exit;

@@ -40,6 +40,7 @@ export async function* watchPods(
       shape: releaseShape(change.manifest.objects),
       timeoutSeconds: change.timeoutSeconds,
       secrets: change.secrets.map(({ pending }) => pending.material.reveal()),
+      announcedWaits: progress.announcedWaits,
       act,
       mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),
       isReplaced: async (snapshot) => {

@@ -2,20 +2,29 @@ import { paths } from '../../cluster/api/paths.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
+import { containersOf } from '../../release/rollout/pod-state.ts';
 import {
   blockingPods,
   brokenOldPods,
   isObserved,
   isPodReady,
 } from '../../release/rollout/snapshot.ts';
+import { isBetweenCrashes } from '../../release/rollout/staying-up.ts';
 import type { WatchOptions } from '../../release/rollout/watch.ts';
 import { watchPods } from '../follow-rollout.ts';
 import { evict } from './restart-pods.ts';
 import { type Attempt, type Step, type StepResult, unfinished } from './step.ts';
 
-/** Returns the outdated StatefulSet pods that are not ready. A StatefulSet may wait for them forever. */
+const isReadyBetweenCrashes = (pod: Pod, now: number): boolean =>
+  isPodReady(pod) && containersOf(pod).some((status) => isBetweenCrashes(status, now));
+
+/** Returns the outdated members that do not stay ready. A StatefulSet may wait for them forever. */
 export const brokenMembers = (outdated: readonly Pod[]): Pod[] =>
-  outdated.filter((pod) => 'controller-revision-hash' in pod.metadata.labels && !isPodReady(pod));
+  outdated.filter(
+    (pod) =>
+      'controller-revision-hash' in pod.metadata.labels &&
+      (!isPodReady(pod) || isReadyBetweenCrashes(pod, Date.now())),
+  );
 
 /**
  * Returns the step that deletes broken members, if there are any. A StatefulSet waits for them forever
@@ -75,7 +84,12 @@ function deleteWhenBlocking(
       return true;
     }
     const isKnown = workloads.every(({ live }) => live && isObserved(live));
-    return isKnown && !workloads.flatMap(brokenOldPods).some(isReviewed);
+    // A pod that is ready between two crashes never becomes available, so it is still in the way.
+    const suspects = workloads.flatMap((workload) => [
+      ...brokenOldPods(workload),
+      ...workload.pods.filter((pod) => isReadyBetweenCrashes(pod, now)),
+    ]);
+    return isKnown && !suspects.some(isReviewed);
   };
 }
 

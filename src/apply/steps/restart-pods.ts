@@ -1,6 +1,5 @@
 import * as z from 'zod/mini';
 import { advise, ownCommand } from '../../cli/own-command.ts';
-import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
@@ -13,10 +12,16 @@ import {
 } from '../../release/rollout/causes/possible-cause.ts';
 import { findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.ts';
 import { createNodeWait, type NodeWait } from '../../release/rollout/node-wait.ts';
+import {
+  createTimeLimit,
+  pauseSecondsOf,
+  type TimeLimit,
+  timeReadiness,
+} from '../../release/rollout/pauses.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/sightings.ts';
-import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
+import { isPodReady, type RunningWorkload, type Snapshot } from '../../release/rollout/snapshot.ts';
 import { ownFields } from '../field-manager.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
@@ -73,64 +78,89 @@ export function evict({ deps, change }: Attempt, { name, uid }: Pod['metadata'])
   return deps.api.post(path, eviction, z.looseObject({}));
 }
 
-/** Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement is ready. */
+/**
+ * Evicts a pod, which respects PodDisruptionBudgets, and waits until its replacement has stayed
+ * ready for `minReadySeconds`.
+ */
 export async function* restartPod(
   attempt: Attempt,
   { metadata }: Pod,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, change, signal, progress } = attempt;
-  const { name, uid } = metadata;
-  const path = `${paths.pods(change.target.namespace)}/${name}`;
-  const deadline = deps.now() + change.timeoutSeconds * 1000;
-  let isEvicted = false;
-  let causes: readonly PossibleCause[] = [];
-  const sightings = new Map<string, Sighting>();
-  const waitForNodes = createNodeWait(deps.api, change.timeoutSeconds);
-  const advice = await readAdviceContext(attempt);
-  while (deps.now() < deadline && !signal.aborted) {
-    if (!isEvicted) {
-      const evicted = await evict(attempt, metadata);
-      isEvicted = evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind);
-      // TooManyRequests comes from a PodDisruptionBudget, which allows the eviction once other pods are ready.
-      if (!evicted.ok && !isEvicted && evicted.failure.reason !== 'TooManyRequests')
-        return stepFailure(attempt, evicted.failure, `restart pod ${name}`);
-    }
-    const current = await optional(deps.api.get(path, podSchema));
-    if (
-      current.ok &&
-      current.value &&
-      current.value.metadata.uid !== uid &&
-      isPodReady(current.value)
-    ) {
-      // The pod's earlier answer is outdated, because the restart has cleared its pipelines.
-      const answers = await askXerv(deps, change.target.namespace, [current.value], signal);
-      progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((answer) =>
-        answer.pod === name ? answers : answer,
-      );
-      return undefined;
-    }
-    if (isEvicted) causes = yield* findCauses(attempt, advice, name, waitForNodes);
-    const confirmed = confirmedCauses(
-      causes,
-      sightings,
-      deps.now(),
-      deps.gracePeriods ?? defaultGracePeriods,
-    );
-    const [diagnosis] = toDiagnoses(confirmed);
-    if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
+  const timeLimit = createTimeLimit(deps.now(), change.timeoutSeconds, progress.announcedWaits);
+  while (!timeLimit.isOver(deps.now()) && !signal.aborted) {
+    const evicted = await evict(attempt, metadata);
+    if (evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind))
+      return yield* awaitReplacement(attempt, metadata, timeLimit);
+    // TooManyRequests comes from a PodDisruptionBudget, which allows the eviction once other pods are ready.
+    if (evicted.failure.reason !== 'TooManyRequests')
+      return stepFailure(attempt, evicted.failure, `restart pod ${metadata.name}`);
     await deps.sleep(pauseMilliseconds, signal);
   }
   if (signal.aborted) return unfinished;
-  const message = isEvicted
-    ? `Pod ${name} restarted, but is not ready after ${change.timeoutSeconds} s`
-    : `A disruption budget kept pod ${name} from restarting for ${change.timeoutSeconds} s`;
+  return unexplainedFailure(
+    attempt,
+    `A disruption budget kept pod ${metadata.name} from restarting for ${change.timeoutSeconds} s`,
+  );
+}
+
+async function* awaitReplacement(
+  attempt: Attempt,
+  { name, uid, ownerReferences }: Pod['metadata'],
+  timeLimit: TimeLimit,
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  const { deps, change, signal } = attempt;
+  const { api, now, gracePeriods = defaultGracePeriods } = deps;
+  const { namespace } = change.target;
+  const sightings = new Map<string, Sighting>();
+  const waitForNodes = createNodeWait(api, change.timeoutSeconds);
+  const hasStayedReady = timeReadiness();
+  const advice = await readAdviceContext(attempt);
+  let causes: readonly PossibleCause[] = [];
+  let wasReady = false;
+
+  while (!timeLimit.isOver(now()) && !signal.aborted) {
+    const [current, read] = await Promise.all([
+      api.get(`${paths.pods(namespace)}/${name}`, podSchema),
+      readSnapshot(api, namespace, releaseShape(change.manifest.objects), signal),
+    ]);
+    if (read.ok) {
+      const isBack = current.ok && current.value.metadata.uid !== uid && isPodReady(current.value);
+      const pod = isBack ? current.value : undefined;
+      const owner = read.value.workloads.find((one) => one.name === ownerReferences[0]?.name);
+      if (pod && hasStayedReady(pod, owner, now())) return await askAgain(attempt, pod);
+      wasReady ||= isBack;
+      yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], now());
+
+      causes = yield* findCauses(attempt, read.value, advice, name, waitForNodes);
+      const [diagnosis] = toDiagnoses(confirmedCauses(causes, sightings, now(), gracePeriods));
+      if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
+    }
+    await deps.sleep(pauseMilliseconds, signal);
+  }
+
+  if (signal.aborted) return unfinished;
+  const problem = wasReady
+    ? 'does not stay ready'
+    : `is not ready after ${change.timeoutSeconds} s`;
+  const message = `Pod ${name} restarted, but ${problem}`;
   const [diagnosis] = toDiagnoses(causes);
-  if (diagnosis) return diagnosedFailure(message, diagnosis);
-  return stepFailed({
-    message: `${message}.`,
+  return diagnosis ? diagnosedFailure(message, diagnosis) : unexplainedFailure(attempt, message);
+}
+
+/** The pod's earlier answer is outdated, because the restart has cleared its pipelines. */
+async function askAgain({ deps, change, signal, progress }: Attempt, pod: Pod): Promise<undefined> {
+  const answers = await askXerv(deps, change.target.namespace, [pod], signal);
+  progress.xervAnswers = (progress.xervAnswers ?? []).flatMap((answer) =>
+    answer.pod === pod.metadata.name ? answers : answer,
+  );
+}
+
+const unexplainedFailure = ({ change }: Attempt, summary: string): StepEnd =>
+  stepFailed({
+    message: `${summary}.`,
     next: advise('See why', ownCommand(change.target, 'status')),
   });
-}
 
 const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosis): StepEnd =>
   stepFailed({ message: `${summary}: ${message}`, why: evidence.join('\n'), next });
@@ -138,19 +168,12 @@ const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosi
 /** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
 async function* findCauses(
   { deps, change, signal }: Attempt,
+  snapshot: Snapshot,
   advice: AdviceContext,
   name: string,
   waitForNodes: NodeWait,
 ) {
-  const { target, manifest } = change;
-  const read = await readSnapshot(
-    deps.api,
-    target.namespace,
-    releaseShape(manifest.objects),
-    signal,
-  );
-  if (!read.ok) return [];
-  const details = await addDetails(deps.api, target.namespace, read.value, signal);
+  const details = await addDetails(deps.api, change.target.namespace, snapshot, signal);
   const secrets = change.secrets.map(({ pending }) => pending.material.reveal());
   const causes = findPossibleCauses(details, { ...advice, now: deps.now(), secrets }).filter(
     ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),

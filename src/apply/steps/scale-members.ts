@@ -123,7 +123,7 @@ async function* scaleOnce(
  * @param isEnough ends the wait before all pods are ready. It applies only while members leave.
  */
 async function* awaitMembers(
-  { deps, change, signal }: Attempt,
+  { deps, change, signal, progress }: Attempt,
   staying: readonly string[],
   isEnough: (state: Pick<RolloutState, 'pods'>) => boolean,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
@@ -134,6 +134,7 @@ async function* awaitMembers(
       target,
       shape: releaseShape(change.running.filter(({ kind }) => kind === 'StatefulSet')),
       timeoutSeconds,
+      announcedWaits: progress.announcedWaits,
       ...(staying.length > 0 && { isEnough }),
     },
     signal,

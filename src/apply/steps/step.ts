@@ -6,6 +6,7 @@ import type { Outcome } from '../../release/outcome.ts';
 import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { XervAnswer } from '../../release/pods/ask-xerv.ts';
 import type { PlanStep } from '../../release/preview.ts';
+import type { AnnouncedWaits } from '../../release/rollout/pauses.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import type {
   InstallChange,
@@ -56,6 +57,7 @@ export interface Progress {
   savedPipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
   /** The write that marks the revision as one that ran. Only the reads for the outcome run beside it. */
   marking?: Promise<void>;
+  readonly announcedWaits: AnnouncedWaits;
   /** The state of the rollout when its pods became ready. */
   rollout?: RolloutState;
   /** The pods when the rollout became ready. With OnDelete or a partition, some may lack this change. */
@@ -69,6 +71,7 @@ export const newProgress = (): Progress => ({
   createdNamespace: false,
   createdSecrets: [],
   reservedSecrets: new Set(),
+  announcedWaits: new Set(),
   removedStatefulSets: [],
   startedHelm: false,
 });

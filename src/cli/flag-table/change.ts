@@ -34,7 +34,7 @@ export const changeFlags = [
     kind: 'text',
     placeholder: 'DURATION',
     group: 'rollout',
-    help: 'how long to watch the pods, such as 90s or 10m (default: from probes and replicas)',
+    help: 'how long to watch the pods, such as 90s or 10m, not counting minReadySeconds (default: from probes and replicas)',
   },
   {
     name: 'rollback-on-failure',

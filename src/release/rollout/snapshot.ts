@@ -137,11 +137,14 @@ export function brokenOldPods(workload: WorkloadSnapshot): Pod[] {
     .filter((pod) => !isPodReady(pod) && !pod.metadata.deletionTimestamp);
 }
 
+/** Whether the controller waits for a ready pod to stay ready for `minReadySeconds`. */
+export const hasUnavailableReadyPods = ({ live }: WorkloadSnapshot): boolean =>
+  (live?.status?.availableReplicas ?? 0) < (live?.status?.readyReplicas ?? 0);
+
 /** The broken old pods, unless the StatefulSet is busy with another pod: then they only wait their turn. */
 export function blockingPods(workload: WorkloadSnapshot): Pod[] {
-  const { availableReplicas, readyReplicas } = workload.live?.status ?? {};
   const isBusy =
-    (availableReplicas ?? 0) < (readyReplicas ?? 0) ||
+    hasUnavailableReadyPods(workload) ||
     workload.pods.some(
       (pod) => pod.metadata.deletionTimestamp || (isCurrentPod(workload, pod) && !isPodReady(pod)),
     );

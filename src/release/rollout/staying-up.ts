@@ -47,14 +47,19 @@ interface Run {
   readonly since: number | undefined;
 }
 
+/** A container that must stay up. */
+export interface TimedContainer extends Unproven, Pick<Run, 'since'> {
+  readonly hasStayedUp: boolean;
+}
+
 /**
- * Returns a function that finds the unproven containers in each snapshot of a watch: those that have
- * restarted, and the user's sidecars. It times them by our clock, because a node's may be wrong.
+ * Returns a function that times the containers that must stay up in each snapshot of a watch: those
+ * that have restarted, and the user's sidecars. It uses our clock, because a node's may be wrong.
  * @param isOfChange whether the watch answers for a container. Once it does, it does until the end.
  */
 export function timeContainers(
   isOfChange: (pod: Pod, status: ContainerStatus) => boolean,
-): (snapshot: Snapshot, now: number) => Unproven[] {
+): (snapshot: Snapshot, now: number) => TimedContainer[] {
   const runs = new Map<string, Run>();
   return (snapshot, now) =>
     lastingContainers(snapshot).flatMap(({ pod, status }) => {
@@ -66,7 +71,7 @@ export function timeContainers(
       const { firstRestarts = restarts, since: seen = now } = known ?? {};
       const since = status.state.running && (known?.restarts === restarts ? seen : now);
       runs.set(key, { firstRestarts, restarts, since });
-      const isProven = since !== undefined && now - since >= stayUpSeconds * 1000;
-      return isProven ? [] : [{ pod, status, hasEndedEarly: restarts > firstRestarts }];
+      const hasStayedUp = since !== undefined && now - since >= stayUpSeconds * 1000;
+      return [{ pod, status, since, hasStayedUp, hasEndedEarly: restarts > firstRestarts }];
     });
 }

@@ -1,29 +1,32 @@
-import { joinWithAnd } from '../../base/text.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
 import type { ReleaseWriter } from '../types.ts';
+import { withoutAddedPods } from './added-pods.ts';
 import {
   type AdviceContext,
   defaultGracePeriods,
-  finalRestarts,
   type PossibleCause,
 } from './causes/possible-cause.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
+import { type ContainerWait, findAwaitedContainers } from './container-wait.ts';
 import { type DiagnoseOptions, findPossibleCauses, toDiagnoses } from './diagnose.ts';
+import { createLivenessCheck } from './liveness.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
+import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
 import {
   addDetails,
   isTransient,
   looksWrong,
   type ReleaseShape,
+  readEvents,
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';
 import { confirmedCauses, type Sighting } from './sightings.ts';
 import { isPodReady, type Snapshot } from './snapshot.ts';
-import { stayUpSeconds, timeContainers, type Unproven } from './staying-up.ts';
+import { timeContainers, type Unproven } from './staying-up.ts';
 
 /** Polling intervals in milliseconds: short at first, then longer to spare the server. */
 const firstPause = 150;
@@ -37,6 +40,7 @@ const detailPause = 1000;
 export interface WatchOptions extends AdviceContext {
   readonly shape: ReleaseShape;
   readonly timeoutSeconds: number;
+  readonly announcedWaits?: AnnouncedWaits;
   /** Secret texts to mask in quotes. */
   readonly secrets?: readonly string[];
   /** Whether a container must show that it stays up before the rollout counts as complete. */
@@ -73,7 +77,7 @@ export type WatchResult =
   | { readonly kind: 'unwatchable'; readonly message: string };
 
 /** The parts of a watch that stay the same in every round. */
-interface Watch {
+interface Watch extends ContainerWait {
   readonly deps: WatchDependencies;
   readonly options: WatchOptions;
   readonly signal: AbortSignal;
@@ -92,7 +96,8 @@ interface Watching {
   /** When the API server last answered. */
   readonly answeredAt: number;
   readonly hasReportedOutage: boolean;
-  readonly hasReportedWait: boolean;
+  /** The first snapshot in which Kubernetes had completed the rollout. */
+  readonly complete: Snapshot | undefined;
   /** When the events and logs were last read. */
   readonly detailsReadAt: number;
   readonly events: Snapshot['events'];
@@ -112,11 +117,18 @@ export async function* watchRollout(
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
   const { api, now, sleep } = deps;
+  const startedAt = now();
+  const announced = options.announcedWaits ?? new Set();
   const watch: Watch = {
     deps,
     options,
     signal,
-    startedAt: now(),
+    startedAt,
+    announced,
+    timeLimit: createTimeLimit(startedAt, options.timeoutSeconds, announced),
+    checkLiveness: createLivenessCheck(({ metadata }) =>
+      readEvents(api, options.target.namespace, metadata.uid ?? '', signal),
+    ),
     sightings: new Map(),
     waitForNodes: createNodeWait(api, options.timeoutSeconds),
     timeContainers: timeContainers(options.mustStayUp ?? (() => false)),
@@ -124,9 +136,9 @@ export async function* watchRollout(
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
-    answeredAt: watch.startedAt,
+    answeredAt: startedAt,
     hasReportedOutage: false,
-    hasReportedWait: false,
+    complete: undefined,
     detailsReadAt: Number.NEGATIVE_INFINITY,
     events: [],
     hasAwaitedFirstNode: false,
@@ -155,7 +167,7 @@ async function* handleFailedRead(
   const isOutage = time - watching.answeredAt >= outageGraceMilliseconds;
   if (isOutage && !watching.hasReportedOutage)
     yield notice(`The cluster is not answering; trying again: ${failure.message}`, 'warning');
-  if (hasTimedOut(watch, time)) return unwatchable;
+  if (watch.timeLimit.isOver(time)) return unwatchable;
   return { ...watching, hasReportedOutage: watching.hasReportedOutage || isOutage };
 }
 
@@ -165,48 +177,42 @@ async function* handleSnapshot(
   snapshot: Snapshot,
   time: number,
 ): Round {
-  const { options } = watch;
+  const { options, timeLimit } = watch;
   if (await options.isReplaced?.(snapshot)) return { kind: 'stopped', state: before.state };
   if (before.hasReportedOutage) yield notice('The cluster answers again.');
 
   const state = rolloutState({ ...snapshot, events: before.events }, time);
   if (!before.state || visibleKey(state) !== visibleKey(before.state))
     yield toEvent(state, (time - watch.startedAt) / 1000);
-  const unproven = watch.timeContainers(snapshot, time);
-  // The time limit may cut the wait short, but it gives no pass to a container that has failed twice.
-  const isExcused = ({ pod, status }: Unproven) =>
-    hasTimedOut(watch, time) && isPodReady(pod) && status.restartCount < finalRestarts;
-  const isComplete = state.done && unproven.every(isExcused);
-  if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot))))
-    return { kind: 'ready', state, pods: snapshot.workloads.flatMap(({ pods }) => pods) };
 
-  const stayUp = `${nameContainers(unproven)} to stay up for ${stayUpSeconds} s`;
-  if (state.done && !before.hasReportedWait) yield notice(`Waiting for ${stayUp}.`);
-  const answered = {
-    ...before,
-    state,
-    answeredAt: time,
-    hasReportedOutage: false,
-    hasReportedWait: before.hasReportedWait || state.done,
-  };
-  const { watching, causes } = yield* findConfirmedCauses(
-    watch,
-    answered,
-    snapshot,
-    unproven,
-    time,
-  );
+  const judged = withoutAddedPods(snapshot, before.complete);
+  yield* timeLimit.allowFor(findPauses(judged), time);
+  const { done, waitingFor } = rolloutState(judged, time);
+  const containers = watch.timeContainers(judged, time);
+  const awaited = done ? yield* findAwaitedContainers(watch, containers, time) : undefined;
+  const isComplete = done && !awaited;
+  if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot)))) {
+    const pods = podsOf(snapshot).filter((pod) => isPodReady(pod) || podsOf(judged).includes(pod));
+    return { kind: 'ready', state, pods };
+  }
+
+  const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);
+  const complete = before.complete ?? (done ? snapshot : undefined);
+  const answered = { ...before, state, answeredAt: time, hasReportedOutage: false, complete };
+  const { watching, causes } = yield* findConfirmedCauses(watch, answered, judged, unproven, time);
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
-  if (!hasTimedOut(watch, time)) return watching;
+  if (!timeLimit.isOver(time)) return watching;
   return {
     kind: 'timeout',
-    state: { ...rolloutState(snapshot, time), ...(state.done && { waitingFor: [stayUp] }) },
-    diagnoses: await explain(watch.deps.api, snapshot, { ...options, unproven, now: time }),
+    state: {
+      ...rolloutState(snapshot, time),
+      waitingFor: awaited ? [awaited.waitingFor] : waitingFor,
+    },
+    diagnoses: await explain(watch.deps.api, judged, { ...options, unproven, now: time }),
   };
 }
 
-const nameContainers = (unproven: readonly Unproven[]): string =>
-  joinWithAnd(new Set(unproven.map(({ status }) => `container ${status.name}`)));
+const podsOf = ({ workloads }: Snapshot): Pod[] => workloads.flatMap(({ pods }) => pods);
 
 /** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
 async function* findConfirmedCauses(
@@ -233,10 +239,6 @@ async function* findConfirmedCauses(
     watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
     causes: confirmedCauses(causes, sightings, time, grace),
   };
-}
-
-function hasTimedOut({ startedAt, options }: Watch, time: number): boolean {
-  return time - startedAt >= options.timeoutSeconds * 1000;
 }
 
 async function explain(

@@ -49,3 +49,19 @@ test.each([
   expect(requests()).toEqual(['DELETE pods/xerv-1', 'POST pods/xerv-1/eviction']);
   expect(warnings).toHaveLength(result ? 1 : 0);
 });
+
+test('a pod that the review saw ready between two crashes is deleted once it is down', async () => {
+  const { api, at, now, pod, run, sent } = await open();
+  const startedAt = new Date(now()).toISOString();
+  const lastState = { terminated: { exitCode: 1, startedAt, finishedAt: startedAt } };
+  const status = { name: 'xerv', restartCount: 3, state: { running: { startedAt } }, lastState };
+  api.patch('Pod', 'xerv-1', { status: { containerStatuses: [status] } });
+  setReady(api, 'xerv-1', true);
+  at(8, () => setReady(api, 'xerv-1', false));
+
+  await run('delete the unready', {
+    stops: { outdated: [pod('xerv-1')], surplus: [], growing: [] },
+  });
+
+  expect(sent).toMatchObject([{ request: 'DELETE pods/xerv-1', second: 10 }]);
+});

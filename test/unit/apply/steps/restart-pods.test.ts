@@ -79,3 +79,54 @@ test.each(['OnDelete', 'RollingUpdate'])(
     expect(change.sent).toHaveLength(1);
   },
 );
+
+/** Each evicted pod is back and ready at once. Its node dates that readiness back by `age` seconds. */
+async function openWithPause({ minReadySeconds = 10, age = 0, availableReplicas = 2 }) {
+  const change = await openChange({
+    from: [raftSet({ updateStrategy: { type: 'OnDelete' }, minReadySeconds })],
+  });
+  const { api, now } = change;
+  api.patch('StatefulSet', 'xerv', { status: { availableReplicas } });
+  const waiting = structuredClone(api.all('Pod'));
+  api.onRequest = () => {
+    const evicted = waiting.at(-1);
+    if (!evicted || api.find('Pod', evicted.metadata.name)) return;
+    waiting.pop();
+    const lastTransitionTime = new Date(now() - age * 1000).toISOString();
+    evicted.status.conditions = [{ type: 'Ready', status: 'True', lastTransitionTime }];
+    evicted.metadata.uid += '-new';
+    api.put(evicted);
+  };
+  return change;
+}
+
+test.each([
+  { when: 'minReadySeconds is 10', pause: 10 },
+  { when: 'minReadySeconds is 0', minReadySeconds: 0, pause: 0 },
+  { when: 'that is longer than the time limit', minReadySeconds: 30, pause: 30 },
+  { when: 'a node’s clock is behind', age: 60, pause: 10 },
+  { when: 'the controller still counts the old pod', availableReplicas: 3, pause: 10 },
+  { when: 'the pod is available at once', age: 60, availableReplicas: 3, pause: 0 },
+])('the next pod stops $pause s later if $when', async (row) => {
+  const change = await openWithPause(row);
+  expect(await restart(change)).toBeUndefined();
+  expect(change.sent.map(({ second }) => second)).toEqual([0, row.pause, 2 * row.pause]);
+});
+
+test('no other pod stops if the first one is ready only between its crashes', async () => {
+  const change = await openWithPause({});
+  const report = (second: number, status: Stored) =>
+    change.at(second, () =>
+      change.api.patch('Pod', 'xerv-2', {
+        status: { containerStatuses: [{ name: 'xerv', ...status }] },
+      }),
+    );
+  report(8, { restartCount: 1, ready: true, state: { running: {} } });
+  report(16, { restartCount: 2, ready: true, state: { running: {} } });
+  report(24, { restartCount: 2, state: { terminated: { exitCode: 1 } } });
+
+  expect(await restart(change)).toMatchObject({
+    problem: { message: expect.stringContaining('keeps restarting') },
+  });
+  expect(change.requests()).toEqual(['POST pods/xerv-2/eviction']);
+});

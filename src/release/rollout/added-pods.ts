@@ -1,0 +1,38 @@
+// An autoscaler may add pods while the watch waits for containers to stay up. They may find no
+// room, but that says nothing about the change.
+
+import type { Metadata } from '../../cluster/objects/objects.ts';
+import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+
+/**
+ * Leaves out the pods and PVCs that a scale-up has added.
+ * @param complete the first snapshot that showed a complete rollout
+ */
+export function withoutAddedPods(snapshot: Snapshot, complete: Snapshot | undefined): Snapshot {
+  if (!complete) return snapshot;
+  return {
+    ...snapshot,
+    workloads: snapshot.workloads.map((one, index) =>
+      atEarlierSize(one, complete.workloads[index]),
+    ),
+    claims: snapshot.claims.filter(isAmong(complete.claims)),
+  };
+}
+
+function atEarlierSize(
+  workload: WorkloadSnapshot,
+  earlier: WorkloadSnapshot | undefined,
+): WorkloadSnapshot {
+  if (!earlier?.live?.status || !workload.live || workload.replicas <= earlier.replicas)
+    return workload;
+  const pods = workload.pods.filter(isAmong(earlier.pods));
+  // The replacement of a pod that has gone looks like an added pod, so all pods count again.
+  if (pods.length < earlier.replicas) return workload;
+  const status = { ...earlier.live.status, readyReplicas: pods.filter(isPodReady).length };
+  return { ...earlier, pods, live: { ...earlier.live, status } };
+}
+
+const isAmong =
+  (objects: readonly { metadata: Metadata }[]) =>
+  ({ metadata }: { metadata: Metadata }): boolean =>
+    objects.some((one) => one.metadata.name === metadata.name);

@@ -1,0 +1,103 @@
+// With `minReadySeconds`, a rollout pauses after each new pod until that pod has stayed ready.
+
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { ReleaseEvent } from '../events.ts';
+import { notice } from '../outcome.ts';
+import { containersOf, secondsSince } from './pod-state.ts';
+import {
+  hasUnavailableReadyPods,
+  isCurrentPod,
+  isPodReady,
+  type Snapshot,
+  type WorkloadSnapshot,
+} from './snapshot.ts';
+
+/** The waits that a change has announced. It announces each once, however many steps wait. */
+export type AnnouncedWaits = Set<'pause' | 'stay-up' | 'liveness'>;
+
+/** A ready pod for which the rollout may be pausing. */
+interface Pause {
+  readonly pod: Pod;
+  readonly seconds: number;
+}
+
+/** A controller can take twice the time to count a pod: kubernetes/kubernetes#113878. */
+const allowanceFactor = 2;
+/** A shorter pause may only be a controller that lags. */
+const noticeMilliseconds = 2000;
+
+export const pauseSecondsOf = (workload: WorkloadSnapshot | undefined): number =>
+  workload?.live?.spec.minReadySeconds ?? 0;
+
+/** A controller does not say which of its ready pods is unavailable, so all current ones count. */
+export const findPauses = ({ workloads }: Snapshot): Pause[] =>
+  workloads
+    .filter(hasUnavailableReadyPods)
+    .flatMap((workload) =>
+      workload.pods
+        .filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod))
+        .map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
+    );
+
+/**
+ * Returns a function that says whether a ready pod has stayed ready for `minReadySeconds`. The
+ * pod's own timestamp counts only if its controller agrees, because a node's clock may be wrong.
+ */
+export function timeReadiness(): (
+  pod: Pod,
+  owner: WorkloadSnapshot | undefined,
+  now: number,
+) => boolean {
+  let readiness: { readonly key: string; readonly since: number } | undefined;
+  return (pod, owner, now) => {
+    const readyAt = pod.status.conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime;
+    const restarts = containersOf(pod).map(({ restartCount }) => restartCount);
+    const key = `${pod.metadata.uid}/${readyAt}/${restarts}`;
+    if (readiness?.key !== key) readiness = { key, since: now };
+
+    const seconds = pauseSecondsOf(owner);
+    if (now - readiness.since >= seconds * 1000) return true;
+    const areAllAvailable = owner?.live?.status?.availableReplicas === owner?.replicas;
+    return areAllAvailable && secondsSince(readyAt, now) >= seconds;
+  };
+}
+
+/** A time limit against which pauses do not count. Times are milliseconds since the epoch. */
+export interface TimeLimit {
+  /** Takes the pauses of each round of a wait, and announces the first one that lasts. */
+  readonly allowFor: (pauses: readonly Pause[], now: number) => Generator<ReleaseEvent, void>;
+  readonly isOver: (now: number) => boolean;
+}
+
+export function createTimeLimit(
+  startedAt: number,
+  timeoutSeconds: number,
+  announced: AnnouncedWaits,
+): TimeLimit {
+  /** The milliseconds that each pod has left, by uid. */
+  const allowances = new Map<Pod['metadata']['uid'], number>();
+  let deadline = startedAt + timeoutSeconds * 1000;
+  let lastRoundAt = startedAt;
+  let pausedSince: number | undefined;
+
+  function spend({ pod, seconds }: Pause, milliseconds: number): number {
+    const allowance = allowances.get(pod.metadata.uid) ?? allowanceFactor * seconds * 1000;
+    const spent = Math.min(allowance, milliseconds);
+    allowances.set(pod.metadata.uid, allowance - spent);
+    return spent;
+  }
+
+  return {
+    isOver: (now) => now >= deadline,
+    *allowFor(pauses, now) {
+      deadline += Math.max(0, ...pauses.map((pause) => spend(pause, now - lastRoundAt)));
+      lastRoundAt = now;
+
+      const seconds = Math.max(0, ...pauses.map((pause) => pause.seconds));
+      pausedSince = seconds > 0 ? (pausedSince ?? now) : undefined;
+      if (now - (pausedSince ?? now) < noticeMilliseconds || announced.has('pause')) return;
+      announced.add('pause');
+      yield notice(`Waiting for each new pod to stay ready for ${seconds} s (minReadySeconds).`);
+    },
+  };
+}

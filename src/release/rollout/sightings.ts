@@ -1,17 +1,25 @@
 import type { GracePeriods, PossibleCause } from './causes/possible-cause.ts';
 
-/** When a possible cause was first and last seen, in milliseconds since the epoch. */
+/** When a watch saw the possible causes of one key, in milliseconds since the epoch. */
 export interface Sighting {
-  readonly first: number;
+  /** When each stage first began. A stage that returns gets no new grace period. */
+  readonly starts: Readonly<Record<string, number>>;
   readonly last: number;
 }
 
-/** A crashing container looks healthy between two crashes for up to this time. */
+/** A cause can disappear for this long during a retry that fails again. */
 const sightingExpiryMilliseconds = 10_000;
 
 /**
+ * One wait can pass through stages, as when a volume is slow to attach and then fails to mount. An
+ * earlier stage must not use up the grace period of a later one.
+ */
+const stageOf = ({ settles, diagnosis, missing }: PossibleCause): string =>
+  JSON.stringify([settles, diagnosis.cause, missing]);
+
+/**
  * The possible causes that have lasted long enough, and the others of their groups. `sightings`
- * remembers when each one was first seen; one that was gone for a while starts again.
+ * remembers when each one began. A key that was gone for a while starts again.
  */
 export function confirmedCauses(
   possibleCauses: readonly PossibleCause[],
@@ -21,12 +29,15 @@ export function confirmedCauses(
 ): PossibleCause[] {
   for (const [key, { last }] of sightings)
     if (now - last > sightingExpiryMilliseconds) sightings.delete(key);
-  for (const { key } of possibleCauses)
-    sightings.set(key, { first: sightings.get(key)?.first ?? now, last: now });
-  const isSettled = ({ key, settles }: PossibleCause) =>
-    settles === 'now' ||
-    (settles !== 'never' &&
-      now - (sightings.get(key)?.first ?? now) >= gracePeriods[settles] * 1000);
-  const groups = new Set(possibleCauses.filter(isSettled).map(({ group }) => group));
+
+  const seconds = { ...gracePeriods, now: 0, never: Infinity };
+  const groups = new Set<string>();
+  for (const cause of possibleCauses) {
+    const stage = stageOf(cause);
+    const starts = sightings.get(cause.key)?.starts;
+    const start = starts?.[stage] ?? now;
+    sightings.set(cause.key, { starts: { ...starts, [stage]: start }, last: now });
+    if (now - start >= seconds[cause.settles] * 1000) groups.add(cause.group);
+  }
   return possibleCauses.filter(({ group }) => groups.has(group));
 }

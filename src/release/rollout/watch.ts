@@ -231,7 +231,9 @@ async function* findConfirmedCauses(
   // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
   // has no autoscaler.
   const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
-  const grace = hasAwaitedFirstNode ? { ...gracePeriods, unschedulable: Infinity } : gracePeriods;
+  const grace = hasAwaitedFirstNode
+    ? { ...gracePeriods, unschedulable: Infinity, newNode: Infinity }
+    : gracePeriods;
   const causes = hasAwaitedFirstNode
     ? possibleCauses
     : yield* waitForNodes(possibleCauses, details.events);

@@ -78,7 +78,7 @@ function memoryCause(
   const limit = memoryLimitOf(pod, name);
   const field = containerField(pod, name, context.snapshot, 'resources', 'limits', 'memory');
   return {
-    key: `${pod.metadata.uid}/memory`,
+    key: `${pod.metadata.uid}/${name}/memory`,
     group: `out-of-memory ${name}`,
     settles: (ready && restartStage(pod, status, context)) || 'now',
     suspect: { pod, fields: [field] },
@@ -128,7 +128,8 @@ function crashCause(
   if (!settles) return undefined;
   const { why, fields, isSymptom, ...advice } = kill ?? explainEnd(pod, status, context);
   return {
-    key: `${pod.metadata.uid}/${settles === 'never' ? 'restarted' : 'crash'}`,
+    // Each crash waits for its own restart. `finalRestarts` limits how many do.
+    key: `${pod.metadata.uid}/${status.name}/crash/${status.restartCount}`,
     group: `crash ${status.name} ${kill ? fields : lastEnd(status)?.exitCode}`,
     settles,
     suspect: { pod, container: status.name, fields, isSymptom },

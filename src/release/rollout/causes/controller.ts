@@ -8,7 +8,13 @@ import {
 import type { Workload } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { cmd } from '../../../shell/command.ts';
-import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
+import {
+  isCurrentPod,
+  isObserved,
+  lacksPods,
+  podControllerOf,
+  type WorkloadSnapshot,
+} from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -50,9 +56,11 @@ export function findControllerCauses(
         next: 'See what the server reports:',
         command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
+  const newPods = workload.pods.filter((pod) => isCurrentPod(workload, pod));
   return [
     {
-      key: `${live.metadata.uid}/refused`,
+      // A full quota can hold up each pod in turn.
+      key: `${live.metadata.uid}/refused/${newPods.length}`,
       group: `refused ${name}`,
       settles: refusal && permanentReasons.includes(refusal.reason) ? 'now' : 'refused',
       diagnosis: {

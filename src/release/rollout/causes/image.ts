@@ -140,7 +140,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const kind = classify(said.join('\n'), pod, status.name, image, values);
     return [
       {
-        key: `${pod.metadata.uid}/image`,
+        key: `${pod.metadata.uid}/${status.name}/image`,
         group: `image ${image} ${values?.image.path}`,
         settles: kind.final ? 'now' : 'image',
         // The user has not chosen the default image, so no value of theirs is wrong.

@@ -39,7 +39,7 @@ export function neverStartedCause(
   const afterCrash = status.restartCount >= finalRestarts ? 'now' : 'crash';
   const lasting = /^Create/.test(error.reason ?? '') ? 'config' : afterCrash;
   return {
-    key: `${pod.metadata.uid}/config`,
+    key: `${pod.metadata.uid}/${status.name}/config`,
     group: `config ${status.name} ${why}`,
     settles: isFinal ? 'now' : lasting,
     suspect: { pod, fields: fields.some(Boolean) ? fields : [container] },

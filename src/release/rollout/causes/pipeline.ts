@@ -5,7 +5,7 @@ import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { rejectedPipeline } from '../../events.ts';
 import { upgradeWithFlag } from './container-values.ts';
 import { adviseWritableData, findDataMount } from './data-mount.ts';
-import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
+import { type CauseContext, finalRestarts, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Starts the termination message of the chart's files/load-pipeline.sh. */
 const marker = 'Pipeline not loaded: ';
@@ -40,6 +40,9 @@ export function pipelineCause(
   const data = findDataMount(pod, context);
   const isUnwritable =
     said.startsWith('E601') && (data?.isReadOnly || said.includes('Permission denied'));
+  // The new run may have loaded the pipeline, and only be slow to get ready.
+  const mayRecover = status.state.running && status.restartCount <= finalRestarts;
+  const whileRetrying = mayRecover ? 'never' : 'crash';
   const nextStep = () => {
     if (answer.isRejection)
       return advise(
@@ -49,9 +52,9 @@ export function pipelineCause(
     return `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
   };
   return {
-    key: `${uid}/pipeline`,
+    key: `${uid}/${status.name}/pipeline`,
     group: `pipeline ${said}`,
-    settles: answer.isRejection || isUnwritable ? 'now' : 'crash',
+    settles: answer.isRejection || isUnwritable ? 'now' : whileRetrying,
     diagnosis: {
       cause: isUnwritable ? 'unwritable-data' : 'config',
       object: `Pod ${name}`,

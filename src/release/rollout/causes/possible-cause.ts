@@ -9,59 +9,77 @@ import { containerLog, type Diagnosis, type readyFix } from '../../events.ts';
 import { logKey, type Snapshot } from '../snapshot.ts';
 import type { Unproven } from '../staying-up.ts';
 
-/** How long a cause must last before it counts as final, in seconds. */
-export interface GracePeriods {
-  /** Temporary image problems, such as a rate limit. */
-  readonly image: number;
-  /** One or two crashes: others may still be starting. A kubelet takes up to 24 s for the second restart. */
-  readonly crash: number;
-  /** A missing Secret or ConfigMap that another controller may still create. */
-  readonly config: number;
-  /** One that an object of the release asks a controller for. A certificate can take minutes. */
-  readonly controller: number;
-  /** A node that cannot mount a volume, create a sandbox or keep a pod, as while it starts or stops. */
-  readonly preparation: number;
-  /** No node has room: other pods may be stopping. */
-  readonly unschedulable: number;
-  /** No node has room, but an autoscaler may be adding one. */
-  readonly newNode: number;
-  /** A failed provisioner may succeed on a retry. */
-  readonly claim: number;
-  /** A full quota while old pods stop, or a webhook that is restarting. */
-  readonly refused: number;
-  /** A broken old pod that blocks the update of a StatefulSet. */
-  readonly blocked: number;
-  /** A deleted workload that someone may be creating again. */
-  readonly gone: number;
-}
-
-export const defaultGracePeriods: GracePeriods = {
-  image: 15,
+/**
+ * How long a cause must last before it counts as final, in seconds. Each period covers the first
+ * retry of the kubelet or the controller.
+ */
+export const defaultGracePeriods = {
+  /** A temporary image problem, such as a rate limit. The kubelet pulls again after 10 to 15 s. */
+  image: 20,
+  /**
+   * A first or second crash, while other servers may still be starting.
+   * The kubelet takes up to 24 s for the second restart.
+   */
   crash: 30,
-  config: 8,
+  /**
+   * A Secret or ConfigMap that comes late, or a busy node that cannot create a container.
+   * The kubelet retries after 10 to 15 s.
+   */
+  config: 20,
+  /**
+   * A Secret or ConfigMap that an object of the release asks for. A certificate can take minutes.
+   * The kubelet's pause between two mounts grows to 122 s.
+   */
   controller: 180,
+  /**
+   * A node that cannot mount a volume, create a sandbox or keep a pod, as while it starts or stops.
+   * The kubelet retries a mount after 0.5 s, and a sandbox after 10 to 15 s.
+   */
   preparation: 30,
+  /**
+   * No node has room, but other pods may be stopping.
+   * The scheduler retries within 10 s once there is room.
+   */
   unschedulable: 20,
+  /**
+   * No node has room, but an autoscaler may add one, which takes minutes.
+   * After a failure, cluster-autoscaler tries another node group in its next scan, 10 s later.
+   */
   newNode: 300,
+  /**
+   * A PVC without a volume.
+   * A CSI provisioner retries after 1 s, and the volume controller every 15 s.
+   */
   claim: 30,
+  /**
+   * A full quota while old pods stop, or a webhook that is restarting.
+   * The controller retries after 5 ms, and doubles that pause each time.
+   */
   refused: 10,
+  /**
+   * An old pod that is broken or does not stop, and so blocks the update.
+   * The kubelet retries a start or a stop after 10 to 15 s.
+   */
   blocked: 30,
+  /** A deleted workload that someone may be creating again. No controller retries that. */
   gone: 8,
-};
+} as const;
+
+export type GracePeriods = Readonly<Record<keyof typeof defaultGracePeriods, number>>;
 
 /** After this many restarts, another failure is final. */
 export const finalRestarts = 2;
 
 /** A suspected cause, found in one snapshot. */
 export interface PossibleCause {
-  /** Identifies the same cause of the same object across snapshots. */
+  /** Identifies the same cause of the same object or container across snapshots. */
   readonly key: string;
   /**
    * Which grace period it needs to become final. `now`: none. `never`: it is reported, but may
    * still resolve itself.
    */
   readonly settles: 'now' | keyof GracePeriods | 'never';
-  /** Whether a new node may help a pod, and no autoscaler has said if it adds one. */
+  /** Whether a new node may help a pod, and no autoscaler is adding one or has ruled it out. */
   readonly mayGetNode?: boolean;
   /** Those with the same group become one diagnosis. */
   readonly group: string;

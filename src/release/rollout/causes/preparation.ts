@@ -19,14 +19,23 @@ import {
 const failed = /^Failed(?:AttachVolume|MapVolume|Mount|CreatePodSandBox)$/;
 /** The kubelet reports these once the pod has both. */
 const prepared = /^(?:Pulling|Pulled|Created|Started)$/;
-/** The volume is still in use on another node, the storage is slow, or its driver is starting. */
-const mayPass = /Multi-Attach|timed out|deadline exceeded|list of registered CSI drivers/i;
+/** The volume is still in use on another node. Kubernetes 1.37 has introduced the second form. */
+const stillAttached = /Multi-Attach|Waiting for detach/;
+/** The storage is slow, or its driver is starting. */
+const slowStorage = /timed out|deadline exceeded|list of registered CSI drivers/i;
+
+const mayPass = (said: string): boolean => stillAttached.test(said) || slowStorage.test(said);
+
+const isAboutSandbox = (event: Event | undefined): boolean =>
+  event?.reason === 'FailedCreatePodSandBox';
 
 /** What still keeps the kubelet from starting the pod's containers, newest last. */
 export function findPreparationFailures(pod: Pod, snapshot: Pick<Snapshot, 'events'>): Event[] {
   const events = eventsOf(snapshot, pod.metadata);
   const done = events.findLastIndex(({ reason }) => prepared.test(reason ?? ''));
-  return events.slice(done + 1).filter(({ reason }) => failed.test(reason ?? ''));
+  const failures = events.slice(done + 1).filter(({ reason }) => failed.test(reason ?? ''));
+  // The kubelet creates the sandbox only after it has mounted all volumes.
+  return isAboutSandbox(failures.at(-1)) ? failures.filter(isAboutSandbox) : failures;
 }
 
 /** Finds pods whose volumes cannot be mounted or whose sandbox cannot be created. */
@@ -36,13 +45,13 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
   const { name, uid } = pod.metadata;
   const said = failures.map(({ message }) => oneLine(context.redact(message ?? '')));
   const ofMissing = explainMissingObject(said.join('\n'), context);
-  const lacksSandbox = !ofMissing && failures.at(-1)?.reason === 'FailedCreatePodSandBox';
+  const lacksSandbox = !ofMissing && isAboutSandbox(failures.at(-1));
   const { why, fields, isFinal, missing, ...advice } = lacksSandbox
     ? explainSandbox(said.at(-1) ?? '', pod, context)
     : { ...explainVolume(said, pod, context), ...ofMissing };
   const failure = {
     cause: lacksSandbox ? 'no-sandbox' : 'unmounted-volume',
-    settles: said.every((message) => mayPass.test(message)) ? 'never' : 'preparation',
+    settles: said.every(mayPass) ? 'never' : 'preparation',
   } as const;
   const { cause, settles } = missing ? ({ cause: 'config', settles: 'config' } as const) : failure;
   return [
@@ -85,7 +94,7 @@ function explainSandbox(said: string, pod: Pod, context: CauseContext): Explanat
 
 function explainVolume(said: readonly string[], pod: Pod, context: CauseContext): Explanation {
   const fields = fieldsQuotedIn(said.join('\n'), pod, context.snapshot, [['spec', 'volumes']]);
-  const attached = said.findLast((message) => message.includes('Multi-Attach'));
+  const attached = said.findLast((message) => stillAttached.test(message));
   return {
     fields,
     ...((attached && explainHeldVolume(attached, pod, context)) || {

@@ -23,6 +23,9 @@ import { adviseOnTaints } from './taints.ts';
 /** Events of autoscalers that are adding a node (cluster-autoscaler, Karpenter). */
 export const scaleUpReasons = /^(?:TriggeredScaleUp|Nominated)$/;
 
+const showsScaleUp = ({ reason }: Event): boolean =>
+  reason === 'FailedScaleUp' || scaleUpReasons.test(reason ?? '');
+
 /** Karpenter refuses with the scheduler's reason, `FailedScheduling`, but in words of its own. */
 const isFromAutoscaler = ({ reason, message }: Event): boolean =>
   /^(?:TriggeredScaleUp|Nominated|NotTriggerScaleUp|FailedScaleUp)$/.test(reason ?? '') ||
@@ -58,7 +61,10 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
     return [];
   const answers = eventsOf(context.snapshot, pod.metadata).filter(isFromAutoscaler);
   const isScalingUp = scaleUpReasons.test(answers.at(-1)?.reason ?? '');
-  const { name } = pod.metadata;
+  // After a failed scale-up, the autoscaler may try another zone or node group.
+  const hasTried = answers.some(showsScaleUp);
+  const gracePeriod = hasTried ? 'newNode' : 'unschedulable';
+  const { name, uid } = pod.metadata;
   const lost = context.snapshot.lostVolumes?.find(({ claim }) => claimsOfPod(pod).includes(claim));
   const {
     why,
@@ -70,13 +76,15 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
   return [
     {
-      key: `${pod.metadata.uid}/unschedulable`,
+      key: `${uid}/${gracePeriod}`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
-      settles: isScalingUp ? 'never' : 'unschedulable',
+      settles: isScalingUp ? 'never' : gracePeriod,
       ...(fields.length > 0 && {
         suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
       }),
-      mayGetNode: mayFitNewNode(said, context) && !lacksVolume && answers.length === 0,
+      mayGetNode: hasTried
+        ? !isScalingUp
+        : mayFitNewNode(said, context) && !lacksVolume && answers.length === 0,
       diagnosis: {
         cause: 'unschedulable',
         object: `Pod ${name}`,

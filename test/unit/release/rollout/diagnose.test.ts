@@ -514,10 +514,10 @@ describe('nodes', () => {
         }),
       );
 
-    test('is quoted, and ends the wait for an earlier scale-up', () => {
+    test('is quoted, and limits the wait after an earlier scale-up', () => {
       const { settles, diagnosis } = refusedAt(40);
 
-      expect(settles).toBe('unschedulable');
+      expect(settles).toBe('newNode');
       expect(diagnosis.message).toContain('fits on no node');
       expect(diagnosis.evidence.at(-1)).toBe(`${reason}: ${message}`);
     });

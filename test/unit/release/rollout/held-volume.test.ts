@@ -17,7 +17,7 @@ const said =
   'Multi-Attach error for volume "pv-flows" Volume is already exclusively attached to one node';
 
 /** Diagnoses a new pod that waits for a volume, beside another pod of its workload. */
-function diagnoseBeside(other: PodOptions, replicas = 1, more: Tree = {}) {
+function diagnoseBeside(other: PodOptions, replicas = 1, more: Tree = {}, message = said) {
   const pods = [
     makePod('xerv-0', { revision: 'old', ready: true, spec: { volumes }, ...other }),
     makePod('xerv-1', { node: 'node-2', phase: 'Pending', spec: { volumes } }),
@@ -26,7 +26,7 @@ function diagnoseBeside(other: PodOptions, replicas = 1, more: Tree = {}) {
     live: makeSet({ replicas }),
     pods,
     claims: [makeClaim('flows')],
-    events: [makeEvent('xerv-1', 'FailedAttachVolume', said)],
+    events: [makeEvent('xerv-1', 'FailedAttachVolume', message)],
   });
   const failing = { values: { extraVolumes: volumes, ...more } };
   const [found] = findPossibleCauses(snapshot, { target, now: 0, failing });
@@ -45,6 +45,13 @@ test('a volume that the only old pod holds ends the rollout, with another strate
     values: [{ path: 'extraVolumes[0]' }],
     next: expect.stringContaining('--set updateStrategy.type=Recreate --context'),
   });
+});
+
+test('the words of Kubernetes 1.37 show a held volume, too', () => {
+  const message = said.replace('Multi-Attach error', 'Waiting for detach');
+  const { settles, next } = diagnoseBeside({}, 1, {}, message);
+  expect(settles).toBe('now');
+  expect(next).toContain('updateStrategy.type=Recreate');
 });
 
 test('the fix removes the settings of a rolling update', () => {

@@ -21,7 +21,7 @@ test.each([
   { when: 'no autoscaler is visible', isVisible: false, seconds: 20 },
   { when: 'only one pod has an event', isVisible: false, event: 'TriggeredScaleUp', seconds: 300 },
   { when: 'the autoscaler declines', pods: ['xerv-0'], event: 'NotTriggerScaleUp', seconds: 20 },
-  { when: 'the scale-up fails', pods: ['xerv-0'], event: 'FailedScaleUp', seconds: 20 },
+  { when: 'the scale-up fails', pods: ['xerv-0'], event: 'FailedScaleUp', seconds: 300 },
   { when: 'only the scheduler refuses', pods: ['xerv-0'], event: 'FailedScheduling', seconds: 300 },
   { when: 'labels are missing', said: labels, seconds: 300 },
   { when: 'the nodes are full', said: 'Too many pods', seconds: 300 },

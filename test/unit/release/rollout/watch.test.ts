@@ -178,7 +178,7 @@ describe('settled', () => {
       confirmedCauses([possibleCause('image')], sightings, seconds * 1000, defaultGracePeriods)
         .length;
 
-    expect([at(0), at(5), at(10), at(14), at(15)]).toEqual([0, 0, 0, 0, 1]);
+    expect([at(0), at(5), at(10), at(19), at(20)]).toEqual([0, 0, 0, 0, 1]);
   });
 
   test('restarts the timer for a cause that went away, but not for one that flickered', () => {
@@ -189,7 +189,8 @@ describe('settled', () => {
     at(0, [possibleCause('image')]);
     at(8, []);
     expect(at(9, [possibleCause('image')])).toBe(0);
-    expect(at(16, [possibleCause('image')])).toBe(1);
+    expect(at(16, [possibleCause('image')])).toBe(0);
+    expect(at(20, [possibleCause('image')])).toBe(1);
     at(30, []);
     expect(at(31, [possibleCause('image')])).toBe(0);
   });

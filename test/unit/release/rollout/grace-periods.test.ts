@@ -1,0 +1,339 @@
+// Replays slow rollouts through the watch. Each must succeed if it recovers, and fail if it does not.
+
+import { describe, expect, test } from 'vitest';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
+import type { Pod } from '../../../../src/cluster/objects/objects.ts';
+import {
+  defaultGracePeriods,
+  type GracePeriods,
+} from '../../../../src/release/rollout/causes/possible-cause.ts';
+import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
+import { watchRollout } from '../../../../src/release/rollout/watch.ts';
+import { makeClaim, makeEvent, makePod, makeSet } from '../../../support/snapshots.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+const start = Date.parse('2026-01-31T10:00:10Z');
+const shape = releaseShape(
+  parseManifest(`
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: xerv}
+spec: {volumeClaimTemplates: [{metadata: {name: data}, spec: {}}]}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {name: tls}
+spec: {secretName: tls}
+`),
+);
+
+/** The cluster from one second on. Its event stays, as in a real cluster. */
+interface Moment {
+  readonly pods: readonly Pod[];
+  readonly event?: readonly [object: string, reason: string, message: string];
+  readonly replicas?: number;
+  readonly isClaimPending?: boolean;
+  readonly isGone?: boolean;
+}
+
+/** Moments by the second at which they begin. */
+type Timeline = Readonly<Record<number, Moment>>;
+
+function answersAt(timeline: Timeline, seconds: number) {
+  const past = Object.entries(timeline).filter(([second]) => Number(second) <= seconds);
+  const { pods = [], replicas = 1, isClaimPending, isGone } = past.at(-1)?.[1] ?? {};
+  const events = past.flatMap(([second, { event }]) => {
+    const lastTimestamp = new Date(start + Number(second) * 1000).toISOString();
+    return event ? { ...makeEvent(...event), lastTimestamp } : [];
+  });
+  const readyReplicas = Number(pods.includes(readyPod));
+  const status = { readyReplicas, availableReplicas: readyReplicas };
+  return Object.entries({
+    '/statefulsets/': isGone ? undefined : makeSet({ replicas, status }),
+    '/pods': { items: pods },
+    '/events': { items: events },
+    '/persistentvolumeclaims': {
+      items: [makeClaim('data-xerv-0', { phase: isClaimPending ? 'Pending' : 'Bound' })],
+    },
+    '/cluster-autoscaler-status': {},
+  });
+}
+
+async function replay(timeline: Timeline, gracePeriods: GracePeriods = defaultGracePeriods) {
+  let seconds = 0;
+  const transport = fakeTransport(({ path }) => {
+    const json = answersAt(timeline, seconds).find(([part]) => path.includes(part))?.[1];
+    return json ? { json } : { status: 404, json: { kind: 'Status', message: path } };
+  });
+  const sleep = async () => {
+    // Larger steps keep the long waits quick.
+    seconds += seconds < 80 ? 1 : 10;
+  };
+  const watch = watchRollout(
+    { api: createApi(transport, 1000), now: () => start + seconds * 1000, sleep, gracePeriods },
+    { target, shape, timeoutSeconds: 900 },
+    new AbortController().signal,
+  );
+  for (;;) {
+    const { done, value } = await watch.next();
+    if (done) return { kind: value.kind, seconds };
+  }
+}
+
+const readyPod = makePod('xerv-0', { ready: true });
+const ready: Moment = { pods: [readyPod] };
+const starting: Moment = { pods: [makePod('xerv-0')] };
+
+const waiting = (reason: string, message = '', more = {}): Moment => ({
+  pods: [makePod('xerv-0', { container: { state: { waiting: { reason, message } }, ...more } })],
+});
+const pullFails = (name: string) => waiting('ErrImagePull', '429 Too Many Requests', { name });
+const crashes = (name: string, restartCount: number) =>
+  waiting('CrashLoopBackOff', '', { name, restartCount });
+const lacksSecret = (secret: string) =>
+  waiting('CreateContainerConfigError', `secret "${secret}" not found`);
+const creationFails = (name: string) =>
+  waiting('CreateContainerError', 'context deadline exceeded', { name });
+
+const afterFailedHook = {
+  restartCount: 1,
+  lastState: { terminated: { exitCode: 137, message: 'Pipeline not loaded: connection refused' } },
+};
+
+const preparing = (reason: string, message: string): Moment => ({
+  ...waiting('ContainerCreating'),
+  event: ['xerv-0', reason, message],
+});
+const mountFails = preparing('FailedMount', 'MountVolume.SetUp failed: device is busy');
+const sandboxFails = preparing('FailedCreatePodSandBox', 'failed to assign an IP address');
+
+const unscheduled = (message: string, reason = 'FailedScheduling', answer = ''): Moment => {
+  const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
+  return {
+    pods: [makePod('xerv-0', { node: null, phase: 'Pending', conditions })],
+    event: ['xerv-0', reason, answer],
+  };
+};
+const lacksCpu = (reason?: string, answer?: string) =>
+  unscheduled('Insufficient cpu', reason, answer);
+const scalesUp = lacksCpu('TriggeredScaleUp');
+const scaleUpFails = lacksCpu('FailedScaleUp');
+
+const provisioning = (reason: string): Moment => ({
+  ...unscheduled('pod has unbound immediate PersistentVolumeClaims'),
+  isClaimPending: true,
+  event: ['data-xerv-0', reason, ''],
+});
+const quotaIsFull = (pods: readonly Pod[]): Moment => ({
+  pods,
+  replicas: 2,
+  event: ['xerv', 'FailedCreate', 'pods "xerv" is forbidden: exceeded quota: pods'],
+});
+const oldPod = (restartCount: number): Moment => ({
+  pods: [makePod('xerv-0', { revision: 'old', container: { restartCount } })],
+});
+
+interface SlowRollout {
+  readonly when: string;
+  readonly timeline: Timeline;
+  readonly readyAt: number;
+  /** When the watch gives up if the last moment lasts. */
+  readonly failsAt: number;
+}
+
+/** The type demands a row for every grace period. */
+const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRollout[]]> = {
+  image: [
+    { when: 'a pull needs a retry', timeline: { 0: pullFails('xerv') }, readyAt: 17, failsAt: 20 },
+    {
+      when: 'two pulls each need a retry',
+      timeline: { 0: pullFails('init'), 14: pullFails('xerv') },
+      readyAt: 28,
+      failsAt: 34,
+    },
+  ],
+  crash: [
+    {
+      when: 'two containers crash in turn',
+      timeline: { 0: crashes('init', 1), 24: crashes('shipper', 1) },
+      readyAt: 48,
+      failsAt: 54,
+    },
+    {
+      when: 'a container crashes twice',
+      timeline: { 0: crashes('xerv', 0), 2: starting, 10: crashes('xerv', 1) },
+      readyAt: 34,
+      failsAt: 40,
+    },
+    {
+      when: 'a start fails after the wait for a certificate',
+      timeline: { 0: lacksSecret('tls'), 60: waiting('RunContainerError') },
+      readyAt: 75,
+      failsAt: 90,
+    },
+  ],
+  config: [
+    { when: 'a Secret comes late', timeline: { 0: lacksSecret('db') }, readyAt: 17, failsAt: 20 },
+    {
+      when: 'two Secrets come late in turn',
+      timeline: { 0: lacksSecret('db'), 15: lacksSecret('mail') },
+      readyAt: 30,
+      failsAt: 35,
+    },
+    {
+      when: 'a busy node fails to create two containers in turn',
+      timeline: { 0: creationFails('init'), 15: creationFails('xerv') },
+      readyAt: 30,
+      failsAt: 35,
+    },
+  ],
+  controller: [
+    {
+      when: 'a certificate takes minutes',
+      timeline: { 0: lacksSecret('tls') },
+      readyAt: 150,
+      failsAt: 180,
+    },
+  ],
+  preparation: [
+    {
+      when: 'the sandbox fails after a slow mount',
+      timeline: { 0: mountFails, 25: sandboxFails },
+      readyAt: 40,
+      failsAt: 55,
+    },
+    {
+      when: 'the sandbox fails after a late Secret is mounted',
+      timeline: { 0: preparing('FailedMount', 'secret "db" not found'), 16: sandboxFails },
+      readyAt: 31,
+      failsAt: 46,
+    },
+    ...['Multi-Attach error', 'Waiting for detach'].map((words) => ({
+      when: `a mount fails after "${words}"`,
+      timeline: { 0: preparing('FailedAttachVolume', `${words} for volume "pv"`), 60: mountFails },
+      readyAt: 65,
+      failsAt: 90,
+    })),
+  ],
+  unschedulable: [
+    {
+      when: 'a stopping pod holds the port',
+      timeline: { 0: unscheduled("didn't have free ports") },
+      readyAt: 15,
+      failsAt: 20,
+    },
+    {
+      when: 'the autoscaler declines late',
+      timeline: { 0: lacksCpu(), 40: lacksCpu('NotTriggerScaleUp') },
+      readyAt: 55,
+      failsAt: 60,
+    },
+  ],
+  newNode: [
+    { when: 'the autoscaler is silent', timeline: { 0: lacksCpu() }, readyAt: 200, failsAt: 300 },
+    {
+      when: 'a scale-up fails late',
+      timeline: { 0: lacksCpu(), 10: scalesUp, 310: scaleUpFails },
+      readyAt: 400,
+      failsAt: 610,
+    },
+    {
+      when: 'the autoscaler backs off after a failure',
+      timeline: { 0: scalesUp, 30: scaleUpFails, 40: lacksCpu('NotTriggerScaleUp') },
+      readyAt: 120,
+      failsAt: 330,
+    },
+    {
+      when: 'Karpenter withdraws its node',
+      timeline: {
+        0: lacksCpu('Nominated'),
+        30: lacksCpu('FailedScheduling', 'Failed to schedule pod'),
+      },
+      readyAt: 120,
+      failsAt: 330,
+    },
+  ],
+  claim: [
+    {
+      when: 'a slow provisioner fails',
+      timeline: { 0: provisioning('ExternalProvisioning'), 40: provisioning('ProvisioningFailed') },
+      readyAt: 55,
+      failsAt: 70,
+    },
+  ],
+  refused: [
+    {
+      when: 'a quota holds up two pods in turn',
+      timeline: { 0: quotaIsFull([]), 7: quotaIsFull([readyPod]) },
+      readyAt: 14,
+      failsAt: 17,
+    },
+  ],
+  blocked: [
+    {
+      when: 'an unready old pod restarts',
+      timeline: { 0: oldPod(0), 40: oldPod(1) },
+      readyAt: 60,
+      failsAt: 70,
+    },
+  ],
+  gone: [
+    {
+      when: 'someone deletes the workload to replace it',
+      timeline: { 0: { pods: [], isGone: true } },
+      readyAt: 5,
+      failsAt: 8,
+    },
+  ],
+};
+
+const periods = Object.keys(defaultGracePeriods) as (keyof GracePeriods)[];
+
+describe.each(periods)('the grace period %s', (period) => {
+  describe.each(slowRollouts[period])('if $when', ({ timeline, readyAt, failsAt }) => {
+    const recovery = { ...timeline, [readyAt]: ready };
+
+    test('lets the rollout recover', async () => {
+      expect(await replay(recovery)).toEqual({ kind: 'ready', seconds: readyAt });
+      expect((await replay(recovery, { ...defaultGracePeriods, [period]: 0 })).kind).toBe(
+        'failing',
+      );
+    });
+
+    test('ends a rollout that does not recover', async () => {
+      expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
+    });
+  });
+});
+
+test.each([
+  { when: 'every scale-up fails', turns: [scaleUpFails, scalesUp], failsAt: 300 },
+  {
+    when: 'a provisioner keeps failing',
+    turns: [provisioning('ProvisioningFailed'), provisioning('ExternalProvisioning')],
+    failsAt: 30,
+  },
+  { when: 'two Secrets are missing', turns: [lacksSecret('db'), lacksSecret('tls')], failsAt: 30 },
+  { when: 'the mount and the sandbox fail', turns: [mountFails, sandboxFails], failsAt: 30 },
+])('causes that take turns get no new grace period if $when', async ({ turns, failsAt }) => {
+  const moments = Array.from({ length: 30 }, () => turns).flat();
+  const timeline = Object.fromEntries(moments.map((moment, index) => [index * 15, moment]));
+
+  expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
+});
+
+test('a failed scale-up does not limit the wait for a cluster’s first node', async () => {
+  const noNodes = unscheduled('no nodes available to schedule pods', 'FailedScaleUp');
+
+  expect(await replay({ 0: noNodes, 320: ready })).toEqual({ kind: 'ready', seconds: 320 });
+});
+
+test('a container that runs after a failed load of the pipeline may take its time', async () => {
+  const fails = waiting('CrashLoopBackOff', '', afterFailedHook);
+  const runs = { pods: [makePod('xerv-0', { container: afterFailedHook })] };
+
+  expect(await replay({ 0: fails, 20: runs, 50: ready })).toEqual({ kind: 'ready', seconds: 50 });
+  expect(await replay({ 0: fails, 20: runs, 50: fails })).toEqual({ kind: 'failing', seconds: 50 });
+});

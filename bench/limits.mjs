@@ -13,9 +13,11 @@ import { compareFailures } from './failures.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
-import { compareSlips } from './slips.mjs';
+import { comparePauses, compareSlips } from './real-nodes.mjs';
 
 /** @typedef {import('./measure.mjs').Contender} Contender */
+
+const noRealNodes = 'Skipped: this machine cannot have real nodes. See CONTRIBUTING.md.';
 
 /** Each starts only the control planes that it needs. @type {Record<string, () => Promise<void>>} */
 const parts = {
@@ -24,6 +26,7 @@ const parts = {
   install: () => onCluster('install', measureInstall),
   upgrade: () => onCluster('upgrade', measureUpgrade),
   slips: measureSlips,
+  pauses: measurePauses,
   // helm needs five minutes to give up. The parts below run meanwhile, beside its idle control plane.
   failures: measureFailures,
   large: measureLarge,
@@ -187,12 +190,22 @@ async function measureUpgrade(kubeconfigs) {
 
 async function measureSlips() {
   const result = await compareSlips(directory);
-  if (!result) return say('Skipped: this machine cannot have real nodes. See CONTRIBUTING.md.');
+  if (!result) return say(noRealNodes);
   const { count, seconds, helmSeconds, helmSuccesses } = result;
   const ratio = seconds / helmSeconds;
   const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × \`helm upgrade --wait\`, which reports success for ${helmSuccesses} of them`;
   const name = `\`upgrade\` names the wrong value, median of ${count} slips on real nodes`;
   addRow(name, measured, ratio <= 0.17, '0.17');
+}
+
+async function measurePauses() {
+  const results = await comparePauses(directory);
+  if (results.length === 0) return say(noRealNodes);
+  for (const { name, seconds, baselineSeconds } of results) {
+    const ratio = seconds / baselineSeconds;
+    const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × the ${baselineSeconds.toFixed(0)} s with \`minReadySeconds: 0\``;
+    addRow(`\`upgrade\` of ${name} on real nodes`, measured, ratio <= 3, '3');
+  }
 }
 
 /** Adds the rows of {@link measureFailures}, when helm has given up. */

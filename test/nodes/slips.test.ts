@@ -30,7 +30,7 @@ describeCluster('an upgrade with a slip in the values of a pod', (cluster) => {
     'names $path for $name, and status agrees',
     { tags: 'extended' },
     async (slip, { expect, onTestFinished }) => {
-      const place = await openPlace(cluster, { onTestFinished });
+      const place = await openPlace(cluster, { onTestFinished }, { pauses: true });
       const upgrade = await upgradeWith(cluster, place, slip);
 
       const failed = await place.run([...upgrade, `--timeout=${slip.waits ? 45 : 150}s`]);

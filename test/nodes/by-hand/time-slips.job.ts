@@ -1,4 +1,3 @@
-import { appendFile } from 'node:fs/promises';
 import { describe, it } from 'vitest';
 import { describeCluster } from '../../support/cluster.ts';
 import { outcomeOf } from '../../support/on-cluster.ts';
@@ -7,6 +6,7 @@ import { runCommand } from '../../support/run-command.ts';
 import { slips } from '../../support/slips.ts';
 import { prepareSlip, upgradeWith } from '../support/slip-file.ts';
 import { openPlace } from '../support/xerv.ts';
+import { time } from './time.ts';
 
 /** Common slips. helm waits two minutes for most, so all of the table would take too long. */
 const names = [
@@ -23,24 +23,10 @@ const chosen = names.map((name) => {
 });
 const timeout = '--timeout=120s';
 
-/** Runs an upgrade, and adds a line to the file that bench/slips.mjs reads. */
-async function time<Result extends { code: number }>(
-  by: 'program' | 'helm',
-  name: string,
-  upgrade: () => Promise<Result>,
-): Promise<Result> {
-  const start = performance.now();
-  const result = await upgrade();
-  const line = { by, name, code: result.code, seconds: (performance.now() - start) / 1000 };
-  console.log(line);
-  if (process.env.SLIP_TIMES) await appendFile(process.env.SLIP_TIMES, `${JSON.stringify(line)}\n`);
-  return result;
-}
-
 describeCluster('the time until an upgrade with a slip ends', (cluster) => {
   describe('with the program', () => {
     it.concurrent.for(chosen)('$name', async (slip, { expect, onTestFinished }) => {
-      const place = await openPlace(cluster, { onTestFinished });
+      const place = await openPlace(cluster, { onTestFinished }, { pauses: true });
       const upgrade = await upgradeWith(cluster, place, slip);
 
       const failed = await time('program', slip.name, () => place.run([...upgrade, timeout]));

@@ -1,7 +1,7 @@
 import { it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { outcomeOf } from '../support/on-cluster.ts';
-import { dyingSidecar, recoveringSidecar, slips } from '../support/slips.ts';
+import { dyingSidecar, recoveringSidecar, slips, slowlyKilledSidecar } from '../support/slips.ts';
 import { upgradeWith } from './support/slip-file.ts';
 import { openPlace } from './support/xerv.ts';
 
@@ -71,6 +71,18 @@ describeCluster('an upgrade with a slip in the values of a pod', (cluster) => {
     const names = '--output=jsonpath={.spec.template.spec.containers[*].name}';
     expect((await place.kubectl('get', 'deployment/xerv', names)).stdout).toBe('xerv');
     expect(await place.run(['status'])).toMatchObject({ code: 0 });
+  });
+
+  it.concurrent('fails if a liveness probe with default timings kills a sidecar', {
+    tags: 'extended',
+    timeout: 300_000,
+  }, async ({ expect, onTestFinished }) => {
+    const place = await openPlace(cluster, { onTestFinished });
+
+    const failed = await place.run(await upgradeWith(cluster, place, slowlyKilledSidecar));
+
+    expect(failed.code, failed.stdout + failed.stderr).toBe(4);
+    expect(outcomeOf(failed).message).toContain('its liveness probe fails');
   });
 
   it.concurrent('succeeds if a sidecar recovers, and names its restarts', async ({

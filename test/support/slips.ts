@@ -54,6 +54,11 @@ const memory = (amount: string): Tree => ({
 });
 const closedPort = { tcpSocket: { port: 2020 }, periodSeconds: 2, failureThreshold: 2 };
 
+/** Its probe kills it about 30 seconds after each start. */
+export const slowlyKilledSidecar: Slip = sidecar('sidecar-slow-liveness', stayUp, {
+  livenessProbe: { tcpSocket: closedPort.tcpSocket },
+});
+
 /** It is ready for a moment after each start. */
 export const dyingSidecar: Slip = sidecar(
   'sidecar-dies-soon',

@@ -43,6 +43,22 @@ describeCluster('rollout', (cluster) => {
 
   const evidence = (diagnosis: Diagnosis | undefined) => diagnosis?.evidence.join('\n') ?? '';
 
+  test('waits until a new pod has been ready for 10 seconds, and says so once', async () => {
+    const deps = await openDependencies(cluster);
+    const target = targetOf(cluster, await makeNamespace(cluster));
+    const values = { podAnnotations: { 'test.xerv.io/backdate': 'false' } };
+    const change = await makePlan(deps, target, { timeoutSeconds, values });
+    const startedAt = Date.now();
+
+    const { events, result } = await run(applyRelease(deps, change, new AbortController().signal));
+
+    expect(result).toEqual({ outcome: 'done', exitCode: 0 });
+    // Kubernetes rounds the time of readiness down to a whole second.
+    expect(Date.now() - startedAt).toBeGreaterThan(9000);
+    const notices = events.flatMap((event) => (event.type === 'notice' ? event.message : []));
+    expect(notices.filter((notice) => notice.includes('minReadySeconds'))).toHaveLength(1);
+  });
+
   test('ends at once on an image that cannot be pulled', async () => {
     const { outcome, target } = await fail({
       values: raft({ image: { repository: 'registry.example/unpullable/xerv', tag: '0.1.9' } }),

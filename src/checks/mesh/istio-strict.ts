@@ -1,13 +1,15 @@
 import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
-import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
+import { ingressClassOf } from '../shared/ingress-tls.ts';
+import { effectiveMode, isIstioController, strictRefusals } from '../shared/strict-mtls.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
@@ -15,10 +17,7 @@ import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 /** The mTLS mode that the values set for a port; undefined if they leave it to the mesh. */
 function ownMode({ serviceMesh }: CheckInput['values'], port: number): string | undefined {
   const { enabled, mtls, portLevelMtls } = serviceMesh.istio.peerAuthentication;
-  const mode = [portLevelMtls[String(port)]?.mode, mtls].find(
-    (one) => one !== undefined && one !== 'UNSET',
-  );
-  return enabled ? mode : undefined;
+  return enabled ? effectiveMode(portLevelMtls[String(port)]?.mode, mtls) : undefined;
 }
 
 /** Whether the port may refuse plaintext, by the values or by the live mesh settings. */
@@ -125,7 +124,7 @@ export const istioStrictChecks: readonly Check[] = [
       if (exposures.length === 0) return pass('Nothing outside the mesh leads to XERV.');
       const [mode, ...inMesh] = await awaitAll([
         strictSetting(values, port, cluster),
-        ...exposures.map((exposure) => isIstioController(exposure, cluster)),
+        ...exposures.map((exposure) => isServedByIstio(exposure, cluster)),
       ]);
       if (mode === undefined) return pass('Plaintext connections are accepted.');
       if (mode === null) return modeUnseen;
@@ -137,15 +136,14 @@ export const istioStrictChecks: readonly Check[] = [
         },
       ];
       if (closed.length > 0)
-        return fail('Istio refuses every client outside the mesh.', {
+        return fail(strictRefusals.Service, {
           evidence: [mode, ...closed.map(({ text }) => text)],
           remedies,
         });
       const plain = exposures.filter((_, index) => !inMesh[index]);
       if (plain.length > 0) {
         const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';
-        const controller = closes === 'Ingress' ? 'ingress controller' : 'gateway';
-        return warn(`Istio refuses requests from the ${controller} unless it is in the mesh.`, {
+        return warn(strictRefusals[closes], {
           evidence: [mode, ...plain.map(({ text }) => text)],
           remedies,
           closes,
@@ -192,22 +190,18 @@ function metricsPort({ metrics, server }: CheckInput['values']): number {
   return metrics.onApiPort ? server.apiPort : metrics.port;
 }
 
-async function isIstioController(
+async function isServedByIstio(
   { kind, object }: Exposure,
   cluster: ClusterReader,
 ): Promise<boolean> {
   if (kind === 'VirtualService') return true;
   if (kind === 'Service') return false;
   const spec = object.spec as {
-    ingressClassName?: string;
     parentRefs?: { name: string; namespace?: string }[];
   };
   if (kind === 'Ingress') {
     const classes = await cluster.hint(ingressClasses);
-    const own = classes?.find(({ name, isDefault }) =>
-      spec.ingressClassName ? name === spec.ingressClassName : isDefault,
-    );
-    return own?.controller.startsWith('istio.io/') ?? false;
+    return isIstioController(findClass(classes ?? [], ingressClassOf(object))?.controller);
   }
   const seen = await cluster.hint(gateways);
   return (spec.parentRefs ?? []).every((parent) => {
@@ -216,6 +210,6 @@ async function isIstioController(
       (one) => one.name === parent.name && (namespace === undefined || one.namespace === namespace),
     );
     const controller = seen?.classes.find(({ name }) => name === gateway?.class)?.controller;
-    return controller?.startsWith('istio.io/') ?? false;
+    return isIstioController(controller);
   });
 }

@@ -2,8 +2,16 @@ import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { ApiService } from '../../facts/access/exposures.ts';
 import { joinUrls, type Urls } from './served-urls.ts';
 
+interface MeshState {
+  /** Set if Istio is its controller, or if a route names no controller yet. */
+  readonly mayBeServedByIstio?: boolean;
+  /** Why Istio blocks the address. */
+  readonly meshRefusal?: string;
+}
+
 /** The live state of one external address of the API. */
 export type Address = Urls &
+  MeshState &
   /** @param url set if the cluster chose it, not the values */
   (
     | { readonly state: 'exists'; readonly url?: string | undefined }

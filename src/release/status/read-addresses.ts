@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { ingressClassOf, isServedByAlb } from '../../checks/shared/ingress-tls.ts';
+import { isIstioController } from '../../checks/shared/strict-mtls.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event, type Metadata, node, secret, service } from '../../cluster/objects/objects.ts';
@@ -13,13 +14,14 @@ import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
 import { redactLine } from '../rollout/diagnose.ts';
 import { type Address, exists, missing, pathOf, type Reader, unread } from './address.ts';
 import { explainMissingCertificate } from './cert-manager.ts';
+import { requiresMtls, underStrictMtls } from './mesh-refusals.ts';
 import { readRoute, readVirtualService } from './read-routes.ts';
 import { balancerEndsTls, ingressEntrance, urlOf, urlsOf } from './served-urls.ts';
 
 /** By `Kind/name` of the object that exposes the API. */
 export type Addresses = ReadonlyMap<string, Address>;
 
-/** Reads whether load balancers, Ingresses, routes and their certificates exist by now. */
+/** Reads whether each address and its certificates exist by now, and whether Istio blocks it. */
 export async function readAddresses(
   api: ReadApi,
   namespace: string,
@@ -33,11 +35,13 @@ export async function readAddresses(
     VirtualService: readVirtualService,
   };
   const reader = { api, namespace, signal, apiService: findApi(objects) };
-  const read = async (exposure: Exposure): Promise<[string, Address]> => [
-    keyOf(exposure.object),
-    await readers[exposure.kind](reader, exposure),
-  ];
-  return new Map(await Promise.all(findExposures(objects).map(read)));
+  const exposures = findExposures(objects);
+  const isStrict = exposures.length > 0 && (await requiresMtls(reader, objects));
+  const read = async (exposure: Exposure): Promise<[string, Address]> => {
+    const address = await readers[exposure.kind](reader, exposure);
+    return [keyOf(exposure.object), isStrict ? underStrictMtls(address, exposure) : address];
+  };
+  return new Map(await Promise.all(exposures.map(read)));
 }
 
 function serviceAt(host?: string | null, port?: number | null, isTls = false): Address {
@@ -108,7 +112,8 @@ async function readIngress(reader: Reader, exposure: Exposure): Promise<Address>
     ({ host }) => [ingressEntrance(object, host, controller)],
     balancer?.hostname || balancer?.ip || '',
   );
-  if (!live.ok) return { ...unread(`Ingress ${name}`, live.failure), ...urls };
+  const known = { ...urls, mayBeServedByIstio: isIstioController(controller) };
+  if (!live.ok) return { ...unread(`Ingress ${name}`, live.failure), ...known };
   const { metadata, spec, status } = live.value;
   // An entry without a name gets the controller's default certificate, and AWS reads no Secret.
   const secretNames = isServedByAlb(object, controller)
@@ -120,7 +125,7 @@ async function readIngress(reader: Reader, exposure: Exposure): Promise<Address>
       : lacksAddress(reader, `Ingress ${name}`, metadata),
     ...secretNames.map((secretName) => judgeCertificate(reader, object, secretName)),
   ]);
-  return { ...worstOf(parts), ...urls };
+  return { ...worstOf(parts), ...known };
 }
 
 /** An address needs all of its parts. */

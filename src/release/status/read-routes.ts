@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { isIstioController } from '../../checks/shared/strict-mtls.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import {
   condition,
@@ -27,7 +28,11 @@ const parentRef = z.looseObject({
 });
 const route = z.looseObject({
   spec: z.looseObject({ parentRefs: listOf(parentRef) }),
-  status: z.optional(z.looseObject({ parents: listOf(z.looseObject({ parentRef, conditions })) })),
+  status: z.optional(
+    z.looseObject({
+      parents: listOf(z.looseObject({ parentRef, conditions, controllerName: optionalText })),
+    }),
+  ),
 });
 const gateway = z.extend(gatewayObject, {
   status: z.optional(
@@ -56,18 +61,24 @@ export async function readRoute(reader: Reader, exposure: Exposure): Promise<Add
   const { name, object } = exposure;
   const path = pathOf(object.apiVersion, namespace, 'httproutes', name);
   const live = await api.get(path, route, signal);
-  if (!live.ok) return unread(`HTTPRoute ${name}`, live.failure);
+  if (!live.ok) return { ...unread(`HTTPRoute ${name}`, live.failure), mayBeServedByIstio: true };
   const { spec, status } = live.value;
+  const reports = status?.parents ?? [];
+  const mayBeServedByIstio = reports.every((one) => isIstioController(one.controllerName));
   const parents = await Promise.all(
-    (status?.parents ?? []).map(async (parent) => ({
+    reports.map(async (parent) => ({
       ...(await readParent(reader, exposure, parent.parentRef)),
       ...blockingCondition(`HTTPRoute ${name}`, parent.conditions),
     })),
   );
   const best = bestOf(parents);
-  if (best) return best;
+  if (best) return { ...best, mayBeServedByIstio };
   const wanted = await Promise.all(spec.parentRefs.map((one) => readParent(reader, exposure, one)));
-  return { ...missing(`no Gateway has accepted HTTPRoute ${name}.`), ...joinUrls(wanted) };
+  return {
+    ...missing(`no Gateway has accepted HTTPRoute ${name}.`),
+    ...joinUrls(wanted),
+    mayBeServedByIstio,
+  };
 }
 
 /** The address of a route at one of its Gateways. */

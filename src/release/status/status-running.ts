@@ -6,6 +6,7 @@ import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
 import type { Callers } from './callers.ts';
+import { describeMeshRefusals } from './mesh-refusals.ts';
 import { describeAddresses, firstCommands, row } from './next-steps.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import type { readAddresses } from './read-addresses.ts';
@@ -38,7 +39,11 @@ export function describeRunning(
     pods: rollout.pods,
     claims: rollout.claims,
     diagnoses: toDiagnoses(possibleCauses),
-    notices: [...(callers.warning ? [callers.warning] : []), ...leftoverNotices(snapshot, target)],
+    notices: [
+      ...(callers.warning ? [callers.warning] : []),
+      ...describeMeshRefusals(addresses.values(), target),
+      ...leftoverNotices(snapshot, target),
+    ],
     next: podsOf(snapshot).some(isPodReady)
       ? [
           ...describeAddresses(objects, target, { addresses }),

@@ -1,0 +1,113 @@
+import { expect, test } from 'vitest';
+import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import { rolloutState } from '../../../../src/release/rollout/rollout-state.ts';
+import { readAddresses } from '../../../../src/release/status/read-addresses.ts';
+import { describeRunning } from '../../../../src/release/status/status-running.ts';
+import type { Target } from '../../../../src/release/target.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { object } from '../../../support/network-situations.ts';
+import { makePod, makeSnapshot } from '../../../support/snapshots.ts';
+import { memoryApi } from '../memory-api.ts';
+
+const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined } as Target;
+const ports = [{ name: 'http', port: 80 }];
+const containers = [{ name: 'xerv', ports: [{ name: 'http', containerPort: 8080 }] }];
+const ingress = object('Ingress', {
+  ingressClassName: 'own',
+  defaultBackend: { service: { name: 'xerv', port: { number: 80 } } },
+});
+const route = object('HTTPRoute', { parentRefs: [{ name: 'edge' }] });
+const strict = { mtls: { mode: 'STRICT' } };
+
+interface Row {
+  readonly when: string;
+  readonly exposure?: ManifestObject;
+  readonly controller?: string;
+  readonly labels?: Tree;
+  /** The live PeerAuthentication. helm's record always has a strict one. */
+  readonly policy?: Tree | 'deleted' | 'forbidden';
+}
+
+async function statusOf({
+  exposure = ingress,
+  controller = 'traefik.io/controller',
+  labels = { 'sidecar.istio.io/inject': 'true' },
+  policy = strict,
+}: Row) {
+  const status = {
+    loadBalancer: { ingress: [{ ip: '203.0.113.7' }] },
+    addresses: [{ value: '203.0.113.7' }],
+    parents: [{ parentRef: { name: 'edge' }, controllerName: controller }],
+  };
+  const policyPath = '/apis/security.istio.io/v1/namespaces/xerv/peerauthentications/xerv';
+  const { api } = memoryApi({
+    '/api/v1/namespaces/xerv/services/xerv': { ...exposure, status },
+    '/apis/v1/namespaces/xerv/ingresses/xerv': { ...exposure, status },
+    '/apis/v1/namespaces/xerv/httproutes/xerv': { ...exposure, status },
+    '/apis/v1/namespaces/xerv/gateways/edge': { ...object('Gateway', {}), status },
+    '/apis/networking.k8s.io/v1/ingressclasses/own': {
+      metadata: { name: 'own' },
+      spec: { controller },
+    },
+    ...(typeof policy === 'object' && { [policyPath]: object('PeerAuthentication', policy) }),
+  });
+  const get: typeof api.get = async (path, ...rest) =>
+    path === policyPath && policy === 'forbidden'
+      ? ({ ok: false, failure: { kind: 'forbidden' } } as never)
+      : api.get(path, ...rest);
+
+  const workload = object('Deployment', {
+    template: { metadata: { labels }, spec: { containers } },
+  });
+  const objects = [
+    { ...workload, apiVersion: 'apps/v1' },
+    object('Service', { ports }),
+    object('PeerAuthentication', strict),
+    exposure,
+  ];
+  const snapshot = makeSnapshot({ pods: [makePod('xerv-0', { ready: true })] });
+  return describeRunning(target, {
+    objects,
+    snapshot,
+    rollout: rolloutState(snapshot, 0),
+    addresses: await readAddresses({ ...api, get }, 'xerv', objects),
+    callers: {},
+    hasPipelines: true,
+    possibleCauses: [],
+  });
+}
+
+test.each<Row>([
+  { when: 'another controller serves the Ingress' },
+  { when: 'another controller serves the route', exposure: route },
+  { when: 'it is a load balancer', exposure: object('Service', { type: 'LoadBalancer', ports }) },
+  { when: 'the pods are in ambient mode', labels: { 'istio.io/dataplane-mode': 'ambient' } },
+  { when: 'only the API port is strict', policy: { portLevelMtls: { 8080: { mode: 'STRICT' } } } },
+  { when: 'only helm’s record shows the policy', policy: 'forbidden' },
+])('status says that Istio blocks the address if $when', async (row) => {
+  const { next, notices } = await statusOf(row);
+  expect(next[0]).toContain('http://xerv.xerv.svc:80');
+  expect(next[1]).toMatch(/^From outside +not yet: Istio refuses/);
+  expect(notices).toEqual([expect.stringMatching(/^Istio refuses/)]);
+});
+
+test.each<Row>([
+  { when: 'Istio serves the Ingress', controller: 'istio.io/ingress-controller' },
+  { when: 'Istio serves the route', exposure: route, controller: 'istio.io/gateway-controller' },
+  { when: 'the pods are outside the mesh', labels: {} },
+  {
+    when: 'the API port is permissive',
+    policy: { ...strict, portLevelMtls: { 8080: { mode: 'PERMISSIVE' } } },
+  },
+  { when: 'the policy is gone', policy: 'deleted' },
+])('status shows the address if $when', async (row) => {
+  const { next, notices } = await statusOf(row);
+  expect(next[1]).toMatch(/^From outside +(?!not )\S/);
+  expect(notices).toEqual([]);
+});
+
+test('a blocked address can still be probed, because its controller may be in the mesh', async () => {
+  const { outside, notices } = await statusOf({ when: 'blocked' });
+  expect(outside?.urls).toEqual(['http://203.0.113.7']);
+  expect(notices[0]).toContain('http://203.0.113.7');
+});

@@ -5,6 +5,7 @@ import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
+import { unaskedProxies } from '../mesh/mesh-defaults.ts';
 import { serviceNumbersCheck } from '../network/service-numbers.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
 import { immutableFieldCheck } from '../release/immutable-fields.ts';
@@ -120,6 +121,7 @@ async function checkDryRun(
   const byValue = describeRefusedValues(
     refused.filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one)),
     input,
+    refused.some(isPodResult) && (await unaskedProxies(input.values, cluster)).length > 0,
   );
   const checkResults = [
     ...describeReleaseName(misnamed, input),

@@ -21,29 +21,36 @@ interface RefusedValue extends RefusedField {
 
 /**
  * Reports each refused value once, although a workload, its pod and its containers may all have it.
+ * @param injectsByDefault whether the namespace adds a proxy that the pods do not ask for
  * @returns the results, and the refusals that no value explains in full
  */
-export function describeRefusedValues(refused: readonly DryRunResult[], input: CheckInput) {
-  const traced = refused.map((result) => ({ result, ...trace(result, input) }));
+export function describeRefusedValues(
+  refused: readonly DryRunResult[],
+  input: CheckInput,
+  injectsByDefault: boolean,
+) {
+  const traced = refused.map((result) => ({ result, ...trace(result, input, injectsByDefault) }));
   const values = new Map<string, RefusedValue>();
   const others: DryRunResult[] = [];
-  for (const { result, object, found, isComplete } of traced) {
+  const ambiguous: DryRunResult[] = [];
+  for (const { result, object, found, isComplete, isAmbiguous } of traced) {
     const repeatsWorkload =
       isPodResult(result) &&
       isAboutFields(result) &&
       traced.some((one) => one.object === object && !isPodResult(one.result) && one.isComplete);
-    if (!isComplete && !repeatsWorkload) others.push(result);
+    if (!isComplete && !repeatsWorkload) (isAmbiguous ? ambiguous : others).push(result);
     // Only the pod's answer lists every unknown field.
     for (const one of found.filter(({ isUnknown }) => isUnknown || !repeatsWorkload))
       if (!values.has(printPath(one.path))) values.set(printPath(one.path), one);
   }
-  return { results: [...values.values()].map((one) => describeValue(one, input)), others };
+  const results = [...values.values()].map((one) => describeValue(one, input));
+  return { results: [...results, ...ambiguous.map(describeAmbiguous)], others };
 }
 
 const isAboutFields = ({ reason }: DryRunResult) =>
   reason === 'invalid' || reason === 'unknown-field';
 
-function trace(result: DryRunResult, input: CheckInput) {
+function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolean) {
   const object = input.objects.find(
     ({ kind, metadata: { name }, ...rest }) =>
       result.object === `${kind}/${name}` ||
@@ -53,21 +60,51 @@ function trace(result: DryRunResult, input: CheckInput) {
   const above = result.object === `${object.kind}/${object.metadata.name}` ? [] : template;
   const sent = getNode(object, above) as Tree;
   const fields = refusedFields(result, sent);
+
+  // The API server validates a pod after its webhooks, which may put their containers before ours.
+  const ofContainers = above === template && result.causes ? fields.filter(isInContainer) : [];
+  const isAmbiguous = ofContainers.length > 0 && (injectsByDefault || asksForInjection(sent));
+  const doubtful = ofContainers.filter((one) => isAmbiguous || isOfOtherContainer(sent, one));
+
   const found = fields.flatMap((one): RefusedValue[] => {
     const path = findValue(object, [...above, ...one.field], input);
-    const isDoubtful = above === template && result.causes && isOfOtherContainer(sent, one);
-    return path && !isDoubtful ? [{ ...one, result, path }] : [];
+    return path && !doubtful.includes(one) ? [{ ...one, result, path }] : [];
   });
-  return { object, found, isComplete: found.length > 0 && found.length === fields.length };
+  const isComplete = found.length > 0 && found.length === fields.length;
+  return { object, found, isComplete, isAmbiguous };
 }
 
 const template = ['spec', 'template'];
 
-/** A webhook may put its container before ours, so an index of the pod proves nothing alone. */
+const isInContainer = ({ field }: RefusedField): boolean => /containers$/i.test(String(field[1]));
+
+/** Istio, Linkerd, Vault and others take the request from a key that ends with `inject`. */
+function asksForInjection(pod: Tree): boolean {
+  return ['labels', 'annotations']
+    .flatMap((part) => Object.entries(getNode(pod, ['metadata', part]) ?? {}))
+    .some(
+      ([key, value]) => /inject(?:ion)?$/.test(key) && value !== 'false' && value !== 'disabled',
+    );
+}
+
+/** A webhook that nobody has asked for shows only in a quote that our container lacks. */
 function isOfOtherContainer(pod: Tree, { field, said }: RefusedField): boolean {
   const [quoted = '"'] = /"[^"]*"/.exec(said) ?? [];
-  const container = JSON.stringify(getNode(pod, field.slice(0, 3)) ?? '');
-  return /containers$/i.test(String(field[1])) && !container.includes(quoted);
+  return !JSON.stringify(getNode(pod, field.slice(0, 3)) ?? '').includes(quoted);
+}
+
+function describeAmbiguous({ object, message }: DryRunResult): CheckResult {
+  return fail(
+    `The API server refuses a container of ${object}. A webhook may have added that container, or changed its index.`,
+    {
+      evidence: [message],
+      remedies: [
+        {
+          text: 'Correct the quoted setting: in the values of your containers, or in those for the webhook, such as serviceMesh and podAnnotations.',
+        },
+      ],
+    },
+  );
 }
 
 function findValue(object: ManifestObject, field: Path, { given, values }: CheckInput) {

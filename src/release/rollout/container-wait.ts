@@ -48,12 +48,16 @@ export async function* findAwaitedContainers(
     return yield* waitFor('liveness', atRisk, 'stay up after a failed liveness probe');
 
   const failing = failures.filter(({ hasRecovered }) => !hasRecovered);
-  if (failing.length > 0)
-    yield notice(
-      `The liveness probe of ${nameContainers(failing)} was still failing at the node’s last report, so restarts may follow. Check that livenessProbe in your values.`,
-      'warning',
-    );
+  for (const warning of new Set(failing.map(describeFailingProbe)))
+    yield notice(warning, 'warning');
   return undefined;
+}
+
+function describeFailingProbe({ status, isInjected }: TimedContainer): string {
+  const advice = isInjected
+    ? 'A webhook has added that container. Check its log, or ask a cluster admin.'
+    : 'Check that livenessProbe in your values.';
+  return `The liveness probe of container ${status.name} was still failing at the node’s last report, so restarts may follow. ${advice}`;
 }
 
 const nameContainers = (unproven: readonly Unproven[]): string =>

@@ -1,7 +1,5 @@
 import { counted } from '../../base/text.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod } from '../../cluster/objects/objects.ts';
-import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
 
@@ -136,16 +134,6 @@ export function allContainersOf({
 /** Whether a container runs once, before the others. A native sidecar stands among those, but stays. */
 export const isInitContainer = ({ spec }: Pod, name: string): boolean =>
   spec.initContainers.some((one) => one.name === name && one.restartPolicy !== 'Always');
-
-/** Names a container at the start of a sentence. */
-export const nameContainer = (pod: Pod, name: string): string =>
-  `${isInitContainer(pod, name) ? 'Init container' : 'Container'} ${name} of ${pod.metadata.name}`;
-
-/** Like `nameContainer`, but the pod's name is enough for its main container. */
-export function nameBriefly(pod: Pod, name: string): string {
-  const isMain = [xervContainer, bundledServerOf(pod)].includes(name);
-  return isMain ? pod.metadata.name : nameContainer(pod, name);
-}
 
 /** The init container that runs, and for which the pod's other containers wait. */
 export const awaitedInitContainer = ({ status }: Pod): ContainerStatus | undefined =>

@@ -1,6 +1,7 @@
 // A pod is ready between two crashes, too. So readiness alone does not show that it works.
 
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
+import { isInjectedContainer } from './injected.ts';
 import { isUsersSidecar } from './pod-fields.ts';
 import { containersOf, isInitContainer } from './pod-state.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -50,6 +51,7 @@ interface Run {
 /** A container that must stay up. */
 export interface TimedContainer extends Unproven, Pick<Run, 'since'> {
   readonly hasStayedUp: boolean;
+  readonly isInjected: boolean;
 }
 
 /**
@@ -72,6 +74,9 @@ export function timeContainers(
       const since = status.state.running && (known?.restarts === restarts ? seen : now);
       runs.set(key, { firstRestarts, restarts, since });
       const hasStayedUp = since !== undefined && now - since >= stayUpSeconds * 1000;
-      return [{ pod, status, since, hasStayedUp, hasEndedEarly: restarts > firstRestarts }];
+      const isInjected = isInjectedContainer(pod, name, snapshot);
+      return [
+        { pod, status, since, hasStayedUp, isInjected, hasEndedEarly: restarts > firstRestarts },
+      ];
     });
 }

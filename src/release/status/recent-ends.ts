@@ -5,15 +5,11 @@ import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { forgetsPipelines } from '../pipelines/forgotten.ts';
-import {
-  advisePreviousLog,
-  explainExit,
-  findContainerCauses,
-  memoryLimitOf,
-} from '../rollout/causes/container.ts';
+import { explainExit, findContainerCauses, memoryLimitOf } from '../rollout/causes/container.ts';
 import { adviseMoreMemory } from '../rollout/causes/container-values.ts';
-import type { CauseContext } from '../rollout/causes/possible-cause.ts';
-import { containersOf, isInitContainer, nameBriefly } from '../rollout/pod-state.ts';
+import { advisePreviousLog, type CauseContext } from '../rollout/causes/possible-cause.ts';
+import { nameBriefly } from '../rollout/name-container.ts';
+import { containersOf, isInitContainer } from '../rollout/pod-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
 
 const dayMilliseconds = 24 * 3600 * 1000;
@@ -83,7 +79,7 @@ const losesPipelines = ({ pod, container }: End): boolean =>
 /** The notice is one line, because the wizard's home shows only the first. */
 function describeEnd(end: End, earlier: readonly End[], context: CauseContext): string {
   const { pod, container, cause } = end;
-  const sentences = [describeCause(end, context.now)];
+  const sentences = [describeCause(end, context)];
   const others = earlier.map((other) => other.pod.metadata.name);
   if (others.length > 0) sentences.push(`This also happened in ${cut(others, 3).join(', ')}.`);
   if (losesPipelines(end)) sentences.push('A restart loses posted pipelines.');
@@ -92,13 +88,16 @@ function describeEnd(end: End, earlier: readonly End[], context: CauseContext): 
   return sentences.join(' ');
 }
 
-function describeCause({ pod, container, cause, exitCode, time }: End, now: number): string {
-  const name = nameBriefly(pod, container);
+function describeCause(
+  { pod, container, cause, exitCode, time }: End,
+  { snapshot, now }: CauseContext,
+): string {
+  const name = nameBriefly(pod, container, snapshot);
   const when = `${describeDuration(now - Date.parse(time))} ago (${time})`;
   if (cause === 'unknown') return `${name} restarted ${when}.`;
   // Docker's runtime reports a node's reboot like the container's own exit.
   if (cause === 'exit')
-    return `${name} ended ${when} with exit code ${explainExit(exitCode)}. A restart of its node can also cause that.`;
+    return `${name} ended ${when} with exit code ${explainExit(exitCode, pod, container, snapshot)}. A restart of its node can also cause that.`;
   const limit = memoryLimitOf(pod, container);
   return `${name} ran out of memory ${when}.${limit ? ` Its limit is ${limit}.` : ''}`;
 }

@@ -10,6 +10,7 @@ import { printPath } from '../../../values/path.ts';
 import { type SetKind, setKinds } from '../../../values/set.ts';
 import { getNode, isTree, type Path } from '../../../values/tree.ts';
 import { type Assignment, type ContainerValues, type Diagnosis, readyFix } from '../../events.ts';
+import { adviseOnInjected, isInjectedContainer } from '../injected.ts';
 import { containerField, valueOfField } from '../pod-fields.ts';
 import type { AdviceContext, CauseContext } from './possible-cause.ts';
 
@@ -37,8 +38,17 @@ export function valuesOfContainer(
   return { image: { path: image, hasParts: isTree(getNode(chartDefaults, image)) }, resources };
 }
 
-export const describeInjected = (container: string, what: 'image' | 'memory'): string =>
-  `No value sets the ${what} of container ${container}, because a webhook has added it to the pod. Ask a cluster admin to change it there.`;
+/** The advice for a container that no value makes. */
+export function adviseWithoutValues(
+  pod: Pod,
+  container: string,
+  setting: 'image' | 'memory',
+  { snapshot }: CauseContext,
+): string {
+  return isInjectedContainer(pod, container, snapshot)
+    ? adviseOnInjected(setting)
+    : `The current values do not define container ${container}.`;
+}
 
 /** An image that is given in parts also needs its digest cleared, because a digest overrides the tag. */
 export function imageAssignments({ image }: ContainerValues, name: string): Assignment[] {
@@ -134,7 +144,7 @@ export const withFix = (
 
 export function adviseMoreMemory(pod: Pod, container: string, context: CauseContext): string {
   const values = valuesOfContainer(pod, container, context);
-  if (!values) return describeInjected(container, 'memory');
+  if (!values) return adviseWithoutValues(pod, container, 'memory', context);
   return advise(
     'Allow it more memory',
     upgradeWithValues(context, [memoryAssignment(values, 'SIZE')]),

@@ -1,15 +1,10 @@
-import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { containerValues } from '../../events.ts';
+import { nameContainer } from '../name-container.ts';
 import { containerField, isUsersSidecar } from '../pod-fields.ts';
-import {
-  allContainersOf,
-  containersOf,
-  countRestarts,
-  isInitContainer,
-  nameContainer,
-} from '../pod-state.ts';
+import { allContainersOf, containersOf, countRestarts, isInitContainer } from '../pod-state.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { explainAuthFailure } from './auth.ts';
 import { adviseMoreMemory, valuesOfContainer } from './container-values.ts';
 import { isWrongArchitecture, wrongArchitecture } from './image.ts';
@@ -17,8 +12,8 @@ import { explainKill } from './killed.ts';
 import { neverStartedCause } from './never-started.ts';
 import { pipelineCause } from './pipeline.ts';
 import {
+  advisePreviousLog,
   type CauseContext,
-  containerFlag,
   type Explanation,
   eventsOfContainer,
   evidenceWithLog,
@@ -60,7 +55,7 @@ function withArchitecture(
     suspect: { pod, fields: [containerField(pod, status.name, context.snapshot, 'image')] },
     diagnosis: {
       ...diagnosis,
-      message: `${nameContainer(pod, status.name)} cannot start: ${message(image ?? status.name)}`,
+      message: `${nameContainer(pod, status.name, context.snapshot)} cannot start: ${message(image ?? status.name)}`,
       [containerValues]: valuesOfContainer(pod, status.name, context),
       next: next(context),
     },
@@ -85,7 +80,7 @@ function memoryCause(
     diagnosis: {
       cause: 'out-of-memory',
       object: `Pod ${pod.metadata.name}`,
-      message: `${nameContainer(pod, name)} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
+      message: `${nameContainer(pod, name, context.snapshot)} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       ...endEvidence(pod, status, context),
       [containerValues]: valuesOfContainer(pod, name, context),
       next: adviseMoreMemory(pod, name, context),
@@ -95,11 +90,6 @@ function memoryCause(
 
 export const memoryLimitOf = (pod: Pod, container: string) =>
   allContainersOf(pod.spec).find(({ name }) => name === container)?.resources.limits.memory;
-
-export function advisePreviousLog(container: string, { target }: CauseContext): string {
-  const flags = containerFlag(container);
-  return advise('See why it exited', ownCommand(target, 'logs', '--previous', ...flags));
-}
 
 /** Says how final the restarts of a container are. Undefined if they are no reason for concern. */
 function restartStage(
@@ -136,7 +126,7 @@ function crashCause(
     diagnosis: {
       cause: 'crash-loop',
       object: `Pod ${pod.metadata.name}`,
-      message: `${nameContainer(pod, status.name)} ${why}`,
+      message: `${nameContainer(pod, status.name, context.snapshot)} ${why}`,
       ...endEvidence(pod, status, context),
       ...advice,
     },
@@ -156,7 +146,7 @@ function explainEnd(pod: Pod, status: ContainerStatus, context: CauseContext): E
       next: 'Keep its program running. A task that runs once belongs in initContainers, without a restartPolicy.',
     };
   return {
-    why: `keeps restarting (${restarts}${code === undefined ? '' : `, exit code ${explainExit(code)}`})`,
+    why: `keeps restarting (${restarts}${code === undefined ? '' : `, exit code ${explainExit(code, pod, name, context.snapshot)}`})`,
     fields,
     next: advisePreviousLog(name, context),
   };
@@ -167,9 +157,11 @@ function lastEnd(status: ContainerStatus) {
 }
 
 /** Exit codes as defined by POSIX shells and container runtimes. */
-export function explainExit(code: number): string {
-  if (code === 126) return '126: the program is not executable';
-  if (code === 127) return '127: the program was not found in the image';
+export function explainExit(code: number, pod: Pod, name: string, snapshot: Snapshot): string {
+  // An injected program may have its own codes: Istio's exits with 126 if traffic bypasses it.
+  const isOurs = containerField(pod, name, snapshot) !== undefined;
+  if (isOurs && code === 126) return '126: the program is not executable';
+  if (isOurs && code === 127) return '127: the program was not found in the image';
   if (code === 137) return '137: killed';
   if (code === 139) return '139: segmentation fault';
   return String(code);

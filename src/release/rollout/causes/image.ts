@@ -13,10 +13,11 @@ import {
   nodeArchitecture,
   nodeName,
 } from '../../events.ts';
+import { nameBriefly } from '../name-container.ts';
 import { containerField } from '../pod-fields.ts';
-import { allContainersOf, containersOf, nameBriefly } from '../pod-state.ts';
+import { allContainersOf, containersOf } from '../pod-state.ts';
 import {
-  describeInjected,
+  adviseWithoutValues,
   hasXervImage,
   upgradeWithFlag,
   upgradeWithImage,
@@ -118,7 +119,7 @@ function adviseImage(step: string, pod: Pod, container: string, context: CauseCo
   const values = valuesOfContainer(pod, container, context);
   return values
     ? advise(step, upgradeWithImage(context, values, 'REPOSITORY:TAG'))
-    : describeInjected(container, 'image');
+    : adviseWithoutValues(pod, container, 'image', context);
 }
 
 /** Finds images that cannot be pulled. */
@@ -154,7 +155,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           [containerValues]: values,
           [nodeName]: pod.spec.nodeName,
           [nodeArchitecture]: architectureOf(pod, context),
-          message: `${nameBriefly(pod, status.name)} cannot start: ${kind.message(image)}`,
+          message: `${nameBriefly(pod, status.name, context.snapshot)} cannot start: ${kind.message(image)}`,
           evidence: [
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest ? [context.redact(longest)] : []),

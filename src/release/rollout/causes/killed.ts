@@ -2,10 +2,12 @@
 
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
+import { isInjectedContainer } from '../injected.ts';
 import { containerField } from '../pod-fields.ts';
 import { allContainersOf, countRestarts } from '../pod-state.ts';
 import { withFix } from './container-values.ts';
 import {
+  advisePreviousLog,
   type CauseContext,
   type Explanation,
   eventsOfContainer,
@@ -36,17 +38,19 @@ export function explainKill(
     return undefined;
   const restarts = restartCount > 0 ? ` (${countRestarts(restartCount)})` : '';
   const [, probe] = failedProbe.exec(event.message ?? '') ?? [];
+  const isInjected = isInjectedContainer(pod, name, snapshot);
   if (!probe)
     return {
       why: `is killed because its postStart hook fails${restarts}`,
       fields: [containerField(pod, name, snapshot, 'lifecycle', 'postStart')],
-      next: 'The hook must exit with 0.',
+      next: isInjected ? advisePreviousLog(name, context) : 'The hook must exit with 0.',
     };
   const found = {
     why: `is killed because its ${probe} probe fails${restarts}`,
     fields: [containerField(pod, name, snapshot, `${probe}Probe`)],
     isSymptom: true,
   };
+  if (isInjected) return { ...found, next: advisePreviousLog(name, context) };
   const hasStartupProbe = allContainersOf(pod.spec).find((one) => one.name === name)?.startupProbe;
   if (hasStartupProbe || name !== xervContainer)
     return {

@@ -2,8 +2,10 @@
 
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { getNode, type Path } from '../../../values/tree.ts';
+import { isInjectedContainer } from '../injected.ts';
+import { nameContainer } from '../name-container.ts';
 import { containerField, fieldsQuotedIn, templateOf, userContainerOf } from '../pod-fields.ts';
-import { isInitContainer, nameContainer } from '../pod-state.ts';
+import { isInitContainer } from '../pod-state.ts';
 import { adviseMoreMemory, withFix } from './container-values.ts';
 import {
   type CauseContext,
@@ -24,6 +26,11 @@ function startErrorOf({ state, lastState }: ContainerStatus) {
   return endReasons.test(ended?.reason ?? '') ? ended : undefined;
 }
 
+const injectedAdvice: Pick<Explanation, 'fields' | 'next'> = {
+  fields: [],
+  next: 'Check that webhook’s annotations in podAnnotations, or ask a cluster admin.',
+};
+
 export function neverStartedCause(
   pod: Pod,
   status: ContainerStatus,
@@ -33,7 +40,10 @@ export function neverStartedCause(
   if (!error) return undefined;
   // The cause stands at the end of the message, which the evidence may cut.
   const said = context.redact(error.message ?? '').trim();
-  const { why, isFinal, fields, missing, ...advice } = explain(said, pod, status.name, context);
+  const { why, isFinal, fields, missing, ...advice } = {
+    ...explain(said, pod, status.name, context),
+    ...(isInjectedContainer(pod, status.name, context.snapshot) && injectedAdvice),
+  };
   const container = containerField(pod, status.name, context.snapshot);
   // The node counts a failed start as a restart, and waits as after a crash.
   const afterCrash = status.restartCount >= finalRestarts ? 'now' : 'crash';
@@ -47,7 +57,7 @@ export function neverStartedCause(
     diagnosis: {
       cause: 'config',
       object: `Pod ${pod.metadata.name}`,
-      message: `${nameContainer(pod, status.name)} cannot start: ${why}`,
+      message: `${nameContainer(pod, status.name, context.snapshot)} cannot start: ${why}`,
       evidence: [`container ${status.name}, ${error.reason}: ${oneLine(said)}`],
       ...advice,
     },

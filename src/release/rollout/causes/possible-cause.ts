@@ -1,4 +1,5 @@
 import { truncate } from '../../../base/text.ts';
+import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Event, Metadata, Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import type { Release } from '../../../cluster/types.ts';
@@ -199,6 +200,11 @@ export function oneLine(text: string | null | undefined): string {
 /** The flag with which `logs` reads a container. It reads XERV's by default. */
 export const containerFlag = (name: string): string[] =>
   name === xervContainer ? [] : ['-c', name];
+
+export function advisePreviousLog(container: string, { target }: CauseContext): string {
+  const flags = containerFlag(container);
+  return advise('See why it exited', ownCommand(target, 'logs', '--previous', ...flags));
+}
 
 export const quoteLog = (line: string): string => `log: ${line}`;
 

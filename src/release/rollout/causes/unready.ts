@@ -1,14 +1,9 @@
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
+import { nameContainer } from '../name-container.ts';
 import { containerField } from '../pod-fields.ts';
-import {
-  awaitedInitContainer,
-  containersOf,
-  describePod,
-  nameContainer,
-  secondsSince,
-} from '../pod-state.ts';
+import { awaitedInitContainer, containersOf, describePod, secondsSince } from '../pod-state.ts';
 import { blockingPods, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
@@ -41,7 +36,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
     diagnosis: {
       cause: 'not-ready',
       object: `Pod ${name}`,
-      message: `${container ? nameContainer(pod, container) : name} ${why}`,
+      message: `${container ? nameContainer(pod, container, snapshot) : name} ${why}`,
       ...evidenceWithLog(probes.slice(-2).map(quoteEvent), logs, redact),
       next,
     },

@@ -3,6 +3,7 @@ import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts
 import { printPath } from '../../../../src/values/path.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { runCheck } from '../../../support/check-input.ts';
+import { namespace } from '../../../support/mesh-situations.ts';
 
 const mount = { name: 'mine', mountPath: '/mi.ne' };
 const helper = { name: 'helper', image: 'helper', resources: { limits: { memory: '1GB' } } };
@@ -172,4 +173,35 @@ test.each([
         printPath(path) + (value === undefined ? '' : `=${JSON.stringify(value)}`),
     );
   expect(offered).toEqual(changes);
+});
+
+test.each([
+  { when: 'Linkerd injects', annotations: { 'linkerd.io/inject': 'enabled' }, says: 'A webhook' },
+  { when: 'Istio injects', labels: { 'sidecar.istio.io/inject': 'true' }, says: 'A webhook' },
+  {
+    when: 'Vault injects',
+    annotations: { 'vault.hashicorp.com/agent-inject': 'true' },
+    says: 'A webhook',
+  },
+  {
+    when: 'the namespace injects',
+    ofNamespace: { 'istio-injection': 'enabled' },
+    says: 'A webhook',
+  },
+  {
+    when: 'the pod opts out',
+    annotations: { 'linkerd.io/inject': 'disabled' },
+    says: 'extraContainers[0]',
+  },
+])('XV-102 says $says about a container’s index if $when', async (row) => {
+  const { labels = {}, annotations = {}, ofNamespace = {}, says } = row;
+  const pod = { ...template, metadata: { labels, annotations } };
+  const field = 'spec.containers[1].livenessProbe.successThreshold';
+  const dryRun = [invalid('Pod/xerv-*', [field, 'Invalid value: 2: must be 1'])];
+  const results = await runCheck('XV-102', {
+    values,
+    objects: [object('StatefulSet', 'xerv', { template: pod })],
+    facts: { dryRun, namespace: namespace(ofNamespace) },
+  });
+  expect(results).toMatchObject([{ status: 'fail', message: expect.stringContaining(says) }]);
 });

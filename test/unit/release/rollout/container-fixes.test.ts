@@ -60,11 +60,11 @@ test.each([
   ['volume-permissions', unpulled, 'upgrade --image REPOSITORY:TAG'],
   ['second', unpulled, 'extraContainers[1].image=REPOSITORY:TAG'],
   ['prepare', unpulled, 'initContainers[0].image=REPOSITORY:TAG'],
-  ['proxy', unpulled, 'No value sets the image of container proxy'],
+  ['proxy', unpulled, 'Set its image in podAnnotations'],
   ['volume-permissions', killed, '--set resources.limits.memory=SIZE'],
   ['first', killed, 'extraContainers[0].resources.limits.memory=SIZE'],
   ['prepare', killed, 'initContainers[0].resources.limits.memory=SIZE'],
-  ['proxy', killed, 'No value sets the memory of container proxy'],
+  ['proxy', killed, 'Set its memory in podAnnotations'],
 ])('the fix for container %s names its own value: %#', (name, state, fix) => {
   const diagnosis = failureOf(name, state);
   expect(printed(diagnosis.next)).toContain(fix);
@@ -179,7 +179,7 @@ test('the menu offers only what fits the failure', async () => {
     'Uninstall',
     'Leave it as it is',
   ]);
-  expect(injected.lines?.at(-1)).toContain('No value sets the image');
+  expect(injected.lines?.at(-1)).toContain('Set its image in podAnnotations');
 
   const uninstall = await chooseFirst({}, '', { isUninstall: true });
   expect(uninstall.labels).toEqual(['Try again', 'Leave it as it is']);

@@ -80,7 +80,19 @@ test.each<Row & { says: RegExp }>([
   {
     when: 'an injected container ran out of memory',
     container: { name: 'istio-proxy' },
-    says: /webhook/,
+    says: /which a webhook has added, ran out.*podAnnotations/,
+  },
+  {
+    when: 'an injected container ended with a code of its own',
+    end: { reason: 'Error', exitCode: 126 },
+    container: { name: 'istio-proxy' },
+    says: /which a webhook has added, ended .* exit code 126\. /,
+  },
+  {
+    when: 'an old pod has a sidecar that the values have dropped',
+    container: { name: 'shipper' },
+    pod: { revision: 'old' },
+    says: /^(?!.*webhook).*do not define container shipper/,
   },
   {
     when: 'a sidecar crashed',

@@ -7,7 +7,7 @@ import { hasPipelines } from '../release/pods/ask-xerv.ts';
 import type { RolloutState } from '../release/rollout/rollout-state.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
 import { findShortfall, type Shortfall } from '../release/status/autoscaler-minimum.ts';
-import { describeCallers } from '../release/status/callers.ts';
+import { describeCallers, liveObjectsOf, readSurroundings } from '../release/status/callers.ts';
 import {
   describeAddresses,
   firstCommands,
@@ -30,12 +30,13 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   const { deps, change, progress } = attempt;
   const { target, manifest } = change;
   const { objects } = manifest;
-  const [replacement, states, addresses, outdated] = await Promise.all([
+  const [replacement, states, addresses, outdated, surroundings] = await Promise.all([
     // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
     findReplacement(attempt),
     readObjectStates(deps.api, target, objects),
     readAddresses(deps.api, target.namespace, objects),
     findOutdated(deps.api, target, { manifest, inputDigests: change.live?.inputDigests }),
+    readSurroundings(deps.api, withLeftRoutes(change, objects), change),
     progress.marking,
   ]);
   if (replacement) return yield* concludeReplaced(attempt, replacement);
@@ -61,9 +62,12 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   ];
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
-    withLeftRoutes(change, objects),
+    withLeftRoutes(change, liveObjectsOf(states)),
     running.map(({ spec }) => spec),
+    surroundings,
   );
+  const formerCallers = describeCallers(change.live?.manifest.objects ?? [], [], surroundings);
+  const newCallers = areEqual(formerCallers, callers) ? [] : callers;
   const shortfall = await awaitAutoscaler(attempt);
   if (shortfall)
     yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
@@ -75,7 +79,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(attempt, addresses)],
     xerv: progress.xervAnswers,
-    brief: briefOutcome(change, addresses, deployed, callers, notices),
+    brief: briefOutcome(change, addresses, deployed, newCallers, notices),
   });
 }
 
@@ -84,7 +88,7 @@ function briefOutcome(
   change: Change,
   addresses: Addresses,
   deployed: string,
-  callers: readonly string[],
+  newCallers: readonly string[],
   notices: readonly string[],
 ) {
   const { action, target, live, workingRevision, manifest, notes } = change;
@@ -101,7 +105,7 @@ function briefOutcome(
       : firstRequest(after, target, reachability)),
   ];
   return {
-    state: [deployed, ...(areEqual(describeCallers(before), callers) ? [] : callers)].join(' '),
+    state: [deployed, ...newCallers].join(' '),
     next: [...notices, ...addressLines],
     addresses: addressLines,
   };

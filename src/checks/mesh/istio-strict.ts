@@ -1,14 +1,13 @@
 import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
-import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses, ingressClassOf } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import { ingressClassOf } from '../shared/ingress-tls.ts';
 import { effectiveMode, isIstioController, strictRefusals } from '../shared/strict-mtls.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';

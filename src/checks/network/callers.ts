@@ -1,23 +1,29 @@
+import { ownCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { pod } from '../../cluster/objects/objects.ts';
-import { listAt } from '../../cluster/objects/rendered.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
-import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
-import {
-  describeOpenForeignRoute,
-  findOpenForeignRoutes,
-} from '../../facts/access/foreign-routes.ts';
+import { declaresProtection } from '../../facts/access/declared-protection.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import {
   describeUnlisted,
   findForeignRoutes,
   withLeftRoutes,
 } from '../../facts/access/left-routes.ts';
-import { hasApiKey, knownAddresses, loginOf, runsXerv } from '../../facts/access/protection.ts';
+import {
+  describeOpenForeignRoute,
+  describeProtection,
+  describeUnverified,
+  hasApiKey,
+  judgeProtection,
+  needsClasses,
+  type Protection,
+  runsXerv,
+} from '../../facts/access/protection.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { unwrap } from '../../facts/reads.ts';
-import { chartDefaults, typedValues } from '../../values/chart-values.ts';
-import { coalesce } from '../../values/merge.ts';
+import { type IngressClasses, ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { type ClusterReader, unwrap } from '../../facts/reads.ts';
+import { admitsEveryone } from '../../values/address-ranges.ts';
 import { pass, unknown, warn } from '../results.ts';
 import { type Check, type CheckResult, type Remedy, withoutTypedName } from '../types.ts';
 
@@ -27,10 +33,10 @@ export const callerChecks: readonly Check[] = [
     id: 'XV-701',
     category: 'network',
     title: 'Access from outside is authenticated',
-    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything. A route in the namespace that is not part of the release gets a warning, too, which needs no typed name.',
+    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything. The check passes only if the objects show the protection. It warns of a protection that it cannot verify, such as a Traefik middleware. A route in the namespace that is not part of the release gets a warning, too, which needs no typed name.',
     fix: 'Use --require-api-key, or --known-addresses for a load balancer. Or put your own login in front of XERV, or use --expose none.',
     reads:
-      'Ingress, HTTPRoute, Istio gateways and the Service type; whether the pods ask for the API key; authentication annotations; address ranges; AuthorizationPolicy',
+      'Ingress, HTTPRoute, Istio gateways and the Service type; whether the pods ask for the API key; authentication annotations; the IngressClasses; address ranges; AuthorizationPolicy',
     needsTypedName: {
       changing: ['Ingress', 'HTTPRoute', 'Service', 'VirtualService', 'AuthorizationPolicy'],
     },
@@ -46,6 +52,9 @@ export const callerChecks: readonly Check[] = [
     reads: 'the routes to the API, in the release and after the change; the running pods',
     applies: (input) => hasApiKey(input.objects) && newExposures(input).length > 0,
     run: async (input, cluster) => {
+      const exposures = newExposures(input, await readClasses(input, cluster));
+      if (exposures.length === 0) return pass('The change opens no address to the old pods.');
+
       const { namespace, release } = input.target;
       const path = paths.pods(namespace) + labelQuery({ [releaseLabel]: release });
       const pods = await cluster.ask('the pods', async (api) => unwrap(await api.list(path, pod)));
@@ -54,7 +63,7 @@ export const callerChecks: readonly Check[] = [
       );
       if (open.length === 0) return pass('No pod answers without it.');
       return warn('The old pods answer outside callers without the key until they are replaced.', {
-        evidence: newExposures(input),
+        evidence: exposures,
         remedies: [
           { text: 'To avoid that, require the key first, and expose the API afterwards.' },
         ],
@@ -63,13 +72,26 @@ export const callerChecks: readonly Check[] = [
   },
 ];
 
-/** The exposures that this change adds to a running release, protected only by the API key. */
-function newExposures({ values, live, objects, current }: CheckInput): readonly string[] {
+async function readClasses(
+  { objects, current }: CheckInput,
+  cluster: ClusterReader,
+): Promise<IngressClasses | undefined> {
+  return needsClasses(withLeftRoutes(current, objects), current)
+    ? cluster.hint(ingressClasses)
+    : undefined;
+}
+
+/** The exposures that this change adds to a running release or weakens, and that rely on the key. */
+function newExposures({ objects, current }: CheckInput, classes?: IngressClasses): string[] {
   if (!current || workloadsOf(current.running).length === 0) return [];
-  const openIn = (side: CheckInput['objects'], sideValues: CheckInput['values']) =>
-    findExposures(side).flatMap((one) => (otherProtection(sideValues, one) ? [] : one.text));
-  const before = openIn(current.running, typedValues(coalesce(chartDefaults, live ?? {})));
-  return openIn(objects, values).filter((text) => !before.includes(text));
+  const before = judgeProtection(current.running, { classes });
+  const isNoWorse = ({ exposure, level }: Protection) =>
+    before.some(
+      (old) => old.exposure.text === exposure.text && ['open', level].includes(old.level),
+    );
+  return judgeProtection(objects, { classes })
+    .filter((one) => one.level !== 'known' && !isNoWorse(one))
+    .map(({ exposure }) => exposure.text);
 }
 
 const requireKey: Remedy = {
@@ -78,25 +100,36 @@ const requireKey: Remedy = {
   changes: [{ path: ['auth', 'enabled'], value: true }],
 };
 
-function judgeAccess(input: CheckInput): CheckResult[] {
-  const { values, objects, current } = input;
-  const own = judgeOwnRoutes(input);
-  if (hasApiKey(objects) || isGuardedByIstio(values)) return [own];
-  const warnings = findOpenForeignRoutes(current, objects).map((route) =>
-    warn(describeOpenForeignRoute(route), {
-      evidence: [`${route.text}: neither a login nor known addresses found`],
-      remedies: [
-        requireKey,
-        { text: 'Or give that route a login, or limit it to known addresses.' },
-      ],
-      // The change does not make this route, and its protection may be out of sight.
-      [withoutTypedName]: true,
-    }),
+/** The review shows only the first fix, so the message names the probe, too. */
+const probeOffer = 'Once XERV runs, “status --probe” tests the address.';
+
+async function judgeAccess(input: CheckInput, cluster: ClusterReader): Promise<CheckResult[]> {
+  const { objects, current } = input;
+  if (hasApiKey(objects)) return [judgeOwnRoutes(input, [])];
+  const classes = await readClasses(input, cluster);
+  const protections = judgeProtection(withLeftRoutes(current, objects), { current, classes });
+  const own = judgeOwnRoutes(
+    input,
+    protections.filter(({ isForeign }) => !isForeign),
   );
+  const warnings = protections
+    .filter(({ isForeign, level }) => isForeign && level !== 'known')
+    .map((route) =>
+      warn(route.level === 'open' ? describeOpenForeignRoute(route) : describeUnverified([route]), {
+        evidence: [describeProtection(route)],
+        remedies: [
+          requireKey,
+          { text: 'Or make sure that this route has a login, or admits only known addresses.' },
+        ],
+        // The change does not make this route, and its protection may be out of sight.
+        [withoutTypedName]: true,
+      }),
+    );
   return warnings.length > 0 && own.status === 'pass' ? warnings : [own, ...warnings];
 }
 
-function judgeOwnRoutes({ values, objects, current }: CheckInput): CheckResult {
+function judgeOwnRoutes(input: CheckInput, protections: readonly Protection[]): CheckResult {
+  const { objects, current } = input;
   const exposures = findExposures(withLeftRoutes(current, objects));
   const { running = [], unlisted = [] } = current ?? {};
   if (exposures.length === 0 && unlisted.length > 0 && running.length > 0)
@@ -111,55 +144,51 @@ function judgeOwnRoutes({ values, objects, current }: CheckInput): CheckResult {
   }
   if (hasApiKey(objects))
     return pass('Callers need the API key.', { evidence: exposures.map(({ text }) => text) });
-  const open = exposures.filter((exposure) => !otherProtection(values, exposure));
-  if (open.length === 0)
-    return pass('Access from outside the cluster is authenticated or restricted.', {
-      evidence: exposures.map((one) => `${one.text}: ${otherProtection(values, one)}`),
-    });
+  return judgeWithoutKey(input, protections);
+}
+
+function judgeWithoutKey(
+  { values, target }: CheckInput,
+  protections: readonly Protection[],
+): CheckResult {
+  const isDeclared = protections.every(({ exposure }) => declaresProtection(values, exposure));
+  const consent = isDeclared ? ({ [withoutTypedName]: true } as const) : {};
+  const evidence = protections.map(describeProtection);
+  const open = protections.filter(({ level }) => level === 'open');
+  const unverified = protections.filter(({ level }) => level === 'unverified');
+  const probe: Remedy = {
+    text: 'Or test the address once XERV runs.',
+    command: ownCommand(target, 'status', '--probe'),
+  };
+
+  if (open.length === 0) {
+    const remedies = [requireKey, probe];
+    if (unverified.length > 0)
+      return warn(`${describeUnverified(unverified)} ${probeOffer}`, { remedies, ...consent });
+    const restricted = 'Access from outside the cluster is authenticated or restricted';
+    // Only a warning can ask for the typed name.
+    return isDeclared
+      ? pass(`${restricted}.`, { evidence })
+      : warn(`${restricted}, but the API itself asks for no key.`, { evidence, remedies });
+  }
+
   const ranges = values.service.loadBalancerSourceRanges;
   const isBalanced =
-    open.some(({ kind }) => kind === 'Service') && values.service.type === 'LoadBalancer';
+    open.some(({ exposure }) => exposure.kind === 'Service') &&
+    values.service.type === 'LoadBalancer';
   const ofRanges = isBalanced
-    ? ` The known addresses ${ranges.join(', ')} include everyone.`
-    : ' Known addresses protect only a load balancer.';
-  return warn(
-    `Anyone outside the cluster who reaches the API has full access.${ranges.length > 0 ? ofRanges : ''}`,
-    {
-      evidence: open.map(({ text }) => `${text}: no authentication`),
-      remedies: [
-        requireKey,
-        isBalanced
-          ? { text: 'Or let in known addresses only.', flags: '--known-addresses CIDR' }
-          : { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' },
-      ],
-    },
-  );
-}
-
-/** What restricts an exposure, apart from the API key. */
-function otherProtection(values: CheckInput['values'], exposure: Exposure): string | undefined {
-  if (isGuardedByIstio(values)) return 'Istio’s AuthorizationPolicy';
-  const login = loginOf(exposure);
-  const ranges = knownAddresses(exposure);
-  if (login) return `annotation ${login}`;
-  return ranges.length > 0 ? `only from ${ranges.join(', ')}` : undefined;
-}
-
-/**
- * Whether an AuthorizationPolicy admits only certain callers. Without rules, ALLOW admits nobody
- * and DENY everybody.
- * Source: https://istio.io/latest/docs/reference/config/security/authorization-policy/
- */
-export function isGuardedByIstio({ serviceMesh }: CheckInput['values']): boolean {
-  const { enabled, action, rules } = serviceMesh.istio.authorizationPolicy;
-  if (!serviceMesh.enabled || serviceMesh.provider !== 'istio' || !enabled) return false;
-  return (
-    (action === 'ALLOW' && rules.every(identifiesCaller)) ||
-    (action === 'DENY' && rules.some(identifiesCaller))
-  );
-}
-
-/** A rule without `from` and `when` matches every caller. */
-function identifiesCaller(rule: object): boolean {
-  return listAt(rule, 'from').length > 0 || listAt(rule, 'when').length > 0;
+    ? admitsEveryone(ranges) && `The known addresses ${ranges.join(', ')} include everyone.`
+    : ranges.length > 0 && 'Known addresses protect only a load balancer.';
+  const anyone = 'Anyone outside the cluster who reaches the API has full access.';
+  return warn([anyone, ofRanges, isDeclared && probeOffer].filter(Boolean).join(' '), {
+    evidence: [...open, ...unverified].map(describeProtection),
+    remedies: [
+      requireKey,
+      isBalanced
+        ? { text: 'Or let in known addresses only.', flags: '--known-addresses CIDR' }
+        : { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' },
+      ...(isDeclared ? [probe] : []),
+    ],
+    ...consent,
+  });
 }

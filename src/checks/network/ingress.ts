@@ -1,11 +1,10 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses, ingressClassOf } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { orElse, pass, warn } from '../results.ts';
-import { ingressClassOf } from '../shared/ingress-tls.ts';
 import type { Check, Remedy } from '../types.ts';
 import { judgeAlb, judgeGkeIngress } from './cloud-load-balancers.ts';
 

@@ -1,8 +1,7 @@
 import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
 import { type Mount, mountsOf } from '../../facts/access/mounts.ts';
-import { findClass, ingressClasses } from '../../facts/reads/ingress-classes.ts';
+import { findClass, ingressClasses, ingressClassOf } from '../../facts/reads/ingress-classes.ts';
 import { pass, skip, warn } from '../results.ts';
-import { ingressClassOf } from '../shared/ingress-tls.ts';
 import type { Check } from '../types.ts';
 
 const stripping: { readonly [kind in Exposure['kind']]?: string } = {

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
-import { albDefaults } from '../../facts/reads/ingress-classes.ts';
+import { albDefaults, ingressClassOf } from '../../facts/reads/ingress-classes.ts';
 
 export const certificateArn = 'alb.ingress.kubernetes.io/certificate-arn';
 export const listenPorts = 'alb.ingress.kubernetes.io/listen-ports';
@@ -42,11 +42,6 @@ export function hostsOf(ingress: ManifestObject): string[] {
 /** A wildcard in a TLS entry or a certificate stands for exactly one label. */
 export const coversHost = (name: string, host: string): boolean =>
   name === host || name === host.replace(/^[^.]+/, '*');
-
-/** The class that the Ingress names, also in the old annotation; empty if none. */
-export const ingressClassOf = (ingress: ManifestObject): string =>
-  textAt(ingress, 'spec', 'ingressClassName') ||
-  (ingress.metadata.annotations['kubernetes.io/ingress.class'] ?? '');
 
 /**
  * Whether an AWS load balancer serves the Ingress. It never reads the Secrets of `spec.tls`.

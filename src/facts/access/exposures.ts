@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { service } from '../../cluster/objects/objects.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { isCanary } from '../../cluster/objects/xerv-workloads.ts';
 import { getNode } from '../../values/tree.ts';
 import type { CheckInput } from '../check-input.ts';
@@ -34,6 +35,14 @@ export function findExposures(objects: CheckInput['objects']): readonly Exposure
       : [];
   });
 }
+
+/** The ports at which the pods serve the API. */
+export const apiPortsOf = (objects: readonly ManifestObject[]): string[] =>
+  workloadsOf(objects)
+    .flatMap(({ object }) => listAt(object.spec.template, 'spec', 'containers'))
+    .flatMap((container) => listAt(container, 'ports'))
+    .filter((port) => textAt(port, 'name') === 'http')
+    .map((port) => String(getNode(port, ['containerPort'])));
 
 export interface ApiService {
   readonly name: string;

@@ -1,8 +1,14 @@
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
-import type { Exposure } from './exposures.ts';
+import { findClass, type IngressClasses, ingressClassOf } from '../reads/ingress-classes.ts';
+import { type Exposure, findExposures } from './exposures.ts';
+import { findForeignExposures } from './foreign-routes.ts';
+import { type Guard, judgeAllowList, open, splitRanges, strongest, unverified } from './guard.ts';
+import { judgeIngress } from './ingress-guards.ts';
+import { isBehindIstio, judgeIstio } from './istio-guards.ts';
 
 /** What protects the API. It is read from the objects, because values can promise what no object does. */
 
@@ -22,25 +28,120 @@ export const podTemplatesOf = (objects: readonly ManifestObject[]): readonly Xer
 export const hasApiKey = (objects: readonly ManifestObject[]): boolean =>
   allRequireApiKey(podTemplatesOf(objects));
 
-/** The only addresses that a load balancer lets in; empty if it lets everyone in. */
-export function knownAddresses({ object }: Exposure): readonly string[] {
-  const ranges = listAt(object, 'spec', 'loadBalancerSourceRanges').map(String);
-  return textAt(object, 'spec', 'type') === 'LoadBalancer' && !admitsEveryone(ranges) ? ranges : [];
+/** How one exposure is protected. */
+export interface Protection extends Guard {
+  readonly exposure: Exposure;
+  /** Whether the exposure is not part of the release. */
+  readonly isForeign: boolean;
+}
+
+/** What is known of the cluster around a release's objects. */
+export interface Surroundings {
+  readonly current?: CurrentObjects | undefined;
+  /** Undefined if they could not be read. */
+  readonly classes?: IngressClasses | undefined;
+  /** Without helm's record, the objects lack the release's AuthorizationPolicies. */
+  readonly lacksRecord?: boolean;
 }
 
 /**
- * Annotations that make ingress controllers authenticate callers. Sources: the pages on
- * authentication of ingress-nginx, Traefik, HAProxy, the AWS load balancer controller and Kong.
+ * Says how each exposure is protected against callers, as long as the pods ask for no API key.
+ * Every statement about access from outside comes from here.
  */
-const loginAnnotations =
-  /^(nginx\.ingress\.kubernetes\.io\/auth-(url|type|secret|tls-secret)|traefik\.ingress\.kubernetes\.io\/router\.middlewares|haproxy(-ingress)?\.(org|github\.io)\/auth-.*|alb\.ingress\.kubernetes\.io\/auth-type|konghq\.com\/plugins)$/;
+export function judgeProtection(
+  objects: readonly ManifestObject[],
+  surroundings: Surroundings = {},
+): Protection[] {
+  const foreign = findForeignExposures(surroundings.current, objects);
+  const unread =
+    surroundings.lacksRecord && isBehindIstio(objects)
+      ? [unverified('the pods use Istio, whose policies were not read')]
+      : [];
+  const protections = [...findExposures(objects), ...foreign].map((exposure): Protection => {
+    const own = judgeExposure(exposure, objects, surroundings);
+    const guard = strongest([...own, ...judgeIstio(exposure, objects), ...unread]);
+    return {
+      ...(guard ?? open('no authentication')),
+      exposure,
+      isForeign: foreign.includes(exposure),
+    };
+  });
 
-/** The annotation of an Ingress that may ask for a login. Only a request shows whether it does. */
-export function loginAnnotation(annotations: Readonly<Record<string, unknown>>) {
-  return Object.keys(annotations).find(
-    (key) => loginAnnotations.test(key) && !['', 'none'].includes(String(annotations[key])),
+  // A caller can choose the exposure, so the allow-lists add up.
+  const ranges = [...new Set(protections.flatMap((one) => one.ranges ?? []))];
+  if (!admitsEveryone(ranges)) return protections;
+  const together = open('together, the allow-lists include everyone');
+  return protections.map((one) => (one.ranges ? { ...one, ...together } : one));
+}
+
+/** Whether `judgeProtection` needs the IngressClasses. */
+export const needsClasses = (
+  objects: readonly ManifestObject[],
+  current?: CurrentObjects,
+): boolean =>
+  [...findExposures(objects), ...findForeignExposures(current, objects)].some(
+    ({ kind }) => kind === 'Ingress',
+  );
+
+function judgeExposure(
+  { kind, object }: Exposure,
+  objects: readonly ManifestObject[],
+  surroundings: Surroundings,
+): Guard[] {
+  if (kind === 'Service') return judgeService(object);
+  if (kind !== 'Ingress') return judgeRoute(object);
+  const services = objects.filter((one) => one.kind === 'Service');
+  return judgeIngress(object, servingController(object, surroundings), services);
+}
+
+function servingController(
+  ingress: ManifestObject,
+  { classes = [], current }: Surroundings,
+): string | undefined {
+  // Kubernetes writes the default class into a new Ingress. It stays when the default changes.
+  const live = current?.running.find((one) => keyOf(one) === keyOf(ingress));
+  const recorded = current?.recorded.find((one) => keyOf(one) === keyOf(ingress));
+  const kept = live && !(recorded && ingressClassOf(recorded)) ? ingressClassOf(live) : '';
+  const name = ingressClassOf(ingress) || kept;
+  const isAmbiguous = !name && classes.filter(({ isDefault }) => isDefault).length > 1;
+  return isAmbiguous ? undefined : findClass(classes, name)?.controller;
+}
+
+/** With these annotations, a cloud replaces or widens the source ranges. */
+const firewallAnnotations = /\/(aws-load-balancer-security-groups|azure-allowed-service-tags)$/;
+const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+
+function judgeService(service: ManifestObject): Guard[] {
+  if (textAt(service, 'spec', 'type') !== 'LoadBalancer') return [];
+  const { annotations } = service.metadata;
+  const firewall = Object.keys(annotations).find(
+    (key) => firewallAnnotations.test(key) && annotations[key],
+  );
+  if (firewall) return [unverified(`it has ${firewall}, and only the cloud shows who gets in`)];
+
+  const ranges = listAt(service, 'spec', 'loadBalancerSourceRanges').map(String);
+  if (ranges.length > 0) return judgeAllowList(ranges);
+  return judgeAllowList(splitRanges(annotations[rangesAnnotation] ?? '')).map((guard) =>
+    guard.level === 'known'
+      ? unverified(`it has ${rangesAnnotation}, which only some load balancers obey`)
+      : guard,
   );
 }
 
-export const loginOf = ({ kind, object }: Exposure): string | undefined =>
-  kind === 'Ingress' ? loginAnnotation(object.metadata.annotations) : undefined;
+/** Some filters of an HTTPRoute may ask for a login. Only a request shows whether they do. */
+function judgeRoute(route: ManifestObject): Guard[] {
+  return listAt(route, 'spec', 'rules')
+    .flatMap((rule) => listAt(rule, 'filters'))
+    .map((filter) => textAt(filter, 'type'))
+    .filter((type) => type === 'ExternalAuth' || type === 'ExtensionRef')
+    .map((type) => unverified(`its ${type} filter does not show whether callers must log in`));
+}
+
+export const describeProtection = ({ exposure, text }: Protection): string =>
+  `${exposure.text}: ${text}`;
+
+export const describeUnverified = (protections: readonly Protection[]): string =>
+  `The API’s protection is unverified. ${protections.map(describeProtection).join('. ')}.`;
+
+export const describeOpenForeignRoute = ({ exposure }: Protection): string =>
+  `${exposure.text} is not part of the release, and leads from outside to the API, which asks for no key.`;

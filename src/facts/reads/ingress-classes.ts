@@ -1,12 +1,16 @@
 import * as z from 'zod/mini';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { objectMetadata, text } from '../../cluster/objects/parts.ts';
+import { textAt } from '../../cluster/objects/rendered.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { ownOfKind, replacing } from '../own-objects.ts';
-import { defineRead, unwrap, type ValueOf } from '../reads.ts';
+import { defineRead, unwrap } from '../reads.ts';
 
 const schema = z.array(
   z.strictObject({ name: z.string(), controller: z.string(), isDefault: z.boolean() }),
 );
+
+export type IngressClasses = z.infer<typeof schema>;
 
 const ingressClass = z.object({
   metadata: objectMetadata,
@@ -46,8 +50,13 @@ export const albDefaults: ReadonlyMap<string, string> = new Map([
  */
 const openShiftRouter = 'openshift.io/ingress-to-route';
 
+/** The class that the Ingress names, also in the old annotation; empty if none. */
+export const ingressClassOf = (ingress: ManifestObject): string =>
+  textAt(ingress, 'spec', 'ingressClassName') ||
+  (ingress.metadata.annotations['kubernetes.io/ingress.class'] ?? '');
+
 /** The class that serves an Ingress with this class name. */
-export function findClass(classes: ValueOf<typeof ingressClasses>, wanted: string) {
+export function findClass(classes: IngressClasses, wanted: string) {
   return wanted
     ? classes.find(({ name }) => name === wanted)
     : (classes.find(({ isDefault }) => isDefault) ??

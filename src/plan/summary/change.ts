@@ -31,8 +31,8 @@ export async function describeChange(
   if (!live) return { summary: [], risks: [] };
   const before = liveSide({ chartDefaults }, live);
   const after = { effective, objects: manifest.objects };
-  const oldSettings = settingsWithRoutes(draft, before);
-  const newSettings = settingsWithRoutes(draft, after);
+  const oldSettings = await settingsWithRoutes(draft, before, signal);
+  const newSettings = await settingsWithRoutes(draft, after, signal);
   const source = { api, namespace: target.namespace, planned: secrets, signal };
   const [oldQueue, newQueue] = await Promise.all(
     [oldSettings, newSettings].map(({ values }) => readQueue(values, source)),

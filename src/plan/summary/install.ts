@@ -24,7 +24,7 @@ export async function describeInstall(
 ): Promise<ReturnType<typeof reviewRows>> {
   const { chart, effective, api, session, secrets: planned } = draft;
   if (!chart.bundled) return [];
-  const { values, texts } = settingsWithRoutes(draft, { effective, objects });
+  const { values, texts } = await settingsWithRoutes(draft, { effective, objects }, signal);
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
   const text = usesDefault && (await describeDefaultClass(cluster));
   const { namespace } = session.target;

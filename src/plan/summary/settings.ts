@@ -2,12 +2,12 @@ import { counted } from '../../base/text.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
-import { findExposures } from '../../facts/access/exposures.ts';
 import { findForeignRoutes, findLeftRoutes } from '../../facts/access/left-routes.ts';
-import { hasApiKey, loginOf } from '../../facts/access/protection.ts';
+import { hasApiKey, judgeProtection, type Surroundings } from '../../facts/access/protection.ts';
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
 import { isExposed } from '../../questions/network.ts';
 import { describeRequest } from '../../questions/resources.ts';
+import { readSurroundings } from '../../release/status/callers.ts';
 import type { Chart } from '../../release/types.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';
@@ -32,7 +32,11 @@ export function liveSide(
 }
 
 /** Returns the settings of a release. If the objects show a setting, they win over the values. */
-export function settingsOf(chart: Chart, { effective, objects }: Rendered): Settings {
+export function settingsOf(
+  chart: Chart,
+  { effective, objects }: Rendered,
+  surroundings?: Surroundings,
+): Settings {
   const values = typedValuesFor(chart, effective);
   const { replicas, server } = workloadOf(objects);
   return {
@@ -40,9 +44,7 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
     texts: {
       ...(chart.bundled && withoutRemoved(values, effective)),
       ...(!hasApiKey(objects) && {
-        'require-api-key': findExposures(objects).some(loginOf)
-          ? 'your login (not tested)'
-          : undefined,
+        'require-api-key': surroundings && describeOtherProtection(objects, surroundings),
         'api-key-secret': undefined,
       }),
       ...(server && {
@@ -55,12 +57,29 @@ export function settingsOf(chart: Chart, { effective, objects }: Rendered): Sett
   };
 }
 
+/** An open API gets a warning instead, and a load balancer's addresses have their own setting. */
+function describeOtherProtection(
+  objects: readonly ManifestObject[],
+  surroundings: Surroundings,
+): string | undefined {
+  const own = judgeProtection(objects, surroundings).filter(({ isForeign }) => !isForeign);
+  if (own.some(({ level }) => level === 'open')) return undefined;
+  if (own.some(({ level }) => level === 'unverified')) return 'protection unverified';
+  const others = own.filter(({ exposure, ranges }) => exposure.kind !== 'Service' || !ranges);
+  return [...new Set(others.map(({ text }) => text))].join(', or ') || undefined;
+}
+
 /** Returns the settings of a release with the routes that the values lack, so that no row calls an exposed API internal. */
-export function settingsWithRoutes(
-  { chart, current }: Pick<Draft, 'chart' | 'current'>,
+export async function settingsWithRoutes(
+  { api, chart, current }: Pick<Draft, 'api' | 'chart' | 'current'>,
   side: Rendered,
-): Settings {
-  const settings = settingsOf(chart, side);
+  signal: AbortSignal,
+): Promise<Settings> {
+  const settings = settingsOf(
+    chart,
+    side,
+    await readSurroundings(api, side.objects, current, signal),
+  );
   const { values, texts } = settings;
   const routes = [
     ...findLeftRoutes(current, side.objects),

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { ingressClassOf, isServedByAlb } from '../../checks/shared/ingress-tls.ts';
+import { isServedByAlb } from '../../checks/shared/ingress-tls.ts';
 import { isIstioController } from '../../checks/shared/strict-mtls.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -8,7 +8,11 @@ import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
 import { mountsOf } from '../../facts/access/mounts.ts';
-import { findClass, listIngressClasses } from '../../facts/reads/ingress-classes.ts';
+import {
+  findClass,
+  ingressClassOf,
+  listIngressClasses,
+} from '../../facts/reads/ingress-classes.ts';
 import { readNodeDistribution } from '../../facts/reads/server.ts';
 import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
 import { redactLine } from '../rollout/diagnose.ts';

@@ -12,7 +12,7 @@ import { describeInput } from '../start-inputs/outdated.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
-import { callersOf } from './callers.ts';
+import { callersOf, readSurroundings } from './callers.ts';
 import { judgeHealth } from './health.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
@@ -52,17 +52,21 @@ async function readWithoutRecord(
   }
   const now = deps.now();
   const allPods = read.value.workloads.flatMap(({ pods }) => pods);
-  const [snapshot, xerv, addresses, inputs] = await Promise.all([
+  const [snapshot, xerv, addresses, inputs, surroundings] = await Promise.all([
     looksWrong(read.value, now) ? addDetails(api, namespace, read.value, signal) : read.value,
     askXerv(deps, namespace, podsOf(read.value), signal),
     readAddresses(api, namespace, objects, signal),
     compareInputs(api, namespace, allPods, undefined, signal),
+    readSurroundings(api, objects, current, signal),
   ]);
   const rollout = rolloutState(snapshot, now);
   const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const judged = judgeHealth({ status: 'deployed', updated: '' }, snapshot, possibleCauses, now);
   const problems = stoppedServerProblems(snapshot, target);
-  const callers = callersOf(objects, runningSpecs(snapshot), current);
+  const callers = callersOf(objects, runningSpecs(snapshot), {
+    ...surroundings,
+    lacksRecord: true,
+  });
   // A viewer can never read Secrets, so a note about that would always be there.
   const readable = inputs.filter(({ state }) => state !== 'unreadable');
   const outdated = [...new Set(readable.flatMap(describeInput))];

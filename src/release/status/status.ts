@@ -35,7 +35,7 @@ import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
-import { callersOf } from './callers.ts';
+import { callersOf, liveObjectsOf, readSurroundings } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
 import { judgeHealth, withoutPause } from './health.ts';
 import { objectProblems, readObjectStates } from './object-states.ts';
@@ -203,9 +203,9 @@ async function readRecordedRelease(
   const seen = ends || latest.isFailing || wrong.length > 0 ? 'failing' : judged.health;
   const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
   const callers = callersOf(
-    [...states.map(({ live, object }) => live ?? object), ...routes],
+    [...liveObjectsOf(states), ...routes],
     [...runningSpecs(snapshot), ...left.specs],
-    current,
+    await readSurroundings(deps.api, [...objects, ...routes], current, signal),
   );
   const running = describeRunning(target, {
     objects: [...objects, ...routes],

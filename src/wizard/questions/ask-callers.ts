@@ -1,5 +1,4 @@
-import { isGuardedByIstio } from '../../checks/network/callers.ts';
-import { loginAnnotation } from '../../facts/access/protection.ts';
+import { declaresIstioPolicy, declaresLogin } from '../../facts/access/declared-protection.ts';
 import { isExposed } from '../../questions/network.ts';
 import { splitList } from '../../questions/parse.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
@@ -26,10 +25,7 @@ const labels = {
 
 type Callers = keyof typeof labels;
 
-/**
- * Returns who may call the API with these values. A login counts only if the check XV-701 would
- * find it.
- */
+/** Returns the answer that these values stand for. The check XV-701 judges whether it holds. */
 function callersIn(values: Values): Callers {
   if (values.auth.enabled) return 'key';
   if (detectedLogin(values)) return 'login';
@@ -40,9 +36,9 @@ function callersIn(values: Values): Callers {
 
 function detectedLogin(values: Values): string | undefined {
   const { ingress, httpRoute, service } = values;
-  if (isGuardedByIstio(values)) return 'Istio’s policy';
+  if (declaresIstioPolicy(values)) return 'Istio’s policy';
   const isOnlyExposure = ingress.enabled && !httpRoute.enabled && service.type === 'ClusterIP';
-  return isOnlyExposure && loginAnnotation(ingress.annotations)
+  return isOnlyExposure && declaresLogin(ingress.annotations)
     ? 'the Ingress’s annotation'
     : undefined;
 }
@@ -56,8 +52,9 @@ function rangesOf({ service: { type, loadBalancerSourceRanges: ranges } }: Value
 }
 
 export function callersLabel(values: Values): string {
-  if (isExposed(values) || values.auth.enabled) return labels[callersIn(values)];
-  return `${labels.anyone} in the cluster`;
+  if (!isExposed(values) && !values.auth.enabled) return `${labels.anyone} in the cluster`;
+  const callers = callersIn(values);
+  return callers === 'login' ? 'My own login (not tested)' : labels[callers];
 }
 
 /** Whether the API is exposed to anyone unless an answer in the wizard protects it. */

@@ -105,10 +105,9 @@ test.each([
 });
 
 test('XV-720 warns if the key replaces Istio’s policy in one change', async () => {
-  const istio = { authorizationPolicy: { enabled: true, rules: [{ from: [{ source: {} }] }] } };
-  const live = { serviceMesh: { enabled: true, provider: 'istio', istio } };
-  const current = { running: [plain, ingress], recorded: [] };
-  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), live, current };
+  const policy = { ...object('AuthorizationPolicy'), apiVersion: 'security.istio.io/v1' };
+  const current = { running: [plain, ingress, policy], recorded: [] };
+  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current };
   const items = [
     { metadata: { name: 'xerv-0' }, spec: podWithoutKey, status: { phase: 'Running' } },
   ];

@@ -10,7 +10,10 @@ const ingress = (annotations = {}, name = 'xerv') => {
   return { kind: 'Ingress', metadata: { ...metadata, annotations }, spec: { rules } };
 };
 const nginx = (key: string, value: string) =>
-  ingress({ [`nginx.ingress.kubernetes.io/${key}`]: value });
+  ingress({
+    'kubernetes.io/ingress.class': 'nginx',
+    [`nginx.ingress.kubernetes.io/${key}`]: value,
+  });
 const balancer = (spec = {}) => ({
   kind: 'Service',
   metadata,
@@ -40,6 +43,11 @@ test.each([
   'check and status judge the user’s own route: $what',
   async ({ route, install = 'install', warns = false }) => {
     const { api, run } = await openLab(install);
+    api.put({
+      kind: 'IngressClass',
+      metadata: { name: 'nginx' },
+      spec: { controller: 'k8s.io/ingress-nginx' },
+    });
     api.put(route);
     for (const line of ['check', 'status']) {
       const { code, text } = await run(line);
@@ -47,6 +55,16 @@ test.each([
     }
   },
 );
+
+test('check, the outcome and status call a middleware on the user’s own route unverified', async () => {
+  const { api, run } = await openLab();
+  api.put(ingress({ 'traefik.ingress.kubernetes.io/router.middlewares': 'https@file' }));
+  for (const line of ['check', 'install --yes', 'status']) {
+    const { code, text } = await run(line);
+    expect(code, text).toBe(0);
+    expect(text.split('is deployed in').at(-1)).toMatch(/unverified\.\s+Ingress\s+mine/);
+  }
+});
 
 test('only the release’s own route needs the typed name, also in a saved plan', async () => {
   const { api, run } = await openLab();

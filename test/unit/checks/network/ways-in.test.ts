@@ -86,20 +86,6 @@ const balancerFor = (...loadBalancerSourceRanges: string[]): CheckSituation => (
   values: { service: { type: 'LoadBalancer', loadBalancerSourceRanges } },
   objects: [object('Service', { type: 'LoadBalancer', loadBalancerSourceRanges })],
 });
-const rules = {
-  byCaller: { from: [{ source: { namespaces: ['frontend'] } }] },
-  byPath: { to: [{ operation: { paths: ['/metrics'] } }] },
-  byToken: { when: [{ key: 'request.auth.claims[groups]', values: ['xerv'] }] },
-};
-const meshed = (action: string, ...given: Tree[]): Tree => ({
-  enabled: true,
-  provider: 'istio',
-  istio: { authorizationPolicy: { enabled: true, action, rules: given } },
-});
-const authorized = (action: string, ...given: Tree[]): CheckSituation => ({
-  values: { serviceMesh: meshed(action, ...given) },
-  objects: [ingress],
-});
 
 const table: readonly Row[] = [
   ['XV-701', 'closed', { objects: [canaryRoute] }, ['pass']],
@@ -107,44 +93,8 @@ const table: readonly Row[] = [
   ['XV-701', 'HTTPRoute', { objects: [route] }, ['warn']],
   ['XV-701', 'load balancer', { objects: [balancer] }, ['warn']],
   ['XV-701', 'known addresses', balancerFor('10.0.0.0/8'), ['pass']],
-  [
-    'XV-701',
-    'authentication',
-    {
-      objects: [object('Ingress', {}, { 'nginx.ingress.kubernetes.io/auth-url': 'https://auth' })],
-    },
-    ['pass'],
-  ],
   ['XV-701', 'any address', balancerFor('10.0.0.0/8', '0.0.0.0/0'), ['warn']],
   ['XV-701', 'any IPv6 address', balancerFor('::/0'), ['warn']],
-  ['XV-701', 'Istio lets callers in by name', authorized('ALLOW', rules.byCaller), ['pass']],
-  ['XV-701', 'Istio lets nobody in', authorized('ALLOW'), ['pass']],
-  ['XV-701', 'Istio lets anybody in', authorized('ALLOW', {}), ['warn']],
-  [
-    'XV-701',
-    'Istio lets anybody in to one path',
-    authorized('ALLOW', rules.byCaller, rules.byPath),
-    ['warn'],
-  ],
-  ['XV-701', 'Istio asks for a token', authorized('ALLOW', rules.byToken), ['pass']],
-  [
-    'XV-701',
-    'Istio keeps callers out by name',
-    authorized('DENY', rules.byPath, rules.byCaller),
-    ['pass'],
-  ],
-  ['XV-701', 'Istio keeps one path closed', authorized('DENY', rules.byPath), ['warn']],
-  ['XV-701', 'Istio keeps nobody out', authorized('DENY'), ['warn']],
-  ['XV-701', 'Istio only takes notes', authorized('AUDIT', rules.byCaller), ['warn']],
-  [
-    'XV-701',
-    'a policy of another mesh',
-    {
-      ...authorized('ALLOW', rules.byCaller),
-      values: { serviceMesh: { ...meshed('ALLOW', rules.byCaller), provider: 'linkerd' } },
-    },
-    ['warn'],
-  ],
   ['XV-702', 'no Ingress', {}, []],
   ['XV-702', 'default', byClass({}, ingressClass('own', true)), ['pass']],
   ['XV-702', 'named', byClass({ className: 'own' }, ingressClass('own', false)), ['pass']],

@@ -1,0 +1,42 @@
+import * as z from 'zod/mini';
+import { admitsEveryone } from '../../values/address-ranges.ts';
+
+const levels = ['open', 'unverified', 'known'] as const;
+
+/** What one setting does to callers from outside, as far as the objects show it. */
+export interface Guard {
+  readonly level: (typeof levels)[number];
+  /** What the objects show, and what they do not. It follows the exposure's name and a colon. */
+  readonly text: string;
+  /** The addresses that get in without a login. */
+  readonly ranges?: readonly string[];
+}
+
+export const known = (text: string): Guard => ({ level: 'known', text });
+export const unverified = (text: string): Guard => ({ level: 'unverified', text });
+export const open = (text: string): Guard => ({ level: 'open', text });
+
+const rank = ({ level }: Guard): number => levels.indexOf(level);
+
+/** Picks the guard that decides if a caller must pass all of them. */
+export const strongest = (guards: readonly Guard[]): Guard | undefined =>
+  guards.toSorted((a, b) => rank(b) - rank(a))[0];
+
+/** Picks the guard that decides if a caller needs to pass only one of them. */
+export const weakest = (guards: readonly Guard[]): Guard | undefined =>
+  guards.toSorted((a, b) => rank(a) - rank(b))[0];
+
+const addressOrRange = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
+
+/** An empty list is no guard. */
+export function judgeAllowList(ranges: readonly string[]): Guard[] {
+  if (ranges.length === 0) return [];
+  const list = ranges.join(', ');
+  const valid = ranges.filter((range) => z.safeParse(addressOrRange, range.trim()).success);
+  if (admitsEveryone(valid)) return [open(`the addresses ${list} include everyone`)];
+  return valid.length === ranges.length
+    ? [{ ...known(`only ${list}`), ranges }]
+    : [unverified(`the allow-list ${list} holds more than addresses, so its effect is unknown`)];
+}
+
+export const splitRanges = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);

@@ -1,0 +1,334 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { catalogue } from '../../../src/checks/catalogue.ts';
+import { runChecks } from '../../../src/checks/run.ts';
+import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
+import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts';
+import { needsTypedName } from '../../../src/plan/typed-name.ts';
+import { callersOf, describeCallers, liveObjectsOf } from '../../../src/release/status/callers.ts';
+import type { Tree } from '../../../src/values/tree.ts';
+import { balancerFor, deploymentOf } from '../../support/api-key.ts';
+import { checkInput, clusterOf } from '../../support/check-input.ts';
+import { openLab } from '../../support/memory/lab.ts';
+import { object } from '../../support/network-situations.ts';
+
+// We call the API protected only if the objects show it, and every screen says the same.
+
+interface Row {
+  readonly what: string;
+  readonly via: ManifestObject | ManifestObject[];
+  /** The spec of the chart's AuthorizationPolicy. */
+  readonly policy?: Tree;
+  /** The metadata of the pods. */
+  readonly pods?: Tree;
+  /** Null if they cannot be read. */
+  readonly classes?: IngressClasses | null;
+  /** Whether the change needs the typed name, as it did in 0.10.0. */
+  readonly typed?: true;
+}
+
+const installed = Object.entries({
+  nginx: 'k8s.io/ingress-nginx',
+  f5: 'nginx.org/ingress-controller',
+  traefik: 'traefik.io/ingress-controller',
+  kong: 'ingress-controllers.konghq.com/kong',
+  haproxy: 'haproxy.org/ingress-controller/haproxy',
+  community: 'haproxy-ingress.github.io/controller',
+  alb: 'ingress.k8s.aws/alb',
+  azure: 'azure/application-gateway',
+  openshift: 'openshift.io/ingress-to-route',
+  custom: 'example.com/own',
+}).map(([name, controller]) => ({ name, controller, isDefault: false }));
+const defaults = (...names: string[]) =>
+  installed.map((one) => ({ ...one, isDefault: names.includes(one.name) }));
+
+const ingressOf =
+  (ingressClassName: string, prefix: string) =>
+  (settings: Record<string, string>, spec: Tree = {}) =>
+    object(
+      'Ingress',
+      { ingressClassName, rules: [{ host: 'a.example' }], ...spec },
+      Object.fromEntries(Object.entries(settings).map(([key, text]) => [`${prefix}/${key}`, text])),
+    );
+const nginx = ingressOf('nginx', 'nginx.ingress.kubernetes.io');
+const f5 = ingressOf('f5', 'nginx.org');
+const traefik = ingressOf('traefik', 'traefik.ingress.kubernetes.io');
+const kong = ingressOf('kong', 'konghq.com');
+const haproxy = ingressOf('haproxy', 'haproxy.org');
+const community = ingressOf('community', 'haproxy-ingress.github.io');
+const alb = ingressOf('alb', 'alb.ingress.kubernetes.io');
+const openShift = ingressOf('openshift', 'haproxy.router.openshift.io');
+
+const office = '192.0.2.0/24';
+const [lower, upper] = ['0.0.0.0/1', '128.0.0.0/1'];
+const login = { 'auth-url': 'https://login.example' };
+const loginOn = (ingressClassName: string) => nginx(login, { ingressClassName });
+const loginOr = (range: string) =>
+  nginx({ ...login, satisfy: 'any', 'whitelist-source-range': range });
+const mutualTls = (settings = {}) =>
+  nginx({ 'auth-tls-secret': 'xerv/ca', ...settings }, { tls: [{ hosts: ['a.example'] }] });
+const oidc = (settings = {}) => alb({ 'auth-type': 'oidc', 'certificate-arn': 'arn', ...settings });
+const bothPorts = { 'listen-ports': '[{"HTTP": 80}, {"HTTPS": 443}]' };
+const middleware = traefik({ 'router.middlewares': 'xerv-https@kubernetescrd' });
+const balancer = balancerFor();
+const cloudBalancer = (key: string, value: string, ...loadBalancerSourceRanges: string[]) =>
+  object(
+    'Service',
+    { type: 'LoadBalancer', loadBalancerSourceRanges },
+    { [`service.beta.kubernetes.io/${key}`]: value },
+  );
+const route = object('HTTPRoute', { parentRefs: [{ name: 'public', namespace: 'edge' }] });
+const filtered = (type: string) => object('HTTPRoute', { rules: [{ filters: [{ type }] }] });
+const gateway = object('VirtualService', { gateways: ['edge/public'] });
+
+const from = (...sources: Tree[]) => ({ from: sources.map((source) => ({ source })) });
+const to = (operation: Tree) => ({ to: [{ operation }] });
+const allow = (...sources: Tree[]) => ({ action: 'ALLOW', rules: [from(...sources)] });
+const deny = (source: Tree) => ({ action: 'DENY', rules: [from(source)] });
+const shop = { namespaces: ['shop'] };
+const users = { requestPrincipals: ['https://login.example/*'] };
+const injected = { labels: { 'sidecar.istio.io/inject': 'true' } };
+const bypass = (key: string, ports: string) => ({
+  ...injected,
+  annotations: { [`traffic.sidecar.istio.io/${key}`]: ports },
+});
+const policyOf = (spec: Tree, annotations = {}) => ({
+  ...object('AuthorizationPolicy', spec, annotations),
+  apiVersion: 'security.istio.io/v1',
+});
+const containers = [
+  { name: 'xerv', image: 'xerv', ports: [{ name: 'http', containerPort: 8080 }] },
+];
+const workloadOf = (metadata: Tree) =>
+  object('Deployment', { selector: {}, template: { metadata, spec: { containers } } });
+
+const known: Row[] = [
+  { what: 'source ranges', via: balancerFor(office) },
+  { what: 'auth-url', via: nginx(login) },
+  { what: 'auth-url on the default class', via: loginOn(''), classes: defaults('nginx') },
+  { what: 'basic auth', via: nginx({ 'auth-type': 'basic', 'auth-secret': 'users' }) },
+  { what: 'client certificates', via: mutualTls() },
+  { what: 'a login or the office', via: loginOr(office) },
+  { what: 'an allow-list', via: nginx({ 'allowlist-source-range': office }), typed: true },
+  { what: 'F5’s basic auth', via: f5({ 'basic-auth-secret': 'users' }), typed: true },
+  { what: 'HAProxy’s login', via: haproxy({ 'auth-type': 'basic-auth', 'auth-secret': 'users' }) },
+  { what: 'haproxy-ingress’s login', via: community({ 'auth-secret': 'users' }) },
+  { what: 'OIDC on HTTPS', via: oidc() },
+  { what: 'OIDC with a redirect', via: oidc({ ...bothPorts, 'ssl-redirect': '443' }) },
+  { what: 'inbound-cidrs', via: alb({ 'inbound-cidrs': office }), typed: true },
+  { what: 'OpenShift’s allow-list', via: openShift({ ip_allowlist: office }), typed: true },
+  { what: 'a login beside source ranges', via: [nginx(login), balancerFor(office)] },
+  {
+    what: 'ALLOW beside another workload',
+    via: [route, deploymentOf({ containers: [{ name: 'shop', image: 'shop' }] })],
+    policy: allow(users),
+  },
+  { what: 'ALLOW without rules', via: route, policy: {} },
+  { what: 'ALLOW for a namespace', via: balancer, policy: allow(shop) },
+  { what: 'ALLOW for the office', via: balancer, policy: allow({ ipBlocks: [office] }) },
+  { what: 'ALLOW for remote addresses', via: route, policy: allow({ remoteIpBlocks: [office] }) },
+  {
+    what: 'ALLOW for a gateway’s users',
+    via: route,
+    policy: allow({ ...users, namespaces: ['edge'] }),
+  },
+  {
+    what: 'ALLOW for users and raft',
+    via: route,
+    policy: { rules: [from(users), { ...from(shop), ...to({ ports: ['5000'] }) }] },
+  },
+];
+
+const unverified: Row[] = [
+  { what: 'a Traefik middleware', via: middleware },
+  { what: 'a Kong plugin', via: kong({ plugins: 'rate-limit' }) },
+  { what: 'unreadable classes', via: nginx(login), classes: null },
+  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
+  { what: 'an unknown controller', via: loginOn('custom') },
+  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
+  { what: 'auth-secret alone', via: nginx({ 'auth-secret': 'users' }) },
+  { what: 'auth-type alone', via: nginx({ 'auth-type': 'basic' }) },
+  { what: 'satisfy: any', via: nginx({ ...login, satisfy: 'any' }) },
+  { what: 'TLS passthrough', via: nginx({ ...login, 'ssl-passthrough': 'true' }) },
+  { what: 'a canary', via: nginx({ ...login, canary: 'true' }) },
+  { what: 'a snippet', via: nginx({ ...login, 'auth-snippet': 'return 200;' }) },
+  { what: 'optional certificates', via: mutualTls({ 'auth-tls-verify-client': 'optional' }) },
+  { what: 'certificates beside HTTP', via: mutualTls({ 'ssl-redirect': 'false' }) },
+  { what: 'certificates without TLS', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
+  { what: 'a pattern file', via: haproxy({ 'allow-list': 'patterns/ips' }), typed: true },
+  { what: 'OIDC beside HTTP', via: oidc(bothPorts) },
+  { what: 'OIDC without HTTPS', via: alb({ 'auth-type': 'oidc' }) },
+  {
+    what: 'OIDC that the Service turns off',
+    via: [oidc(), object('Service', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' })],
+  },
+  {
+    what: 'an ALB’s security groups',
+    via: alb({ 'inbound-cidrs': office, 'security-groups': 'sg-1' }),
+    typed: true,
+  },
+  { what: 'commas on OpenShift', via: openShift({ ip_whitelist: `${office},::1` }), typed: true },
+  { what: 'Azure’s tags', via: cloudBalancer('azure-allowed-service-tags', 'Internet', office) },
+  {
+    what: 'annotated ranges',
+    via: cloudBalancer('load-balancer-source-ranges', office),
+    typed: true,
+  },
+  { what: 'an extension filter', via: filtered('ExtensionRef'), typed: true },
+  { what: 'a middleware beside source ranges', via: [middleware, balancerFor(office)] },
+  { what: 'ALLOW for a namespace behind an Ingress', via: nginx({}), policy: allow(shop) },
+  { what: 'ALLOW for a gateway’s address', via: route, policy: allow({ ipBlocks: [office] }) },
+  { what: 'ALLOW for the nodes', via: balancer, policy: allow({ ipBlocks: ['10.1.0.0/16'] }) },
+  { what: 'ALLOW for the mesh', via: balancer, policy: allow({ principals: ['cluster.local/*'] }) },
+  { what: 'ALLOW for any token', via: route, policy: allow({ requestPrincipals: ['*'] }) },
+  {
+    what: 'ALLOW for a header',
+    via: route,
+    policy: { rules: [{ when: [{ key: 'request.headers[version]', values: ['1'] }] }] },
+  },
+  { what: 'ALLOW for a path', via: route, policy: { rules: [to({ paths: ['/a'] })] }, typed: true },
+  { what: 'DENY without a token', via: route, policy: deny({ notRequestPrincipals: ['*'] }) },
+  { what: 'pods without a sidecar', via: route, policy: allow(users), pods: {} },
+  { what: 'an excluded port', via: route, policy: {}, pods: bypass('excludeInboundPorts', '8080') },
+  { what: 'no included port', via: route, policy: {}, pods: bypass('includeInboundPorts', '') },
+];
+
+const open: Row[] = [
+  { what: 'both halves of IPv4', via: balancerFor(lower, upper), typed: true },
+  { what: 'all of IPv6', via: balancerFor(office, '::/0'), typed: true },
+  { what: 'one half on each exposure', via: [balancerFor(lower), loginOr(upper)] },
+  { what: 'auth-url on Traefik', via: loginOn('traefik') },
+  { what: 'auth-url on F5', via: loginOn('f5') },
+  { what: 'auth-url on Azure', via: loginOn('azure') },
+  { what: 'auth-url on OpenShift', via: loginOn('openshift') },
+  { what: 'auth-url on another default class', via: loginOn(''), classes: defaults('kong') },
+  { what: 'an empty auth-url', via: nginx({ 'auth-url': '' }), typed: true },
+  { what: 'a blank auth-url', via: nginx({ 'auth-url': ' ' }) },
+  { what: 'a login or any address', via: loginOr(`${lower}, ${upper}`) },
+  { what: 'a deny-list', via: nginx({ 'denylist-source-range': office }), typed: true },
+  { what: 'a realm alone', via: haproxy({ 'auth-realm': 'XERV' }) },
+  { what: 'optional OIDC', via: oidc({ 'auth-on-unauthenticated-request': 'allow' }) },
+  { what: 'a header filter', via: filtered('RequestHeaderModifier'), typed: true },
+  { what: 'a login beside an open load balancer', via: [nginx(login), balancer], typed: true },
+  { what: 'a middleware beside an open route', via: [middleware, route], typed: true },
+  { what: 'DENY for one address', via: balancer, policy: deny({ ipBlocks: [office] }) },
+  { what: 'DENY without rules', via: route, policy: { action: 'DENY' }, typed: true },
+  { what: 'AUDIT', via: route, policy: { ...allow(users), action: 'AUDIT' }, typed: true },
+  { what: 'ALLOW for all but one', via: balancer, policy: allow({ notIpBlocks: [office] }) },
+  { what: 'ALLOW with an empty source', via: balancer, policy: allow(shop, {}) },
+  {
+    what: 'ALLOW with an empty rule',
+    via: route,
+    policy: { rules: [from(users), {}] },
+    typed: true,
+  },
+  {
+    what: 'ALLOW for both halves',
+    via: balancer,
+    policy: allow({ ipBlocks: [lower] }, { remoteIpBlocks: [upper] }),
+  },
+  { what: 'ALLOW for any peer', via: gateway, policy: allow({ principals: ['*'] }) },
+  {
+    what: 'ALLOW for the Gateway’s namespace',
+    via: route,
+    policy: allow({ namespaces: ['edge'] }),
+  },
+  {
+    what: 'ALLOW for Istio’s gateway',
+    via: gateway,
+    policy: allow({ principals: ['cluster.local/ns/istio-system/sa/istio-ingressgateway'] }),
+  },
+  { what: 'a second ALLOW for all', via: [route, policyOf({ rules: [{}] })], policy: allow(users) },
+  { what: 'a dry run', via: [route, policyOf({}, { 'istio.io/dry-run': 'true' })], typed: true },
+  {
+    what: 'a policy for other pods',
+    via: [route, policyOf({ selector: { matchLabels: { app: 'shop' } } })],
+    typed: true,
+  },
+];
+
+const phrases = {
+  known: /authenticated or restricted|need no key; from outside only/,
+  unverified: /protection is unverified/,
+  open: /has full access|anyone who reaches it controls XERV/,
+};
+const levelsIn = (text = '') =>
+  Object.entries(phrases).flatMap(([level, phrase]) =>
+    phrase.test(text.replace(/\s+/g, ' ')) ? level : [],
+  );
+
+test.each(
+  Object.entries({ known, unverified, open }).flatMap(([level, rows]) =>
+    rows.map((row) => ({ level, ...row })),
+  ),
+)(
+  '$what is $level',
+  async ({ level, via, policy, pods = injected, classes = installed, typed = false }) => {
+    const objects = [workloadOf(pods), via, policy ? policyOf(policy) : []].flat();
+    const istio = { authorizationPolicy: { enabled: true, ...policy } };
+    const values = policy ? { serviceMesh: { enabled: true, provider: 'istio', istio } } : {};
+    const findings = await runChecks(
+      catalogue.filter(({ id }) => id === 'XV-701'),
+      checkInput({ values, objects }),
+      clusterOf(classes ? { facts: { ingressClasses: classes } } : { unknown: ['ingressClasses'] }),
+    );
+    const surroundings = { classes: classes ?? undefined };
+    const { protection, warning } = callersOf(objects, [], surroundings);
+    const changes = [{ object: 'Ingress/xerv', action: 'removed', changes: [] }] as const;
+
+    expect(findings).toMatchObject([{ status: level === 'known' && !typed ? 'pass' : 'warn' }]);
+    expect({
+      check: levelsIn(findings[0]?.message),
+      outcome: levelsIn(describeCallers(objects, [], surroundings).join(' ')),
+      status: levelsIn(`${protection} ${warning}`),
+      typed: findings.some((finding) => needsTypedName(finding, changes)),
+    }).toEqual({ check: [level], outcome: [level], status: [level], typed });
+  },
+);
+
+test.each([
+  { level: 'known', className: 'nginx', via: nginx(login), review: /only\s+with\s+a\s+login/ },
+  {
+    level: 'unverified',
+    className: 'traefik',
+    via: middleware,
+    review: /status --probe.*--require-api-key/s,
+  },
+  { level: 'open', className: 'traefik', via: nginx(login), review: /ignores\s+nginx/ },
+])(
+  'the commands agree on $level, and --yes is enough',
+  async ({ level, className, via, review }) => {
+    const { api, run, directory } = await openLab();
+    const spec = { controller: 'k8s.io/ingress-nginx' };
+    api.put({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec });
+    const ingress = { enabled: true, className, annotations: via.metadata.annotations };
+    await writeFile(join(directory, 'own.yaml'), JSON.stringify({ ingress }));
+
+    const plan = await run('plan -f own.yaml');
+    expect(levelsIn(plan.text)).toEqual(level === 'known' ? [] : [level]);
+    const { code, stdout, text } = await run('install -f own.yaml --yes');
+    expect(text.split('XERV is running')[0]).toMatch(review);
+    expect([code, levelsIn(stdout.split('XERV is running').at(-1))], text).toEqual([0, [level]]);
+    expect(levelsIn((await run('status')).text)).toEqual([level]);
+  },
+);
+
+test.each([
+  { state: 'unknown', level: 'known' },
+  { state: 'missing', level: 'open' },
+] as const)('status says $level if the policy’s state is $state', ({ state, level }) => {
+  const live = liveObjectsOf([{ object: policyOf({}), namespace: 'xerv', state, finalizers: [] }]);
+  expect(levelsIn(describeCallers([workloadOf(injected), route, ...live]).join())).toEqual([level]);
+});
+
+test('without helm’s record, status does not rule out an Istio policy', () => {
+  const { warning } = callersOf([workloadOf(injected), route], [], { lacksRecord: true });
+  expect(levelsIn(warning)).toEqual(['unverified']);
+});
+
+test('an Ingress keeps its class when the default changes', () => {
+  const current = { running: [loginOn('traefik')], recorded: [loginOn('')] };
+  const { warning } = callersOf([loginOn('')], [], { current, classes: defaults('nginx') });
+  expect(levelsIn(warning)).toEqual(['open']);
+});

@@ -10,7 +10,7 @@ import { summary } from './test/support/summary.ts';
 type Project = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const failOnWarnings = 'test/support/fail-on-warnings.ts';
-const setupFiles = ['test/support/seed.ts', failOnWarnings];
+const setupFiles = ['test/support/seed.ts', 'test/support/forget-passwords.ts', failOnWarnings];
 
 // The control plane, helm and kubectl spend a third of their time on garbage collection otherwise.
 Object.assign(process.env, { GOGC: '400', GOMEMLIMIT: '1500MiB' });

@@ -6,6 +6,7 @@ import {
   step as stepEvent,
 } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
+import { noteSecret } from '../values/redact.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly } from './end-early.ts';
 import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
@@ -48,6 +49,7 @@ export async function* applyRelease(
       'Nothing was changed on disk or in the cluster.',
     );
 
+  for (const { pending } of change.secrets) noteSecret(pending.material);
   const attempt: Attempt = {
     deps,
     change,

@@ -39,7 +39,6 @@ export async function* watchPods(
       ...adviceContext,
       shape: releaseShape(change.manifest.objects),
       timeoutSeconds: change.timeoutSeconds,
-      secrets: change.secrets.map(({ pending }) => pending.material.reveal()),
       announcedWaits: progress.announcedWaits,
       act,
       mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),

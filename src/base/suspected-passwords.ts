@@ -56,15 +56,12 @@ const switchValue = /^(?:|true|false|yes|no|on|off|none|null|enabled|disabled|ba
 /** A variable, a template or a file that holds the password. */
 const reference = /^(?:\$[({]|\$[A-Z_][A-Z\d_]*$|\{\{|\/(?:etc|run|var|mnt|certs?|secrets?|tls)\/)/;
 
+export const isSwitch = (value: string): boolean => switchValue.test(value);
+
 export const isPath = (value: string): boolean => /^(?:\/[a-z\d._-]+){2,}$/.test(value);
 
 const mayBePassword = (value: string): boolean =>
-  !(
-    switchValue.test(value) ||
-    reference.test(value) ||
-    isPath(value) ||
-    value.startsWith(secretMask)
-  );
+  !(isSwitch(value) || reference.test(value) || isPath(value) || value.startsWith(secretMask));
 
 export const isSuspectedVariable = (name: string, value: string): boolean =>
   isSuspectedName(name) && mayBePassword(value);

@@ -27,6 +27,7 @@ import { parseDocument } from '../values/file/parse-document.ts';
 import { type Layers, userValues } from '../values/layers.ts';
 import { withLiveLineEnds } from '../values/live-line-ends.ts';
 import { coalesce } from '../values/merge.ts';
+import { notePasswords } from '../values/redact.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
 import { deleteNode, type Tree } from '../values/tree.ts';
 import { removeUnknownNulls, validateLayers } from '../values/validate.ts';
@@ -134,6 +135,8 @@ export async function makeDraft(
     ? await readLiveValueOverrides(api, live, { given, startsFromLive }, signal)
     : { values: {}, notices: [] };
   const withOverrides = withLiveLayerOnTop(adapted, overrides.values, live);
+  // The values that helm gets no longer hold the passwords that move into Secrets.
+  notePasswords(userValues(withOverrides));
   const withSecrets = await moveSecrets(api, target, withOverrides, state, signal);
   const { layers, secrets } = chart.bundled
     ? await giveKedaAccess(api, target, withSecrets, chartDefaults, signal)

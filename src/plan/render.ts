@@ -6,6 +6,7 @@ import { findProgram } from '../cluster/process/find-program.ts';
 import type { HelmReader, TemplateOptions } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Chart } from '../release/types.ts';
+import { notePasswords } from '../values/redact.ts';
 import type { Tree } from '../values/tree.ts';
 import { findMissingServer } from '../values/validate.ts';
 import { helmJson } from '../values/yaml.ts';
@@ -21,6 +22,7 @@ export async function renderValues(
 ): Promise<string> {
   const missing = options.chart.bundled ? findMissingServer(values) : undefined;
   if (missing) throw new DeployError(exitCodes.usage, missing);
+  notePasswords(values);
   const rendered = await helm.template({ ...options, values: helmJson(values) });
   if (rendered.ok) return rendered.value;
   const { message, detail, next } = rendered.failure;

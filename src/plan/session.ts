@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { maskMessage } from '../base/suspected-passwords.ts';
 import { oldestHelm } from '../base/versions.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { findOtherServer } from '../cli/helm/variables.ts';
@@ -66,7 +65,7 @@ export async function openSession(
   };
   try {
     const helmEnv = { ...env, ...(historyMax && { HELM_MAX_HISTORY: historyMax }) };
-    const helmDependencies = { path: helmPath, exec, access, env: helmEnv, redact: maskMessage };
+    const helmDependencies = { path: helmPath, exec, access, env: helmEnv };
     const helm = createHelm(helmDependencies);
     const given = commandTarget(
       { ...invocation, flags },

@@ -14,6 +14,7 @@ export interface ClaimState {
 
 /** Symbols, so that they stay out of JSON. */
 export const nodeArchitecture = Symbol('nodeArchitecture');
+export const hasWrongArchitecture = Symbol('hasWrongArchitecture');
 export const nodeName = Symbol('nodeName');
 export const containerLog = Symbol('containerLog');
 export const containerValues = Symbol('containerValues');
@@ -61,6 +62,8 @@ export interface Diagnosis {
   /** The node that cannot pull the image, and its architecture, such as `amd64`, if known. */
   readonly [nodeName]?: string | null | undefined;
   readonly [nodeArchitecture]?: string | undefined;
+  /** Set if the node cannot run the image's program. */
+  readonly [hasWrongArchitecture]?: true;
   /** The masked lines that a container has logged. `evidence` quotes them from the index `start` on. */
   readonly [containerLog]?: { readonly start: number; readonly lines: readonly string[] };
   /** For a failure of an image or of memory. Undefined if a webhook has added the container. */

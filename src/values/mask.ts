@@ -6,50 +6,12 @@ import {
   isSuspectedArgument,
   isSuspectedName,
   isSuspectedVariable,
-  maskMessage,
   maskValue,
 } from '../base/suspected-passwords.ts';
-import { decode, findUserInfo, hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
+import { hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
 import { parsePath } from './path.ts';
-import type { SecretMaterial } from './secret-material.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';
 import { getNode, isList, isTree, type TreeNode } from './tree.ts';
-
-/**
- * Removes the given secrets from a text: as they are, URL-encoded or in base64. For a secret URL,
- * removes its password alone, too. Secrets shorter than four characters are removed only from URLs,
- * because they may occur in any word.
- */
-export function redact(text: string, secrets: readonly (string | SecretMaterial)[]): string {
-  const forms = new Set(secrets.flatMap((secret) => formsOf(toText(secret))));
-  const longestFirst = [...forms].sort((a, b) => b.length - a.length);
-  return maskMessage(
-    longestFirst.reduce((redacted, form) => redacted.replaceAll(form, secretMask), text),
-  );
-}
-
-function toText(secret: string | SecretMaterial): string {
-  return typeof secret === 'string' ? secret : secret.reveal();
-}
-
-function formsOf(secret: string): string[] {
-  const passwords = findUserInfo(secret).flatMap(({ start, end }) => {
-    const userInfo = secret.slice(start, end);
-    return [userInfo, userInfo.slice(userInfo.indexOf(':') + 1)];
-  });
-  return [secret, ...passwords]
-    .flatMap((text) => [
-      text,
-      decode(text),
-      encodeURIComponent(Buffer.from(text).toString()),
-      base64(text),
-    ])
-    .filter((form) => form.length >= 4);
-}
-
-function base64(text: string): string {
-  return Buffer.from(text).toString('base64');
-}
 
 /** Names of variables and values that suggest a secret. */
 const secretName =
@@ -233,6 +195,9 @@ export function maskNode(node: TreeNode, key?: string, test = recognisedOrSuspec
       ? secretMask
       : test.maskText(node);
   }
+  // A number is only a suspicion, because `recognised` must not get wider.
+  if (typeof node === 'number' && test !== recognised && test.isKey(key ?? '', String(node)))
+    return secretMask;
   if (isList(node))
     return node.map((item, index) =>
       test.isArgument?.(node[index - 1], item) ? secretMask : maskNode(item, undefined, test),

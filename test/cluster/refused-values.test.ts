@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { findingsOf, type HelmName, openWorkplace } from '../support/on-cluster.ts';
+import { expectNoSecret } from '../support/secrets.ts';
 
 const slips = [
   {
@@ -60,6 +61,20 @@ describeCluster('a refusal of the API server', (cluster) => {
       expect.soft(await refusedIn(), what).toEqual(expected.sort());
     }
   }
+
+  test('shows no password of a value with the wrong type', async () => {
+    const { run, write } = await open('helm4');
+    await write(
+      'extraContainers: [{name: a, image: a, env: {DB_PASSWORD: Hunter2Hunter2, DB_PASS: 61524378}}]',
+      'initContainers: [{name: b, image: a, env: [{name: DB_PASSWORD, value: 83749261}]}]',
+      'extraObjects: [{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {a: 92837465}}]',
+    );
+    for (const command of ['check', 'plan']) {
+      const { stdout, stderr } = await run([command, '-f', 'my.yaml', '-o', 'json', '--debug']);
+      expect(stdout).toContain('DB_PASSWORD:[secret]');
+      expectNoSecret([stdout, stderr], 'Hunter2', '1524378', '3749261', '2837465');
+    }
+  });
 
   const timeout = 240_000;
   test('names each value once in an install with helm 4', { timeout }, () =>

@@ -13,6 +13,7 @@ import { concludeCancelled, notice } from '../../release/outcome.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import { templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../../values/quantity.ts';
+import { redact } from '../../values/redact.ts';
 import { ownFields } from '../field-manager.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
@@ -173,7 +174,7 @@ async function findSmallClaims(
 function conditionsOf({ status }: PersistentVolumeClaim): string[] {
   return status.conditions
     .filter((condition) => condition.status === 'True')
-    .map(({ type, message }) => (message ? `${type}: ${message}` : type));
+    .map(({ type, message }) => (message ? `${type}: ${redact(message)}` : type));
 }
 
 function stuckProblem(claim: PersistentVolumeClaim, requestedSize: string) {

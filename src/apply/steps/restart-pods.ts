@@ -174,8 +174,7 @@ async function* findCauses(
   waitForNodes: NodeWait,
 ) {
   const details = await addDetails(deps.api, change.target.namespace, snapshot, signal);
-  const secrets = change.secrets.map(({ pending }) => pending.material.reveal());
-  const causes = findPossibleCauses(details, { ...advice, now: deps.now(), secrets }).filter(
+  const causes = findPossibleCauses(details, { ...advice, now: deps.now() }).filter(
     ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
   );
   return yield* waitForNodes(causes, details.events);

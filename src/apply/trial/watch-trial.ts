@@ -13,7 +13,7 @@ import {
   oneLine,
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
-import { redactLine, toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { toDiagnoses } from '../../release/rollout/diagnose.ts';
 import { nameValues } from '../../release/rollout/name-values.ts';
 import { allContainersOf, containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
@@ -73,12 +73,10 @@ async function readContext({ deps, change, signal }: Attempt, pod: Pod): Promise
       ? await readEvents(deps.api, target.namespace, pod.metadata.uid ?? '', signal)
       : [];
   const architectures = await readArchitectures(deps.api, [pod], signal);
-  const secrets = change.secrets.map(({ pending }) => pending.material.reveal());
   return {
     target,
     now,
     snapshot: { workloads: [], claims: [], events, logs: new Map(), architectures },
-    redact: (line) => redactLine(line, secrets),
     isTrial: true,
   };
 }
@@ -112,7 +110,7 @@ function judgeTrial(
   if (pod.status.phase === 'Succeeded' || hasPassed(pod, trial)) return { kind: 'passed' };
   if (hasEnded(pod)) {
     const isRefusedByNode = Boolean(pod.status.reason) && pod.status.reason !== 'DeadlineExceeded';
-    return { kind: 'unknown', why: context.redact(describeEnd(pod, trial)), isRefusedByNode };
+    return { kind: 'unknown', why: describeEnd(pod, trial), isRefusedByNode };
   }
   const blocked = confirmed.find(({ cause }) => cause === 'config');
   return blocked && { kind: 'unknown', why: blocked.message };
@@ -161,7 +159,7 @@ function findRejection(pod: Pod, trial: Trial, context: CauseContext): Diagnosis
   if (validation?.exitCode !== 1 || terminationOf(pod, xervContainer)?.exitCode !== 0) return [];
   const output = withoutColours(validation.message ?? '')
     .split('\n')
-    .map((line) => oneLine(context.redact(line)))
+    .map(oneLine)
     .filter(Boolean);
   // XERV marks a failed check with ✗, and gives the reason in the next line.
   const firstFailure = output.findIndex((line) => line.startsWith('✗'));

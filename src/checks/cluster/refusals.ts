@@ -1,5 +1,6 @@
 import { asClause, counted } from '../../base/text.ts';
 import { typedCommand } from '../../cli/own-command.ts';
+import { originalMessage } from '../../cluster/api/api-result.ts';
 import { groupOf } from '../../cluster/api/resources.ts';
 import {
   explainRefusal,
@@ -66,7 +67,10 @@ export function describeRefusal(
   live: LiveWorkload,
 ): CheckResult {
   const { object, reason, message } = result;
-  const refusal = readRefusal(message) ?? { reason: reason as RefusalReason, names: [] };
+  const refusal = readRefusal(originalMessage(result)) ?? {
+    reason: reason as RefusalReason,
+    names: [],
+  };
   const { message: why, next: text, ...more } = explainRefusal(refusal, input.target);
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)

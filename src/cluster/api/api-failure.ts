@@ -1,4 +1,6 @@
 import * as z from 'zod/mini';
+import { redact } from '../../values/redact.ts';
+import { SecretMaterial } from '../../values/secret-material.ts';
 import { isProxyFailure } from '../failures/connection-hints.ts';
 import type { ApiFailure } from '../types.ts';
 import type { ApiAnswer } from './transport.ts';
@@ -23,19 +25,22 @@ const statusSchema = z.looseObject({
   ),
 });
 
-/** Converts an answer with an error status. */
+/** Converts an answer with an error status, and masks the passwords that it quotes. */
 export function toApiFailure(answer: ApiAnswer): ApiFailure {
   const status = parseStatus(answer.body);
   if (!status) return fromPlainText(answer);
   const causes = (status.details?.causes ?? []).map(({ field, reason, message }) => ({
     ...(field !== undefined && { field }),
     ...(reason !== undefined && { reason }),
-    message: message ?? '',
+    message: redact(message ?? ''),
   }));
+  const original = status.message ?? status.reason ?? `HTTP ${answer.status}`;
+  const message = redact(original);
   return {
     kind: kindOf(answer.status, status.reason),
     status: answer.status,
-    message: status.message ?? status.reason ?? `HTTP ${answer.status}`,
+    message,
+    ...(message !== original && { original: new SecretMaterial(original) }),
     ...(status.reason !== undefined && { reason: status.reason }),
     ...(causes.length > 0 && { causes }),
   };
@@ -76,7 +81,7 @@ function kindOf(status: number, reason: string | undefined): ApiFailure['kind'] 
  * 502), or from another proxy or load balancer on the way.
  */
 function fromPlainText({ status, contentType, body }: ApiAnswer): ApiFailure {
-  const text = body.trim().slice(0, 2_000);
+  const text = redact(body.trim()).slice(0, 2_000);
   // The API server never answers with a web page, whatever the status says.
   if (/^text\/html/.test(contentType) || /^<(?:!doctype|html)/i.test(text)) {
     const [, title = ''] = /<title>([^<]*)/i.exec(text) ?? [];
@@ -86,7 +91,7 @@ function fromPlainText({ status, contentType, body }: ApiAnswer): ApiFailure {
   }
   const message = text || `HTTP ${status} without a message`;
   if (status < 500) return { kind: kindOf(status, undefined), status, message };
-  return { kind: connectionFailureKind(text) ?? 'other', status, message };
+  return { kind: connectionFailureKind(body.trim()) ?? 'other', status, message };
 }
 
 /** Messages of Go's network and credential code, which kubectl and helm share. */

@@ -1,3 +1,5 @@
+import type { SecretMaterial } from '../../values/secret-material.ts';
+
 /** Why a request failed: the API server refused it, or did not answer. */
 export interface ApiFailure {
   readonly kind:
@@ -14,6 +16,8 @@ export interface ApiFailure {
   readonly status?: number;
   /** The server's message, or kubectl's if the server did not answer. */
   readonly message: string;
+  /** The server's exact words, if `message` masks a password in them. */
+  readonly original?: SecretMaterial;
   /** The server's `reason`: AlreadyExists, Conflict, Forbidden, Invalid, NotFound … */
   readonly reason?: string;
   /** The server's details per field, mostly with `invalid`. */
@@ -24,6 +28,12 @@ export interface ApiFailure {
     readonly message: string;
   }[];
 }
+
+/** The message to classify a failure by. It may hold a password, so never print it. */
+export const originalMessage = (failure: {
+  readonly message: string;
+  readonly original?: SecretMaterial | undefined;
+}): string => failure.original?.reveal() ?? failure.message;
 
 export type ApiResult<T> =
   | { readonly ok: true; readonly value: T }

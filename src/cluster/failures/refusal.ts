@@ -1,5 +1,7 @@
 import { type Command, cmd } from '../../shell/command.ts';
+import { redact } from '../../values/redact.ts';
 import type { ApiFailure } from '../api/api-result.ts';
+import { originalMessage } from '../api/api-result.ts';
 
 /** The release that the refused change belongs to, if known. */
 interface ReleaseContext {
@@ -198,20 +200,21 @@ export function readRefusal(text: string): Refusal | undefined {
 }
 
 /** Finds the reason of a refusal in the API's answer: by reason and causes, then by message. */
-export function refusalOf({ reason, causes = [], message }: ApiFailure): Refusal | undefined {
+export function refusalOf(failure: ApiFailure): Refusal | undefined {
+  const { reason, causes = [] } = failure;
   const has = (cause: string) => causes.some((one) => one.reason === cause);
   if (has('FieldManagerConflict')) return { reason: 'conflict', names: [] };
   if (has('NamespaceTerminating')) return { reason: 'namespace-terminating', names: [] };
   if (reason === 'AlreadyExists') return { reason: 'exists', names: [] };
   if (reason === 'TooManyRequests') return { reason: 'busy', names: [] };
-  return readRefusal(message);
+  return readRefusal(originalMessage(failure));
 }
 
 /** Explains to the user why the API server refused: what happened, what to do next, and a command for it. */
 export function explainRefusal({ reason, names }: Refusal, context: ReleaseContext = {}) {
   const { message, next, command }: Rule = refusals[reason];
   return {
-    message: message(names, context),
+    message: redact(message(names, context)),
     next,
     ...(command && { command: command(names, context) }),
   };

@@ -1,5 +1,6 @@
 import { printPath } from '../../values/path.ts';
 import { parseQuantity } from '../../values/quantity.ts';
+import { redact } from '../../values/redact.ts';
 import { getNode, isList, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { ApiFailure } from '../api/api-result.ts';
 import { readRefusal } from './refusal.ts';
@@ -72,7 +73,9 @@ function indexIn(items: readonly unknown[], keys: string): number {
   return items.findIndex((item) =>
     wanted.every(([, key = '', text, other]) => {
       const given = getNode(item, [key]);
-      return given === undefined ? key === 'protocol' : String(given) === (text ?? other);
+      if (given === undefined) return key === 'protocol';
+      // The message masks a name that is also a password, as `postgres` often is.
+      return [String(given), redact(String(given))].includes(text ?? other ?? '');
     }),
   );
 }

@@ -1,3 +1,4 @@
+import { redact } from '../../values/redact.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
 import type { HelmFailure } from '../types.ts';
 
@@ -119,22 +120,15 @@ const rules: readonly FailureRule[] = [
  * Explains to the user why helm failed.
  *
  * @param stderr helm's output; only the part after `Error:` counts, if there is one
- * @param redact masks secrets in everything that this function returns
  */
-export function classifyHelmError(
-  stderr: string,
-  context: HelmContext,
-  redact: (text: string) => string = (text) => text,
-): HelmFailure {
+export function classifyHelmError(stderr: string, context: HelmContext): HelmFailure {
   const detail = errorPart(stderr);
   const refusal = readRefusal(detail);
   if (refusal) {
-    const { message, ...advice } = explainRefusal(refusal, context);
     return {
       kind: kindOfRefusal(refusal.reason),
-      message: redact(message),
       detail: redact(detail),
-      ...advice,
+      ...explainRefusal(refusal, context),
     };
   }
   for (const { kind = 'other', pattern, message, next } of rules) {

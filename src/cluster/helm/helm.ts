@@ -1,4 +1,5 @@
 import { isInRange, oldestHelm } from '../../base/versions.ts';
+import { redact } from '../../values/redact.ts';
 import { retry } from '../api/retry.ts';
 import { childEnvironment, type Environment } from '../process/child-environment.ts';
 import type {
@@ -33,8 +34,6 @@ export interface HelmDependencies {
   readonly access: ClusterAccess;
   /** Our own environment; helm gets a filtered copy. */
   readonly env: Environment;
-  /** Masks secrets in helm's output. */
-  readonly redact?: (text: string) => string;
 }
 
 /**
@@ -61,7 +60,7 @@ interface Command extends HelmContext {
  * @returns functions that report helm's failures as results and never throw them
  */
 export function createHelm(dependencies: HelmDependencies): Helm {
-  const { path, exec, access, env, redact = (text: string) => text } = dependencies;
+  const { path, exec, access, env } = dependencies;
 
   async function run(command: Command, options: HelmCallOptions = {}): Promise<HelmResult<string>> {
     const { onStderrLine } = command;
@@ -83,7 +82,7 @@ export function createHelm(dependencies: HelmDependencies): Helm {
         result.startFailure.message,
         'Check that it is built for this machine and that you may run it.',
       );
-    const failure = classifyHelmError(result.stderr, command, redact);
+    const failure = classifyHelmError(result.stderr, command);
     if (result.cancelled)
       return failed(
         'helm was cancelled.',

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { notePasswords } from '../../values/redact.ts';
 import { readYaml } from '../../values/yaml.ts';
 import {
   type PersistentVolumeClaim,
@@ -48,7 +49,10 @@ export class Manifest {
  * such as comments, and unpacks a `List`.
  */
 export function parseManifest(text: string): ManifestObject[] {
-  return readYaml(text).flatMap(toObjects);
+  const objects = readYaml(text).flatMap(toObjects);
+  // A template in `extraObjects` shows a Secret's data only once helm has filled it in.
+  for (const object of objects) if (object.kind === 'Secret') notePasswords(object);
+  return objects;
 }
 
 function toObjects(data: unknown): ManifestObject[] {

@@ -1,3 +1,4 @@
+import { redact } from '../../values/redact.ts';
 import type { ClusterAccess, Exec } from '../types.ts';
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { childEnvironment, type Environment } from './child-environment.ts';
@@ -56,6 +57,6 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
     if (refused.test(stderr))
       return { ran: false, why: 'you may not run commands in its pods', isForbidden: true };
     if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };
-    return { ran: false, why: startFailure?.message ?? stderr.trim() };
+    return { ran: false, why: startFailure?.message ?? redact(stderr.trim()) };
   };
 }

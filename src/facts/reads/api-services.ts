@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { apiService } from '../../cluster/objects/objects.ts';
+import { redact } from '../../values/redact.ts';
 import { defineRead, unwrap } from '../reads.ts';
 
 /** APIs that an add-on serves, such as v1beta1.metrics.k8s.io. */
@@ -28,7 +29,7 @@ export const apiServices = defineRead({
         {
           name: metadata.name,
           available: isAvailable,
-          reason: isAvailable ? '' : (available?.message ?? available?.reason ?? ''),
+          reason: isAvailable ? '' : redact(available?.message ?? available?.reason ?? ''),
           service: `${spec.service.namespace}/${spec.service.name}`,
         },
       ];

@@ -1,7 +1,9 @@
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { originalMessage } from '../../cluster/api/api-result.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
+import { SecretMaterial } from '../../values/secret-material.ts';
 import { defineRead, type ValueOf } from '../reads.ts';
 import { names } from './common-schemas.ts';
 import { isRefusedTooEarly } from './early-refusals.ts';
@@ -21,6 +23,8 @@ export const dryRun = defineRead({
       /** admission, invalid, forbidden, not-served, quota, conflict …; empty if accepted. */
       reason: z.string(),
       message: z.string(),
+      /** The server's exact words, if `message` masks a password in them. */
+      original: z.optional(z.instanceof(SecretMaterial)),
       /** The invalid fields, if the API server lists them. */
       causes: z.optional(z.array(z.strictObject({ field: z.string(), message: z.string() }))),
       warnings: names,
@@ -32,7 +36,7 @@ export const dryRun = defineRead({
   ),
   withRelease: (results, input) =>
     results.map((one) =>
-      one.outcome === 'refused' && isRefusedTooEarly(one.message, input)
+      one.outcome === 'refused' && isRefusedTooEarly(originalMessage(one), input)
         ? { ...one, outcome: 'unknown' as const, reason: 'too-early' }
         : one,
     ),

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
 import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
+import { redact } from '../../values/redact.ts';
 import { defineRead, unwrapOptional } from '../reads.ts';
 import { labels, names } from './common-schemas.ts';
 
@@ -26,7 +27,7 @@ export const namespace = defineRead({
       terminating: phase === 'Terminating' || Boolean(found.metadata.deletionTimestamp),
       conditions: conditions
         .filter(({ status }) => status === 'True')
-        .map(({ type, message }) => (message ? `${type}: ${message}` : type)),
+        .map(({ type, message }) => (message ? `${type}: ${redact(message)}` : type)),
       labels: found.metadata.labels,
     };
   },

@@ -6,7 +6,6 @@ import { refusalOf } from '../../cluster/failures/refusal.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ReleaseName } from '../../release/target.ts';
-import { redact } from '../../values/mask.ts';
 import type { DueTrial } from './find-trial.ts';
 
 export interface PlannedTrials {
@@ -44,7 +43,7 @@ async function planTrial(
   });
   if (failure && isAboutPod(failure)) {
     // The pod's name is random, and would make every plan of the same change differ.
-    const said = redact(failure.message, []).replace(/^pods "[^"]*" is forbidden: /, '');
+    const said = failure.message.replace(/^pods "[^"]*" is forbidden: /, '');
     return {
       trials: [],
       untried: [`Pod ${stops}, because the cluster refuses a trial pod: ${said}`],

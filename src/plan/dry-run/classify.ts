@@ -1,3 +1,4 @@
+import { originalMessage } from '../../cluster/api/api-result.ts';
 import { type RefusalReason, refusalOf } from '../../cluster/failures/refusal.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
 
@@ -14,7 +15,7 @@ const admission: readonly RefusalReason[] = ['webhook-down', 'class-missing', 'a
 export function classify(failure: ApiFailure): Classified {
   const refusal = refusalOf(failure);
   if (refusal) return toClassified(refusal.reason);
-  const { kind, status, message } = failure;
+  const { kind, status } = failure;
   switch (kind) {
     case 'invalid':
       return { outcome: 'refused', reason: 'invalid' };
@@ -29,7 +30,7 @@ export function classify(failure: ApiFailure): Classified {
       return { outcome: 'unknown', reason: 'timeout' };
     default:
       // Server-side apply reports duplicate keys in a list as status 500.
-      return status === 500 && /failed to create typed patch object/.test(message)
+      return status === 500 && /failed to create typed patch object/.test(originalMessage(failure))
         ? { outcome: 'refused', reason: 'invalid' }
         : { outcome: 'unknown', reason: 'failed' };
   }

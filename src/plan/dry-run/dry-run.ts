@@ -1,4 +1,5 @@
 import { autoscalersForKeda, findReplicaHandOvers } from '../../apply/steps/hand-over-replicas.ts';
+import { originalMessage } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
@@ -14,7 +15,7 @@ import type { dryRun } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import type { TargetState } from '../../release/record/target-state.ts';
 import { crdName, readKind } from '../../release/status/read-kind.ts';
-import { redact } from '../../values/mask.ts';
+import { redact } from '../../values/redact.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { type Classified, classify } from './classify.ts';
 import { dryRunGrowth } from './growth.ts';
@@ -200,7 +201,7 @@ async function dryRunAfterSteps(
 ): Promise<DryRunAnswer> {
   const answer = await api.dryRun(request, signal);
   if (answer.result.ok) return answer;
-  const { message } = answer.result.failure;
+  const message = originalMessage(answer.result.failure);
   // KEDA's webhook found the live HorizontalPodAutoscaler.
   const isKedaAllowed = autoscalersForKeda(recorded, [object]).length > 0;
   if (isKedaAllowed && /already managed by the hpa/.test(message))
@@ -220,7 +221,7 @@ function mayForceConflicts(
 ): boolean {
   if (result.ok) return false;
   const getsReplicasBack = findReplicaHandOvers(recorded, [object]).some(({ to }) => to === 'helm');
-  const conflicts = readConflicts(result.failure.message);
+  const conflicts = readConflicts(originalMessage(result.failure));
   return (
     conflicts.length > 0 &&
     conflicts.every(
@@ -317,7 +318,7 @@ function toResult(
   const relevant = warnings
     // The Pod Security level of the other namespace does not apply.
     .filter((text) => !(moved && text.includes('PodSecurity')))
-    .map((text) => redact(text, []));
+    .map((text) => redact(text));
   const entry = { object, warnings: relevant, elsewhere: moved };
   if (result.ok)
     return {
@@ -332,13 +333,18 @@ function toResult(
       ...(moved ? {} : { stored: result.value }),
     };
   const { outcome, reason } = classify(result.failure);
-  const message = redact(result.failure.message, []);
+  const { message, original } = result.failure;
   // The other namespace has its own rules, so most of its refusals say nothing about the release.
   const skipped = moved && !namespaceIndependent.has(reason);
   const causes = result.failure.causes?.flatMap(({ field, message }) =>
-    field && result.failure.kind === 'invalid' ? { field, message: redact(message, []) } : [],
+    field && result.failure.kind === 'invalid' ? { field, message } : [],
   );
-  const answer = { reason, message, ...(causes?.length ? { causes } : {}) };
+  const answer = {
+    reason,
+    message,
+    ...(original && { original }),
+    ...(causes?.length ? { causes } : {}),
+  };
   return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, ...answer } };
 }
 

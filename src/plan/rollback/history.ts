@@ -2,7 +2,6 @@ import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
-import { maskMessage } from '../../base/suspected-passwords.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { notFoundError } from '../../release/pods/read-errors.ts';
@@ -13,6 +12,7 @@ import type { HistoryEntry } from '../../release/record/history-entry.ts';
 import { noRecordProblem } from '../../release/record/unrecorded.ts';
 import { isHalfway, readRevisions, stateOf } from '../../release/record/working-revisions.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import { redact } from '../../values/redact.ts';
 import type { Session } from '../session.ts';
 import { describeRevisions } from './describe-revisions.ts';
 
@@ -60,7 +60,7 @@ export async function readHistory(
     status,
     chartVersion: record?.chartVersion ?? null,
     change: changes[index] ?? null,
-    description: maskMessage(usersDescription(record?.description ?? '') ?? '') || null,
+    description: redact(usersDescription(record?.description ?? '') ?? '') || null,
   }));
 }
 

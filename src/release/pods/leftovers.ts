@@ -2,6 +2,7 @@ import { counted } from '../../base/text.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { redact } from '../../values/redact.ts';
 
 /** Whether a pod never runs again: it was evicted, or its node shut down or refused it. */
 export const hasEnded = ({ status }: Pod): boolean =>
@@ -33,7 +34,7 @@ export function describeLeftovers(pods: readonly Pod[], target: CommandTarget): 
   return [
     [
       `${counted(pods.length, 'old pod')} ${is} still listed: ${named.join(', ')}${more}.`,
-      ...(said ? [`Kubernetes says: ${said.replace(/\s+/g, ' ').trim()}`] : []),
+      ...(said ? [`Kubernetes says: ${redact(said).replace(/\s+/g, ' ').trim()}`] : []),
       `Nothing runs in ${it}. To delete ${it}: ${kubectlCommand(target, 'delete', 'pod', ...select(pods, target))}`,
     ].join('\n'),
   ];

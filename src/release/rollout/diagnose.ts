@@ -1,4 +1,3 @@
-import { redact as redactSecrets } from '../../values/mask.ts';
 import type { Diagnosis } from '../events.ts';
 import { hasEnded } from '../pods/leftovers.ts';
 import { waitingForController } from './causes/awaited.ts';
@@ -24,8 +23,6 @@ import { findUnproven, type Unproven } from './staying-up.ts';
 export interface DiagnoseOptions extends AdviceContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Secret texts to mask in quotes. */
-  readonly secrets?: readonly string[];
   /** A watch knows these better than one snapshot shows them. */
   readonly unproven?: readonly Unproven[] | undefined;
 }
@@ -34,15 +31,11 @@ export interface DiagnoseOptions extends AdviceContext {
  * Finds all suspected causes in a snapshot, most important first. During a rolling update, an old
  * pod only counts if it blocks the update.
  */
-export function findPossibleCauses(
-  snapshot: Snapshot,
-  { secrets = [], ...options }: DiagnoseOptions,
-): PossibleCause[] {
+export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions): PossibleCause[] {
   const context: CauseContext = {
     ...options,
     snapshot,
     unproven: options.unproven ?? findUnproven(snapshot, options.now),
-    redact: (line) => redactLine(line, secrets),
   };
   const found = [
     ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),
@@ -121,13 +114,4 @@ export function toDiagnoses(possibleCauses: readonly PossibleCause[]): Diagnosis
       },
     ];
   });
-}
-
-/** Masks known secrets, passwords in URLs, and settings such as `password=…`. */
-export function redactLine(line: string, secrets: readonly string[]): string {
-  return redactSecrets(line, secrets).replace(
-    // containerd says "failed to fetch anonymous token: unexpected status".
-    /\b((?:api[-_]?key|passwd|password|pwd|secret|token)["']?\s*[=:]\s*["']?)(?!unexpected status)(?:[^\s"',;}\\]|\\+(?![\\"]))+/gi,
-    '$1[secret]',
-  );
 }

@@ -22,10 +22,10 @@ import {
 import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { notePasswords } from '../../values/redact.ts';
 import { isLeftover } from '../pods/leftovers.ts';
 import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
 import { readWaitingClaims } from '../volumes/read-waiting-claims.ts';
-import { oneLine } from './causes/possible-cause.ts';
 import { awaitedInitContainer, containersOf, describePod } from './pod-state.ts';
 import { readArchitectures, readNodesForTaints } from './read-nodes.ts';
 import {
@@ -125,6 +125,8 @@ async function readWorkload(
   if (!sets.ok) return sets;
   if (!claims.ok) return claims;
   const owned = ownedBy(live.value, sets.value, pods.value);
+  // A pod may run a revision whose values we have not read, or that helm has no record of.
+  for (const { spec } of [live.value ?? object, ...pods.value]) notePasswords(spec);
   const replicas = wantedReplicas(live.value ?? object);
   return {
     ok: true,
@@ -278,7 +280,9 @@ async function readLogs(
       // After the next crash, the kubelet removes the container that this status names.
       const isPrevious = !status.state.terminated && status.restartCount > 0;
       const text = (await readLog(isPrevious)) ?? (await readLog(!isPrevious)) ?? '';
-      const lines = withoutColours(text).split('\n').map(oneLine).filter(Boolean);
+      const lines = withoutColours(text)
+        .split('\n')
+        .filter((line) => line.trim());
       return [logKey(one.metadata.name, status.name), lines] as const;
     }),
   );

@@ -3,7 +3,6 @@ import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects
 import type { ClaimState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
 import { findPreparationFailures } from './causes/preparation.ts';
-import { redactLine } from './diagnose.ts';
 import { describePod, type PodState, secondsSince } from './pod-state.ts';
 import {
   isCurrentPod,
@@ -62,7 +61,7 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
 /** Why a starting pod gets no further, if the snapshot has its events. */
 function withKubeletMessage(state: PodState, pod: Pod, snapshot: Snapshot): PodState {
   const failure = state.state === 'starting' && findPreparationFailures(pod, snapshot).at(-1);
-  return failure ? { ...state, reason: redactLine(oneLine(failure.message), []) } : state;
+  return failure ? { ...state, reason: oneLine(failure.message) } : state;
 }
 
 function isServing(pod: Pod): boolean {

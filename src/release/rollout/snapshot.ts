@@ -46,7 +46,7 @@ export interface Snapshot {
   readonly objects?: readonly ManifestObject[];
   /** Events of objects that look wrong. */
   readonly events: readonly Event[];
-  /** Last log lines of failed containers, keyed by {@link logKey}. */
+  /** Last log lines of failed containers, not yet masked, and keyed by {@link logKey}. */
   readonly logs: ReadonlyMap<string, readonly string[]>;
   /** Names of the cluster's StorageClasses; undefined if not needed or not readable. */
   readonly storageClasses?: readonly string[];

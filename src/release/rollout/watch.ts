@@ -41,8 +41,6 @@ export interface WatchOptions extends AdviceContext {
   readonly shape: ReleaseShape;
   readonly timeoutSeconds: number;
   readonly announcedWaits?: AnnouncedWaits;
-  /** Secret texts to mask in quotes. */
-  readonly secrets?: readonly string[];
   /** Whether a container must show that it stays up before the rollout counts as complete. */
   readonly mustStayUp?: ((pod: Pod, status: ContainerStatus) => boolean) | undefined;
   /** Whether there is nothing left to wait for, though the rollout is not complete. */

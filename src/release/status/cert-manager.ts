@@ -7,7 +7,6 @@ import { condition, listOf, objectMetadata, optionalText } from '../../cluster/o
 import type { ReadApi } from '../../cluster/types.ts';
 import { issuerAnnotation } from '../../facts/own-objects.ts';
 import { eventTime, oneLine } from '../rollout/causes/possible-cause.ts';
-import { redactLine } from '../rollout/diagnose.ts';
 
 interface Reader {
   readonly api: ReadApi;
@@ -153,5 +152,5 @@ function conditionOf(object: Resource | undefined, type: string, status: string)
 }
 
 function quote(lead: string, text: string | null | undefined): string | undefined {
-  return text ? `${lead}: ${redactLine(oneLine(text), []).replace(/\.$/, '')}.` : undefined;
+  return text ? `${lead}: ${oneLine(text).replace(/\.$/, '')}.` : undefined;
 }

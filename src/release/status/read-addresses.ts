@@ -15,7 +15,6 @@ import {
 } from '../../facts/reads/ingress-classes.ts';
 import { readNodeDistribution } from '../../facts/reads/server.ts';
 import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
-import { redactLine } from '../rollout/diagnose.ts';
 import { type Address, exists, missing, pathOf, type Reader, unread } from './address.ts';
 import { explainMissingCertificate } from './cert-manager.ts';
 import { requiresMtls, underStrictMtls } from './mesh-refusals.ts';
@@ -64,7 +63,7 @@ async function lacksAddress(
   const query = `?fieldSelector=${encodeURIComponent(`involvedObject.uid=${uid},type=Warning`)}`;
   const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
   const [newest] = read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a)) : [];
-  const reason = newest && redactLine(quoteEvent(newest), []);
+  const reason = newest && quoteEvent(newest);
   return missing([`${what} has no address.`, advice, reason].filter(Boolean).join(' '));
 }
 

@@ -15,7 +15,6 @@ import { mountsOf } from '../../facts/access/mounts.ts';
 import { gatewayObject, toGateway } from '../../facts/reads/gateways.ts';
 import { getNode } from '../../values/tree.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';
-import { redactLine } from '../rollout/diagnose.ts';
 import { type Address, bestOf, exists, missing, pathOf, type Reader, unread } from './address.ts';
 import { istioEntrances, joinUrls, urlsOf } from './served-urls.ts';
 
@@ -50,10 +49,7 @@ function blockingCondition(subject: string, all: z.infer<typeof conditions>): Ad
     ({ type, status }) =>
       ['Accepted', 'ResolvedRefs', 'Programmed'].includes(type) && status !== 'True',
   );
-  return (
-    found &&
-    missing(`${subject} is not ready: ${redactLine(oneLine(found.message || found.reason), [])}`)
-  );
+  return found && missing(`${subject} is not ready: ${oneLine(found.message || found.reason)}`);
 }
 
 export async function readRoute(reader: Reader, exposure: Exposure): Promise<Address> {

@@ -28,8 +28,7 @@ export function describeRecentEnds(
   target: CommandTarget,
   now: number,
 ): string[] {
-  // The notices quote no text of a container, so there is nothing to redact.
-  const context = { snapshot, target, now, redact: (text: string) => text };
+  const context = { snapshot, target, now };
   const ends = snapshot.workloads
     .flatMap(({ pods }) => pods)
     .flatMap((pod) => findEnds(pod, context))

@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
-import { redactLine } from '../../../src/release/rollout/diagnose.ts';
+import { redactLine } from '../../../src/release/rollout/causes/possible-cause.ts';
 import { formatChanges } from '../../../src/values/diff.ts';
-import { maskExpression, maskNode, maskTyped, redact } from '../../../src/values/mask.ts';
+import { maskExpression, maskNode, maskTyped } from '../../../src/values/mask.ts';
+import { noteSecret, redact } from '../../../src/values/redact.ts';
 import { SecretMaterial } from '../../../src/values/secret-material.ts';
 
 describe('a password in a URL', () => {
@@ -127,24 +128,29 @@ describe('a text that is being typed', () => {
   });
 });
 
+function redactWith(text: string, secrets: readonly string[]): string {
+  for (const secret of secrets) noteSecret(new SecretMaterial(secret));
+  return redact(text);
+}
+
 describe('redaction', () => {
   it('keeps the quoted URL in a JSON line of a crash intact', () => {
     const line = (token: string) => JSON.stringify({ message: `"https://api/x?token=${token}"` });
-    expect(redactLine(line('abc'), [])).toBe(line('[secret]'));
+    expect(redactLine(line('abc'))).toBe(line('[secret]'));
   });
 
   it('removes a secret in every encoding', () => {
     const url = 'redis://:pa%20ss-w%C3%B6rd@cache';
     const text = `${url} pa%20ss-w%C3%B6rd pa ss-wörd ${Buffer.from(url).toString('base64')}`;
-    expect(redact(text, [url])).toBe('[secret] [secret] [secret] [secret]');
+    expect(redactWith(text, [url])).toBe('[secret] [secret] [secret] [secret]');
   });
 
   it('leaves a text without secrets unchanged', () => {
-    expect(redact('all is well', ['', 'is', 'hunter2'])).toBe('all is well');
+    expect(redactWith('all is well', ['', 'is', 'hunter2'])).toBe('all is well');
   });
 
   it('fully removes a secret that shares a prefix with another', () => {
-    expect(redact('the key is hunter2-and-more', ['hunter2', 'hunter2-and-more'])).toBe(
+    expect(redactWith('the key is hunter2-and-more', ['hunter2', 'hunter2-and-more'])).toBe(
       'the key is [secret]',
     );
   });
@@ -198,7 +204,7 @@ const outputs: readonly ((url: string) => string)[] = [
   (url) => maskExpression(`dispatch.redis.url=${url}`),
   (url) => JSON.stringify(maskNode({ extraEnv: [{ name: 'STORE', value: url }] })),
   (url) => formatChanges([{ kind: 'added', path: ['url'], after: url }]).join(),
-  (url) => redactLine(`time=12:30 level=error url=${url} attempt=3`, []),
+  (url) => redactLine(`time=12:30 level=error url=${url} attempt=3`),
 ];
 
 it.each(urlsWith)('no piece of a random password is shown: %s', (urlWith) => {
@@ -231,9 +237,8 @@ it.each([
   expect(maskExpression(expression)).not.toContain('hunter2');
 });
 
-it('redacts a password of four letters, given as text or as material', () => {
-  for (const secret of ['s3cr', new SecretMaterial('s3cr')])
-    expect(redact('login s3cr', [secret])).toBe('login [secret]');
+it('redacts a password of four letters', () => {
+  expect(redactWith('login s3cr', ['s3cr'])).toBe('login [secret]');
 });
 
 it('does not pretend that an empty password is set', () => {

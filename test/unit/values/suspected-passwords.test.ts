@@ -11,8 +11,9 @@ import {
   findPasswordsInArguments,
   nameSuspected,
 } from '../../../src/values/credentials.ts';
-import { maskExpression, maskTyped, recognised, redact } from '../../../src/values/mask.ts';
+import { maskExpression, maskTyped, recognised } from '../../../src/values/mask.ts';
 import { maskValues } from '../../../src/values/masked-manifest.ts';
+import { redact } from '../../../src/values/redact.ts';
 import { maskSet } from '../../../src/values/set-literal.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
@@ -62,10 +63,7 @@ test.each([
   const flags = flagsFor(variable);
   const message = variable.name === 'SETTING' ? variable.value : `${variable.name}=hunter2`;
   expect(nameSuspected(values)).toEqual([`${variable.name} (extraEnv[0].value)`]);
-  expectNoSecret(
-    [maskValues(values), flags.map(({ shown }) => shown), redact(message, [])],
-    'hunter2',
-  );
+  expectNoSecret([maskValues(values), flags.map(({ shown }) => shown), redact(message)], 'hunter2');
   expect(maskValues(values, recognised)).toEqual(values);
   expect(findCredentials(values)).toEqual([]);
   expect(findPasswordsInArguments(flags.map(({ typed }) => typed))).toEqual([]);

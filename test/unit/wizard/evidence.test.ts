@@ -9,7 +9,7 @@ const crashWith = (...log: string[]): Diagnosis => ({
   cause: 'crash-loop',
   object: 'Pod xerv-0',
   message: 'xerv-0 keeps restarting',
-  ...evidenceWithLog([ended], log, (line) => line),
+  ...evidenceWithLog([ended], log),
   next: '',
 });
 const shown = (...log: string[]) => evidenceLines(crashWith(...log)).map(({ text }) => text);

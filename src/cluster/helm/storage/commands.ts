@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { inParallel } from '../../../base/in-parallel.ts';
 import { parseJson } from '../../../base/parse-json.ts';
+import { notePasswords } from '../../../values/redact.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { helmAccessArguments } from '../../process/access-arguments.ts';
 import { childEnvironment } from '../../process/child-environment.ts';
@@ -38,7 +39,7 @@ const everyStatus = ['--deployed', '--failed', '--pending', '--uninstalled', '--
  * defaults and notes stay empty: these commands do not return them.
  */
 export function createCommandStorage(dependencies: HelmDependencies): ReleaseStorage {
-  const { path, exec, access, env, redact } = dependencies;
+  const { path, exec, access, env } = dependencies;
 
   /** Returns helm's output; undefined if the release does not exist. */
   const run = async (
@@ -53,7 +54,7 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
     if (result.exitCode === 0) return { ok: true, value: result.stdout };
     if (result.cancelled) return fail('cancelled', 'it was cancelled');
     if (result.timedOut) return fail('timeout', `no answer within ${timeLimit / 1000} s`);
-    const { kind, detail } = classifyHelmError(result.stderr, {}, redact);
+    const { kind, detail } = classifyHelmError(result.stderr, {});
     if (kind === 'not-found') return { ok: true, value: undefined };
     return fail(kind === 'transient' ? 'other' : kind, detail);
   };
@@ -102,6 +103,7 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
       notes: '',
       chartValues: {},
     };
+    notePasswords(release.values);
     return { ok: true, value: release };
   };
 

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzipSync } from 'node:zlib';
 import * as z from 'zod/mini';
 import { parseJson } from '../../../base/parse-json.ts';
+import { notePasswords } from '../../../values/redact.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
@@ -65,6 +66,7 @@ const recordSchema = z.looseObject({
  */
 export async function decodeRelease(stored: string): Promise<StoredRelease | undefined> {
   const record = parseJson(await unpackRecord(stored), recordSchema);
+  if (record) notePasswords(record.config);
   return record && toRelease(record);
 }
 

@@ -11,7 +11,7 @@ export function explainAuthFailure(
   found: PossibleCause,
   pod: Pod,
   { state, lastState }: ContainerStatus,
-  { target, redact }: CauseContext,
+  { target }: CauseContext,
 ): PossibleCause {
   const source = apiKeySourceOf(pod.spec);
   const { diagnosis } = found;
@@ -32,7 +32,7 @@ export function explainAuthFailure(
   if (!source || diagnosis.cause !== 'crash-loop') return found;
   // The message is the end of its log, which names what is wrong with a key.
   const log = (state.terminated ?? lastState.terminated)?.message ?? '';
-  const said = oneLine(redact(log.trim().split('\n').at(-1) ?? '')).replace(/\.$/, '');
+  const said = oneLine(log.trim().split('\n').at(-1)).replace(/\.$/, '');
   return change({
     message: `${pod.metadata.name} serves no requests: its container ${authContainer}, which asks for the API key, keeps stopping${said && `. ${said}`}`,
     next: `It reads the key from "${source.key}" in Secret ${source.name} at each start.\n${diagnosis.next}`,

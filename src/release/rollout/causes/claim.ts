@@ -11,13 +11,7 @@ import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
 import { xervWorkloads } from '../snapshot.ts';
 import { upgradeWithValues } from './container-values.ts';
-import {
-  type CauseContext,
-  eventsOf,
-  oneLine,
-  type PossibleCause,
-  quoteEvent,
-} from './possible-cause.ts';
+import { type CauseContext, eventsOf, type PossibleCause, quoteEvent } from './possible-cause.ts';
 
 /** Finds why a PVC gets no volume. Waiting for its pod (WaitForFirstConsumer) is normal. */
 export function findClaimCauses(
@@ -36,7 +30,7 @@ export function findClaimCauses(
         cause: 'unbound-claim',
         object: `PersistentVolumeClaim ${name}`,
         message: `${name} gets no volume: ${found.message}`,
-        evidence: [...found.evidence, ...classEvidence(context)].map(context.redact),
+        evidence: [...found.evidence, ...classEvidence(context)],
         next: found.next ?? describeCommand(name, context),
       },
     },
@@ -76,7 +70,7 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
   if (className && classes && !classes.includes(className))
     return missingClass(claim, className, events.map(quoteEvent), context);
   if (!newest) return undefined;
-  const said = oneLine(newest.message);
+  const said = newest.message ?? '';
   // This event also appears while a healthy provisioner works.
   if (newest.reason === 'ExternalProvisioning')
     return {

@@ -1,13 +1,13 @@
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
-import { containerValues } from '../../events.ts';
+import { containerValues, hasWrongArchitecture } from '../../events.ts';
 import { nameContainer } from '../name-container.ts';
 import { containerField, isUsersSidecar } from '../pod-fields.ts';
 import { allContainersOf, containersOf, countRestarts, isInitContainer } from '../pod-state.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { explainAuthFailure } from './auth.ts';
 import { adviseMoreMemory, valuesOfContainer } from './container-values.ts';
-import { isWrongArchitecture, wrongArchitecture } from './image.ts';
+import { wrongArchitecture } from './image.ts';
 import { explainKill } from './killed.ts';
 import { neverStartedCause } from './never-started.ts';
 import { pipelineCause } from './pipeline.ts';
@@ -46,7 +46,9 @@ function withArchitecture(
   context: CauseContext,
 ): PossibleCause {
   const { diagnosis } = found;
-  if (!isWrongArchitecture(diagnosis)) return found;
+  const log = logOf(context.snapshot, pod, status.name);
+  const said = [status.state.waiting?.message, lastEnd(status)?.message, ...log].join('\n');
+  if (!/exec format error/i.test(said)) return found;
   const image = allContainersOf(pod.spec).find(({ name }) => name === status.name)?.image;
   const { message, next } = wrongArchitecture(pod, status.name);
   return {
@@ -57,6 +59,7 @@ function withArchitecture(
       ...diagnosis,
       message: `${nameContainer(pod, status.name, context.snapshot)} cannot start: ${message(image ?? status.name)}`,
       [containerValues]: valuesOfContainer(pod, status.name, context),
+      [hasWrongArchitecture]: true,
       next: next(context),
     },
   };
@@ -167,7 +170,7 @@ export function explainExit(code: number, pod: Pod, name: string, snapshot: Snap
   return String(code);
 }
 
-function endEvidence(pod: Pod, status: ContainerStatus, { snapshot, redact }: CauseContext) {
+function endEvidence(pod: Pod, status: ContainerStatus, { snapshot }: CauseContext) {
   const ended = lastEnd(status);
   const state = ended
     ? [
@@ -176,5 +179,5 @@ function endEvidence(pod: Pod, status: ContainerStatus, { snapshot, redact }: Ca
     : [];
   const reasons = /^(?:Unhealthy|Killing|FailedPostStartHook)$/;
   const events = eventsOfContainer(snapshot, pod, status.name, reasons).slice(-2).map(quoteEvent);
-  return evidenceWithLog([...state, ...events], logOf(snapshot, pod, status.name), redact);
+  return evidenceWithLog([...state, ...events], logOf(snapshot, pod, status.name));
 }

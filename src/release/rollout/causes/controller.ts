@@ -46,7 +46,7 @@ export function findControllerCauses(
     ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
   );
   const newest = events.at(-1);
-  const said = oneLine(newest?.message ?? failure?.message);
+  const said = newest?.message ?? failure?.message;
   if (!said) return [];
   const refusal = readRefusal(said);
   const { message, next, command } = refusal
@@ -67,7 +67,7 @@ export function findControllerCauses(
         cause: 'pods-refused',
         object: `${kind} ${name}`,
         message: `the cluster refuses pods of ${name}: ${asClause(message)}`,
-        evidence: [newest ? quoteEvent(newest) : said].map(context.redact),
+        evidence: [newest ? quoteEvent(newest) : oneLine(said)],
         next: [next, ...(command ? [onCluster(context.target, command)] : [])].join('\n'),
       },
     },

@@ -16,7 +16,7 @@ export function endedCause(pod: Pod, context: CauseContext): PossibleCause {
       cause: 'evicted',
       object: `Pod ${name}`,
       message: `${name} was stopped by its node (${endReason(pod)})`,
-      evidence: evidenceOf(pod, context),
+      evidence: evidenceOf(pod),
       next: `If the StatefulSet does not replace it, delete it; it keeps its PVC: ${kubectlCommand(context.target, 'delete', 'pod', name)}`,
     },
   };
@@ -54,7 +54,7 @@ export function findRepeatedEnds(
         cause: 'evicted',
         object: `Pod ${newest.metadata.name}`,
         message: `nodes keep stopping the pods of ${name}: ${recent.length} so far (${endReason(newest)})`,
-        evidence: evidenceOf(newest, context),
+        evidence: evidenceOf(newest),
         next: ranOut
           ? 'Raise the request and limit of that resource under resources in the values, or make room on the node.'
           : '',
@@ -86,14 +86,12 @@ export function findForbiddenSysctl(
       cause: 'evicted',
       object: `Pod ${refused.metadata.name}`,
       message: `no node has admitted a new pod of ${name}: ${sysctl ? `the sysctl ${sysctl}` : 'a sysctl'} is forbidden`,
-      evidence: evidenceOf(refused, context),
+      evidence: evidenceOf(refused),
       next: 'Remove that sysctl, or ask a cluster admin to allow it on the nodes. Kubernetes keeps creating pods that fail until you correct this or roll back.',
     },
   };
 }
 
-function evidenceOf({ spec, status }: Pod, { redact }: CauseContext): string[] {
-  return [oneLine(status.message), spec.nodeName ? `on node ${spec.nodeName}` : '']
-    .filter(Boolean)
-    .map(redact);
+function evidenceOf({ spec, status }: Pod): string[] {
+  return [oneLine(status.message), spec.nodeName ? `on node ${spec.nodeName}` : ''].filter(Boolean);
 }

@@ -10,6 +10,7 @@ import {
   type ContainerValues,
   containerValues,
   type Diagnosis,
+  hasWrongArchitecture,
   nodeArchitecture,
   nodeName,
 } from '../../events.ts';
@@ -80,14 +81,9 @@ export const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 const isRefused = (said: string): boolean =>
   refused.test(said) && !said.includes('code = NotFound');
 
-/** Linux answers "exec format error" to a program for another processor. crun capitalizes it. */
-export const isWrongArchitecture = ({ cause, evidence }: Diagnosis): boolean =>
-  ['config', 'out-of-memory', 'crash-loop'].includes(cause) &&
-  evidence.some((line) => /exec format error/i.test(line));
-
 /** Whether another image may help. */
 export const isAboutImage = (diagnosis: Diagnosis): boolean =>
-  diagnosis.cause === 'image-pull' || isWrongArchitecture(diagnosis);
+  diagnosis.cause === 'image-pull' || hasWrongArchitecture in diagnosis;
 
 /** Whether the user may have no image at all, and needs to build one. */
 export const lacksDefaultImage = (diagnosis: Diagnosis): boolean =>
@@ -131,12 +127,15 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
       allContainersOf(pod.spec).find(({ name }) => name === status.name)?.image ??
       status.image ??
       'unknown';
-    const events = eventsOf(context.snapshot, pod.metadata, /^(?:Failed|InspectFailed|BackOff)$/)
-      .map(quoteEvent)
-      .filter((line) => line.includes(image) || /image|pull/i.test(line));
-    const said = [`${waiting.reason}: ${oneLine(waiting.message)}`, ...events];
+    const events = eventsOf(
+      context.snapshot,
+      pod.metadata,
+      /^(?:Failed|InspectFailed|BackOff)$/,
+    ).filter(({ message }) => message?.includes(image) || /image|pull/i.test(message ?? ''));
+    const said = [waiting, ...events].map(({ reason, message }) => `${reason}: ${message ?? ''}`);
+    const own = waiting.message ? [`${waiting.reason}: ${oneLine(waiting.message)}`] : [];
     // The kubelet reports one failure several times; the longest report has all of it.
-    const [longest] = (waiting.message ? said : events).toSorted((a, b) => b.length - a.length);
+    const [longest] = [...own, ...events.map(quoteEvent)].sort((a, b) => b.length - a.length);
     const values = valuesOfContainer(pod, status.name, context);
     const kind = classify(said.join('\n'), pod, status.name, image, values);
     return [
@@ -158,7 +157,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           message: `${nameBriefly(pod, status.name, context.snapshot)} cannot start: ${kind.message(image)}`,
           evidence: [
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
-            ...(longest ? [context.redact(longest)] : []),
+            ...(longest ? [longest] : []),
           ],
           next: kind.next(context),
         },

@@ -13,6 +13,7 @@ import {
   finalRestarts,
   oneLine,
   type PossibleCause,
+  redactLine,
 } from './possible-cause.ts';
 
 const waitingReasons = /^(?:CreateContainer(?:Config)?|RunContainer|PreCreateHook)Error$/;
@@ -39,7 +40,7 @@ export function neverStartedCause(
   const error = startErrorOf(status);
   if (!error) return undefined;
   // The cause stands at the end of the message, which the evidence may cut.
-  const said = context.redact(error.message ?? '').trim();
+  const said = (error.message ?? '').trim();
   const { why, isFinal, fields, missing, ...advice } = {
     ...explain(said, pod, status.name, context),
     ...(isInjectedContainer(pod, status.name, context.snapshot) && injectedAdvice),
@@ -85,7 +86,7 @@ function explain(said: string, pod: Pod, name: string, context: CauseContext): E
   const [, byRunc, program = byRunc] = missingProgram.exec(said) ?? [];
   if (program)
     return {
-      why: `its program ${program} was not found`,
+      why: `its program ${oneLine(program)} was not found`,
       isFinal: true,
       fields: quoted('command'),
       next: 'The image must have that program, and no volume may be mounted over it.',
@@ -114,8 +115,8 @@ const failedSteps: readonly (readonly [words: RegExp, step: string])[] = [
 
 /** A node wraps an error in a chain of "failed to…", which ends with the cause. A long end stays in the evidence. */
 export function lastClause(said: string): string {
-  const [, last] = /: ([^:]{1,70}?)(?:: unknown)?$/.exec(said) ?? [];
-  return last ? ` (${last})` : '';
+  const [, last] = /: ([^:]{1,70}?)(?:: unknown)?$/.exec(redactLine(said)) ?? [];
+  return last ? ` (${oneLine(last)})` : '';
 }
 
 const kindOf = (said = '') => (said.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap');

@@ -31,15 +31,16 @@ export function pipelineCause(
   context: CauseContext,
 ): PossibleCause | undefined {
   const { name, uid } = pod.metadata;
-  const { target, redact } = context;
+  const { target } = context;
   const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
   const start = ended.indexOf(marker);
   if (status.ready || start === -1) return undefined;
   const answer = readAnswer(ended.slice(start + marker.length));
-  const said = oneLine(redact(answer.text));
+  const said = oneLine(answer.text);
   const data = findDataMount(pod, context);
   const isUnwritable =
-    said.startsWith('E601') && (data?.isReadOnly || said.includes('Permission denied'));
+    answer.text.startsWith('E601') &&
+    (data?.isReadOnly || answer.text.includes('Permission denied'));
   // The new run may have loaded the pipeline, and only be slow to get ready.
   const mayRecover = status.state.running && status.restartCount <= finalRestarts;
   const whileRetrying = mayRecover ? 'never' : 'crash';

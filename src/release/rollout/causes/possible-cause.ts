@@ -1,10 +1,12 @@
 import { truncate } from '../../../base/text.ts';
+import { secretMask } from '../../../base/url-credentials.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Event, Metadata, Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import type { Release } from '../../../cluster/types.ts';
 import type { CommandTarget } from '../../../shell/cluster-commands.ts';
 import type { Layers } from '../../../values/layers.ts';
+import { redact } from '../../../values/redact.ts';
 import type { Path, Tree } from '../../../values/tree.ts';
 import { containerLog, type Diagnosis, type readyFix } from '../../events.ts';
 import { logKey, type Snapshot } from '../snapshot.ts';
@@ -82,6 +84,8 @@ export interface PossibleCause {
   readonly settles: 'now' | keyof GracePeriods | 'never';
   /** Whether a new node may help a pod, and no autoscaler is adding one or has ruled it out. */
   readonly mayGetNode?: boolean;
+  /** Whether the scheduler says that the cluster has no node at all. */
+  readonly hasNoNodes?: boolean;
   /** Those with the same group become one diagnosis. */
   readonly group: string;
   /** Set if a pod's specification may be at fault. `nameValues` then names the values. */
@@ -142,8 +146,6 @@ export interface CauseContext extends AdviceContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly unproven?: readonly Unproven[];
-  /** Masks secrets in quoted text. */
-  readonly redact: (line: string) => string;
 }
 
 /** Events of an object, newest last. */
@@ -191,10 +193,19 @@ export function quoteEvent(event: Event): string {
   return `${event.reason ?? 'Event'}: ${oneLine(event.message)}${times > 1 ? ` (${times} times)` : ''}`;
 }
 
-/** Puts a message on one line of at most 600 characters. */
+/** A setting such as `token: …`. containerd says "anonymous token: unexpected status". */
+const setting =
+  /\b((?:api[-_]?key|passwd|password|pwd|secret|token)["']?\s*[=:]\s*["']?)(?!unexpected status)(?:[^\s"',;}\\]|\\+(?![\\"]))+/gi;
+
+/** Masks a log, an event or a status. Unlike in a refusal, `token:` names no field there. */
+export const redactLine = (text: string): string =>
+  redact(text, (masked) => masked.replace(setting, `$1${secretMask}`));
+
+/** Quotes a message: masked, and on one line of at most 600 characters. Classify the original. */
 export function oneLine(text: string | null | undefined): string {
-  const line = (text ?? '').replace(/\s+/g, ' ').trim();
-  return truncate(line, 600);
+  // A known password has its own spaces, but the forms of a login expect single ones.
+  const line = redactLine(text ?? '').replace(/\s+/g, ' ');
+  return truncate(redactLine(line.trim()), 600);
 }
 
 /** The flag with which `logs` reads a container. It reads XERV's by default. */
@@ -211,12 +222,11 @@ export const quoteLog = (line: string): string => `log: ${line}`;
 export const logOf = ({ logs }: Snapshot, pod: Pod, container: string): readonly string[] =>
   logs.get(logKey(pod.metadata.name, container)) ?? [];
 
-/** Masked evidence that ends with a container's log. */
+/** Evidence that ends with a container's log. */
 export const evidenceWithLog = (
   statuses: readonly string[],
   log: readonly string[],
-  redact: CauseContext['redact'],
 ): Pick<Diagnosis, 'evidence' | typeof containerLog> => ({
-  evidence: [...statuses, ...log.map(quoteLog)].map(redact),
-  [containerLog]: { start: statuses.length, lines: log.map(redact) },
+  evidence: [...statuses, ...log.map(oneLine).map(quoteLog)],
+  [containerLog]: { start: statuses.length, lines: log.map(oneLine) },
 });

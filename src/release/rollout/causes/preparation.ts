@@ -10,7 +10,6 @@ import {
   type CauseContext,
   type Explanation,
   eventsOf,
-  oneLine,
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
@@ -43,7 +42,7 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
   const failures = findPreparationFailures(pod, context.snapshot);
   if (failures.length === 0) return [];
   const { name, uid } = pod.metadata;
-  const said = failures.map(({ message }) => oneLine(context.redact(message ?? '')));
+  const said = failures.map(({ message }) => (message ?? '').trim());
   const ofMissing = explainMissingObject(said.join('\n'), context);
   const lacksSandbox = !ofMissing && isAboutSandbox(failures.at(-1));
   const { why, fields, isFinal, missing, ...advice } = lacksSandbox
@@ -65,7 +64,7 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
         cause,
         object: `Pod ${name}`,
         message: `${name} cannot start: ${why}`,
-        evidence: failures.slice(-2).map(quoteEvent).map(context.redact),
+        evidence: failures.slice(-2).map(quoteEvent),
         ...advice,
       },
     },

@@ -48,14 +48,13 @@ function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean
 }
 
 /** Whether a pod waits for the first node of the cluster. */
-export const awaitsFirstNode = ({ diagnosis }: PossibleCause): boolean =>
-  diagnosis.cause === 'unschedulable' && diagnosis.evidence.some((line) => noNodes.test(line));
+export const awaitsFirstNode = ({ hasNoNodes = false }: PossibleCause): boolean => hasNoNodes;
 
 /** Finds pods that fit on no node. Pods that wait for a PVC are handled with the PVC. */
 export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return [];
-  const said = oneLine(scheduled.message);
+  const said = scheduled.message ?? '';
   if (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) return [];
   if (context.snapshot.releasedVolumes?.some(({ claim }) => claimsOfPod(pod).includes(claim)))
     return [];
@@ -82,6 +81,7 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
       ...(fields.length > 0 && {
         suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
       }),
+      hasNoNodes: noNodes.test(said),
       mayGetNode: hasTried
         ? !isScalingUp
         : mayFitNewNode(said, context) && !lacksVolume && answers.length === 0,
@@ -91,7 +91,7 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
         message: isScalingUp
           ? `${name} is waiting for a node that the autoscaler is adding`
           : `${name} fits on no node${why ? `: ${why}` : ''}`,
-        evidence: [said, ...answers.map(quoteEvent)].map(context.redact),
+        evidence: [oneLine(said), ...answers.map(quoteEvent)],
         next,
       },
     },

@@ -18,7 +18,7 @@ import {
 
 /** Describes a pod that is not ready for no clear reason. Such a cause alone does not end a rollout. */
 export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
-  const { snapshot, redact } = context;
+  const { snapshot } = context;
   const { name, uid } = pod.metadata;
   const unready = containersOf(pod).filter(({ ready, state }) => !ready && state.running);
   const probed = unready.find((status) => probeEvents(pod, status.name, context).length > 0);
@@ -37,7 +37,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
       cause: 'not-ready',
       object: `Pod ${name}`,
       message: `${container ? nameContainer(pod, container, snapshot) : name} ${why}`,
-      ...evidenceWithLog(probes.slice(-2).map(quoteEvent), logs, redact),
+      ...evidenceWithLog(probes.slice(-2).map(quoteEvent), logs),
       next,
     },
   };
@@ -97,7 +97,7 @@ export function findBlockedUpdates(
         cause: 'not-ready',
         object: `Pod ${name}`,
         message: `${name} still runs the earlier revision and ${fails ? 'fails' : 'is not ready'}; the StatefulSet does not replace it`,
-        evidence: [reason].map(context.redact),
+        evidence: [reason],
         next: `Delete the pod; it comes back in the new revision and keeps its PVC: ${kubectlCommand(context.target, 'delete', 'pod', name)}`,
       },
     };

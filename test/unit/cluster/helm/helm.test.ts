@@ -11,6 +11,7 @@ import type {
   ExecOptions,
   ExecResult,
 } from '../../../../src/cluster/types.ts';
+import { notePasswords } from '../../../../src/values/redact.ts';
 import { printed } from '../../../support/printed.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
@@ -26,7 +27,7 @@ const chart = { reference: 'oci://registry/xerv', version: '0.2.0' };
 const base = { chart, release: 'xerv', namespace: 'team' };
 const change = { ...base, values: '{"replicaCount":1}' };
 
-function helmThat(result: Partial<ExecResult>, redact?: (text: string) => string) {
+function helmThat(result: Partial<ExecResult>) {
   const calls: { args: readonly string[]; options: ExecOptions }[] = [];
   const exec: Exec = async (_, args, options) => {
     calls.push({ args, options });
@@ -35,7 +36,7 @@ function helmThat(result: Partial<ExecResult>, redact?: (text: string) => string
   };
   const env = { PATH: '/bin', HELM_NAMESPACE: 'other' };
   return {
-    helm: createHelm({ path: '/bin/helm', exec, access, env, ...(redact && { redact }) }),
+    helm: createHelm({ path: '/bin/helm', exec, access, env }),
     calls,
   };
 }
@@ -273,9 +274,9 @@ describe('a failure', () => {
   });
 
   test('masks secrets everywhere', async () => {
-    const redact = (text: string) => text.replaceAll('hunter2', '***');
-    const stderr = 'Error: execution error at (x.yaml:1:1): bad URL redis://:hunter2@redis';
-    const { helm } = helmThat({ exitCode: 1, stderr }, redact);
+    notePasswords({ password: 'hunter2' });
+    const stderr = 'Error: execution error at (x.yaml:1:1): bad login hunter2';
+    const { helm } = helmThat({ exitCode: 1, stderr });
     const lines: string[] = [];
     const result = await helm.upgradeInstall({
       ...change,

@@ -9,6 +9,7 @@ import {
 import { findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
 import { looksWrong } from '../../../../src/release/rollout/read-snapshot.ts';
 import { logKey, type Snapshot } from '../../../../src/release/rollout/snapshot.ts';
+import { notePasswords } from '../../../../src/values/redact.ts';
 import { diagnose } from '../../../support/diagnose.ts';
 import { printed } from '../../../support/printed.ts';
 import {
@@ -177,7 +178,6 @@ describe('images', () => {
       target: { ...target, typed },
       snapshot: makeSnapshot({ architectures: new Map([['node-1', 's390x']]) }),
       now,
-      redact: String,
       isTrial: true,
     });
 
@@ -316,11 +316,11 @@ describe('containers', () => {
         ],
       ],
     ]);
+    notePasswords({ password: 's3cr3t' });
 
     const [diagnosis] = diagnose(makeSnapshot({ pods: [makePod('xerv-0', { container })], logs }), {
       target,
       now,
-      secrets: ['s3cr3t'],
     });
 
     expect(diagnosis?.evidence.filter((line) => line.startsWith('log: '))).toEqual([

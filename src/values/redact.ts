@@ -1,0 +1,96 @@
+// The filter for all that we quote from the cluster and from helm. Like the log of a CI job, it
+// remembers every password that the process has seen, so no caller can pass it too few.
+// Classify a text before you filter it, and shorten it afterwards.
+
+import { maskMessage } from '../base/suspected-passwords.ts';
+import { decode, findUserInfo, secretMask } from '../base/url-credentials.ts';
+import { findHidden, findPasswords, type Span } from './find-passwords.ts';
+import type { SecretMaterial } from './secret-material.ts';
+import type { Tree } from './tree.ts';
+
+/** These texts are masked wherever they stand. */
+const passwords = new Set<string>();
+/** Passwords such as `redis` or `8080`. They stay readable within a name such as `redis-0`. */
+const words = new Set<string>();
+
+const plainWord = /^(?:[a-z]{4,8}|\d{4,5})$/;
+/** A shorter text may occur anywhere, so only its place, as in a URL, gets it masked. */
+const minLength = 4;
+
+/** Tells the filter about the passwords in values or in a Kubernetes object. */
+export function notePasswords(source: object): void {
+  for (const form of findPasswords(source as Tree).flatMap(formsOf))
+    (plainWord.test(form) ? words : passwords).add(form);
+}
+
+/** Tells the filter about the content of a Secret that we write, and about its URL's password. */
+export function noteSecret(material: SecretMaterial): void {
+  const secret = material.reveal();
+  const logins = findUserInfo(secret).flatMap(({ start, end }) => {
+    const userInfo = secret.slice(start, end);
+    return [userInfo, userInfo.slice(userInfo.indexOf(':') + 1)];
+  });
+  for (const form of [secret, ...logins].flatMap(formsOf)) passwords.add(form);
+}
+
+/** Tests share a process, so each must start without the passwords of the others. */
+export function forgetPasswords(): void {
+  passwords.clear();
+  words.clear();
+}
+
+const inQuotes = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** The ways in which Go, JSON, URLs and `sh -x` write a text. */
+const encodings: readonly ((text: string) => string)[] = [
+  (text) => text,
+  inQuotes,
+  (text) => inQuotes(text).replace(/[<>&]/g, (one) => `\\u00${one.charCodeAt(0).toString(16)}`),
+  (text) => text.replaceAll("'", "'\\''"),
+  (text) => encodeURIComponent(Buffer.from(text).toString()),
+  (text) => new URLSearchParams({ '': text }).toString().slice(1),
+  (text) => Buffer.from(text).toString('base64'),
+];
+
+function formsOf(password: string): string[] {
+  // Kubernetes turns `$$` into `$` in variables and arguments.
+  const plain = [password, decode(password), password.replaceAll('$$', '$')];
+  const forms = plain
+    .flatMap((text) => encodings.map((encode) => encode(text)))
+    .filter((form) => form.length >= minLength);
+  // Errors often quote another error.
+  return [...forms, ...forms.map(inQuotes)];
+}
+
+/**
+ * Masks the passwords that the filter knows, and all that has the form of a login.
+ * @param maskMore masks further forms
+ */
+export function redact(text: string, maskMore = (masked: string) => masked): string {
+  const maskLogins = (part: string) => maskMore(maskMessage(part));
+  const known = [...findKnown(text)];
+  if (known.length === 0) return maskLogins(text);
+
+  // Both searches read the original, because a mask could cut a password, or hide the name before it.
+  const spans = [...known, ...findHidden(text, maskLogins(text))].sort(([a], [b]) => a - b);
+  let masked = '';
+  let position = 0;
+  for (const [start, end] of spans) {
+    if (start >= position) masked += text.slice(position, start) + secretMask;
+    position = Math.max(position, end);
+  }
+
+  // `findHidden` can miss a login in JSON, whose escapes change when it is masked.
+  return maskLogins(masked + text.slice(position));
+}
+
+/** An escape, a flag that its value may follow without a space, or a word, a name or a scheme. */
+const token = /\\[nrt]|(?<![\w-])-[a-z]|\w+(?:[.-]\w+)*(?::\/\/)?/g;
+
+function* findKnown(text: string): Generator<Span> {
+  for (const password of passwords)
+    for (let at = text.indexOf(password); at !== -1; at = text.indexOf(password, at + 1))
+      yield [at, at + password.length];
+  for (const { 0: word, index } of text.matchAll(token))
+    if (words.has(word)) yield [index, index + word.length];
+}

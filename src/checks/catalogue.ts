@@ -33,6 +33,7 @@ import { collectionChecks } from './observability/collection.ts';
 import { prometheusOperatorChecks } from './observability/prometheus-operator.ts';
 import { scrapingChecks } from './observability/scraping.ts';
 import { telemetryChecks } from './observability/telemetry.ts';
+import { antiAffinityCheck } from './pods/anti-affinity.ts';
 import { capacityChecks } from './pods/capacity.ts';
 import { disruptionChecks } from './pods/disruption.ts';
 import { imageChecks } from './pods/image.ts';
@@ -118,6 +119,7 @@ export const catalogue: readonly Check[] = [
   ...webhookChecks.map(blameNamedProxy),
   ...capacityChecks.map(blameProxySize),
   ...disruptionChecks,
+  antiAffinityCheck,
   ...versionChecks,
   ...lowPortChecks,
   ...imageChecks,

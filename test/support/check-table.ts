@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckId, CheckResult } from '../../src/checks/types.ts';
+import type { Tree } from '../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from './check-input.ts';
 
 /** A described situation, and the check's expected result. */
@@ -32,12 +33,7 @@ export function judgeTable(table: readonly Row[]): void {
     const fixable: Row[] = [];
     for (const row of table) if (withChanges(await runCheck(row[0], row[2]))) fixable.push(row);
     test.each(fixable)('%s %s', async (id, _, situation) => {
-      const { values = {} } = situation;
-      const found = withChanges(await runCheck(id, situation));
-      const fixed = { ...situation, values: fix(found, values) };
-      expect(
-        (await statusesOf(id, fixed)).filter((status) => status === 'fail' || status === 'warn'),
-      ).toEqual([]);
+      await expectFixWorks(id, situation);
     });
   });
 }
@@ -45,3 +41,22 @@ export function judgeTable(table: readonly Row[]): void {
 /** The first result that offers values. */
 export const withChanges = (results: readonly CheckResult[]) =>
   results.find(({ remedies = [] }) => remedies.some(({ changes }) => changes));
+
+/**
+ * Applies the check's first fix and checks again with the same facts. The check must then pass or
+ * no longer apply: unknown is no pass. Returns the fixed values.
+ * @param render stands in for helm if the fix changes the objects
+ */
+export async function expectFixWorks(
+  id: CheckId,
+  situation: CheckSituation,
+  render: (values: Tree) => CheckSituation['objects'] = () => situation.objects,
+): Promise<Tree> {
+  const { values: before = {} } = situation;
+  const values = fix(withChanges(await runCheck(id, situation)), before);
+  expect(values).not.toEqual(before);
+
+  const after = await runCheck(id, { ...situation, values, objects: render(values) ?? [] });
+  expect(after.filter(({ status }) => status !== 'pass')).toEqual([]);
+  return values;
+}

@@ -3,14 +3,13 @@ import { counted } from '../../base/text.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
-import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { replicaRange } from '../../values/scale.ts';
-import { orElse, pass, warn } from '../results.ts';
+import { pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 type Budget = CheckInput['values']['podDisruptionBudget'];
@@ -43,7 +42,7 @@ const describe = ({ minAvailable, maxUnavailable }: Budget) =>
 
 const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
 
-/** Disruption budgets and anti-affinity. */
+/** Disruption budgets. */
 export const disruptionChecks: readonly Check[] = [
   {
     id: 'XV-805',
@@ -70,59 +69,6 @@ export const disruptionChecks: readonly Check[] = [
       if (min === 0 || evictable === undefined || evictable > 0)
         return pass('It allows disruptions.');
       return judgeBlocked(budget, min);
-    },
-  },
-  {
-    id: 'XV-807',
-    category: 'pods',
-    title: 'Anti-affinity applies to this release only',
-    why: 'A rule that selects app.kubernetes.io/name alone also repels the pods of every other XERV release in the namespace, which may then fit on no node.',
-    fix: 'Also select app.kubernetes.io/instance, or let the chart write the rule with podAntiAffinity.type.',
-    reads: 'affinity.podAntiAffinity as you set it',
-    applies: ({ values }) => values.affinity.podAntiAffinity !== undefined,
-    run: ({ values, target }) => {
-      const rules = listAt(
-        mapAt(values.affinity, 'podAntiAffinity'),
-        'requiredDuringSchedulingIgnoredDuringExecution',
-      );
-      const keys = rules.map((rule) => [
-        ...Object.keys(mapAt(rule, 'labelSelector', 'matchLabels')),
-        ...listAt(rule, 'labelSelector', 'matchExpressions').map((one) => textAt(one, 'key')),
-      ]);
-      const index = keys.findIndex(
-        (all) => all.length > 0 && all.every((key) => key === 'app.kubernetes.io/name'),
-      );
-      if (index < 0) return pass('No required rule selects other releases.');
-      const path = [
-        'affinity',
-        'podAntiAffinity',
-        'requiredDuringSchedulingIgnoredDuringExecution',
-      ];
-      const instance = { 'app.kubernetes.io/instance': target.release };
-      const added = rules.map((rule, at) =>
-        keys[at]?.every((key) => key === 'app.kubernetes.io/name')
-          ? {
-              ...mapAt(rule),
-              labelSelector: {
-                ...mapAt(rule, 'labelSelector'),
-                matchLabels: { ...mapAt(rule, 'labelSelector', 'matchLabels'), ...instance },
-              },
-            }
-          : rule,
-      );
-      return warn('The required anti-affinity applies to every XERV release in the namespace.', {
-        evidence: [`${path.join('.')}[${index}]: selects app.kubernetes.io/name only`],
-        remedies: [
-          { text: 'Select this release too.', changes: [{ path, value: added }] },
-          {
-            ...orElse('let the chart write it: podAntiAffinity.type required.'),
-            changes: [
-              { path: ['affinity', 'podAntiAffinity'], value: undefined },
-              { path: ['podAntiAffinity', 'type'], value: 'required' },
-            ],
-          },
-        ],
-      });
     },
   },
   {

@@ -73,11 +73,11 @@ const toRepelling = (
     of: [workload.name],
   }));
 
-/** True if the anti-affinity term of a running pod applies to our namespace. */
-function selectsOurNamespace(
+/** True if the anti-affinity term of a pod applies to our namespace. */
+export function selectsOurNamespace(
   { namespaces, namespaceSelector }: PodTerm,
   isOurNamespace: boolean,
-  { namespace, namespaceLabels }: OurPods,
+  { namespace, namespaceLabels }: Pick<OurPods, 'namespace' | 'namespaceLabels'>,
 ): boolean {
   if (namespaces.includes(namespace)) return true;
   if (namespaceSelector === null) return namespaces.length === 0 && isOurNamespace;

@@ -85,7 +85,7 @@ const resources = z._default(z.object({ requests: amounts, limits: amounts }), {
   limits: {},
 });
 const container = z.object({ name: text, restartPolicy: optionalText, resources });
-const podTerm = z.object({
+export const podTerm = z.object({
   topologyKey: text,
   labelSelector,
   namespaces: listOf(z.string()),

@@ -210,6 +210,19 @@ const further: readonly Change[] = [
     },
   },
   {
+    what: 'anti-affinity that selects no pod',
+    live: raft(),
+    values: raft({
+      affinity: {
+        podAntiAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: [
+            { ...byName, labelSelector: { matchLabels: { app: 'xerv' } } },
+          ],
+        },
+      },
+    }),
+  },
+  {
     what: 'a Windows node',
     values: {},
     facts: {

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 import { allNodes, makeNode, makeWorkload } from '../../../support/workloads.ts';
 
 const budget = (more: Tree, rest: Tree = {}): CheckSituation => ({
@@ -16,17 +17,6 @@ const withIds = (securityContext: Tree, distribution: string): CheckSituation =>
   ...server(33, distribution),
   values: { podSecurityContext: securityContext },
   objects: [makeWorkload({ pod: { securityContext } })],
-});
-const apart = (matchLabels: Tree): CheckSituation => ({
-  values: {
-    affinity: {
-      podAntiAffinity: {
-        requiredDuringSchedulingIgnoredDuringExecution: [
-          { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels } },
-        ],
-      },
-    },
-  },
 });
 const objects = [makeWorkload()];
 const arch = (...names: string[]) => ({
@@ -75,14 +65,6 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-806', 'all', budget({ minAvailable: '100%' }), ['warn']],
   ['XV-806', 'none', budget({ maxUnavailable: 0 }), ['warn']],
   ['XV-806', 'half of two', budget({ minAvailable: 1 }, { replicaCount: 2 }), ['pass']],
-  ['XV-807', 'by name only', apart({ 'app.kubernetes.io/name': 'xerv' }), ['warn']],
-  [
-    'XV-807',
-    'by instance',
-    apart({ 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': 'xerv' }),
-    ['pass'],
-  ],
-  ['XV-807', 'the chart’s', {}, []],
   ['XV-809', 'OpenShift', withIds({ runAsUser: 2000 }, 'openshift'), ['warn']],
   ['XV-809', 'left to it', withIds({}, 'openshift'), ['pass']],
   ['XV-809', 'another', withIds({ runAsUser: 1000 }, 'gke'), ['pass']],
@@ -170,10 +152,8 @@ describe('fixes', () => {
   test.each<[CheckId, CheckSituation]>([
     ['XV-805', raft(5, { minAvailable: 2 })],
     ['XV-806', budget({ maxUnavailable: 0 })],
-    ['XV-807', apart({ 'app.kubernetes.io/name': 'xerv' })],
   ])('%s', async (id, situation) => {
-    const values = fix((await runCheck(id, situation))[0], situation.values ?? {});
-    expect((await statusesOf(id, { ...situation, values }))[0]).toBe('pass');
+    await expectFixWorks(id, situation);
   });
   test('XV-810 keeps the pods off Windows', async () => {
     const { nodeSelector } = fix((await runCheck('XV-810', { objects, facts: windows }))[0], {});

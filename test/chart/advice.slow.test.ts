@@ -77,7 +77,11 @@ async function follow(
       offersOf([other]).some((offer) => offer.changes.some((one) => undoes(one, isNew)))
     );
   };
+  // A check that can no longer tell has not confirmed its fix.
+  const becomesUnknown = (one: Finding) =>
+    one.check === finding.check && one.status === 'unknown' && !before.some(isSame(one));
   return [
+    ...after.filter(becomesUnknown),
     ...(stays ? after.filter((one) => one.check === finding.check && objects(one)) : []),
     ...after.filter((one) => one.check !== finding.check && takesBack(one)),
   ].map(({ check, message }) => `then ${check}: ${message}`);

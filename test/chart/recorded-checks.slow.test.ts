@@ -13,6 +13,8 @@ import { checkInput } from '../support/check-input.ts';
 import { liveChecks } from '../support/live-checks.ts';
 import type { FactName } from '../support/reads.ts';
 import { readRecording, renderFor } from '../support/recordings.ts';
+import { judge as judgeInWorld } from './support/advice/world.ts';
+import { completeFacts } from './support/complete-facts.ts';
 import { situations } from './support/recorded-situations.ts';
 import type { Situation } from './support/situations/situation.ts';
 
@@ -103,6 +105,14 @@ describe('on recorded clusters', () => {
   });
 });
 
+/** Runs one check on a cluster that can answer for the values both before and after a fix. */
+async function checkAgain(id: CheckId, situation: Situation, values: Tree) {
+  const { input, facts } = await prepare(situation, values);
+  if (liveChecks.includes(id)) return judgeInWorld({ on: situation.on, live: input.live }, values);
+  const checks = catalogue.filter((check) => check.id === id);
+  return runChecks(checks, input, savedClusterReader(completeFacts(facts)));
+}
+
 describe('each suggested change of values fixes its problem', () => {
   test.concurrent.each(named)('%s', async (_, situation) => {
     const findings = await judge(await prepare(situation));
@@ -113,10 +123,11 @@ describe('each suggested change of values fixes its problem', () => {
         (status === 'fail' || status === 'warn') && check in situation.says && !ofDryRun.has(check),
     );
     for (const finding of reported) {
-      const before = count(findings, finding);
-      for (const { text, changes } of finding.remedies ?? []) {
+      if (!finding.remedies?.some(({ changes }) => changes)) continue;
+      const before = count(await checkAgain(finding.check, situation, values), finding);
+      for (const { text, changes } of finding.remedies) {
         if (!changes) continue;
-        const after = await judge(await prepare(situation, applyChanges(values, changes)));
+        const after = await checkAgain(finding.check, situation, applyChanges(values, changes));
         expect([finding.check, text, count(after, finding)]).toEqual([
           finding.check,
           text,
@@ -127,9 +138,9 @@ describe('each suggested change of values fixes its problem', () => {
   });
 });
 
-/** Counts results that are the same or worse. */
+/** Counts results that are the same, worse or unknown: an unknown result proves no fix. */
 const count = (findings: readonly Finding[], { check, status }: Finding): number =>
-  statusesOf(findings, check).filter((one) => one === status || one === 'fail').length;
+  statusesOf(findings, check).filter((one) => [status, 'fail', 'unknown'].includes(one)).length;
 
 test('XV-801 is unknown if it cannot read where a volume is', async () => {
   const { facts, ...rest } = await prepare({ on: 'bare', what: 'raft', says: {} });

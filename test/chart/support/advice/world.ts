@@ -18,6 +18,7 @@ import { checkInput, clusterOf } from '../../../support/check-input.ts';
 import { liveChecks } from '../../../support/live-checks.ts';
 import type { FactValue } from '../../../support/reads.ts';
 import { readRecording, renderFor } from '../../../support/recordings.ts';
+import { completeFacts } from '../complete-facts.ts';
 import type { Change } from './changes.ts';
 
 /** A recorded cluster with further facts, and the values of the release that runs in it. */
@@ -45,7 +46,7 @@ export async function judge(world: World, values: Tree): Promise<readonly Findin
   const [objects = [], running = []] = await Promise.all(
     [values, live].map(async (one) => one && objectsOf((await renderFor(recording, one)).text)),
   );
-  const recorded = Object.entries(recording.facts).flatMap(([name, fact]) =>
+  const recorded = Object.entries(completeFacts(recording.facts)).flatMap(([name, fact]) =>
     fact.state === 'known' && name !== 'dryRun' ? [[name, fact.value]] : [],
   );
   const given: NonNullable<World['facts']> = { ...Object.fromEntries(recorded), ...world.facts };

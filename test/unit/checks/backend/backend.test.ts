@@ -103,6 +103,7 @@ describe('what several pods offer today', () => {
     const [result] = await runCheck('XV-210', { values });
     expect(result?.message).toMatch(/reports no work to KEDA, so one replica stays/);
     const [fixed] = await runCheck('XV-210', { values: fix(result, values as Tree) });
+    expect(fixed?.status).toBe('warn');
     expect(fixed?.message).not.toMatch(/KEDA/);
   });
 });

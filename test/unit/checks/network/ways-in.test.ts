@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { applyChanges } from '../../../../src/checks/fixes.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { anyListener } from '../../../support/check-facts.ts';
 import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { type Row, withChanges } from '../../../support/check-table.ts';
+import { expectFixWorks, type Row, withChanges } from '../../../support/check-table.ts';
 import { ingress, mesh, object } from '../../../support/network-situations.ts';
 import type { FactValue } from '../../../support/reads.ts';
 
@@ -199,18 +198,9 @@ describe('fixes', async () => {
     if (!staysOpen.includes(row[1]) && withChanges(await runCheck(row[0], row[2])))
       fixable.push(row);
   test.each(fixable)('%s %s', async (id, _, situation) => {
-    const changes = (await runCheck(id, situation))
-      .flatMap(({ remedies = [] }) => remedies)
-      .find((remedy) => remedy.changes)?.changes;
-    const values = applyChanges(situation.values ?? {}, changes ?? []);
-    // The objects are not rendered again, so only the values count.
-    const isOff = [values.ingress, values.httpRoute].some(
-      (section) => (section as Tree | undefined)?.enabled === false,
+    await expectFixWorks(id, situation, ({ ingress }) =>
+      (ingress as Tree | undefined)?.enabled === false ? [] : situation.objects,
     );
-    if (!isOff)
-      expect(
-        (await statusesOf(id, { ...situation, values })).filter((one) => /fail|warn/.test(one)),
-      ).toEqual([]);
   });
 
   test('every failure has a fix', async () => {

@@ -3,11 +3,11 @@ import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import {
   type CheckSituation,
-  fix,
   type KnownFacts,
   runCheck,
   statusesOf,
 } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 
 const kinds = ['ServiceMonitor', 'PodMonitor', 'PrometheusRule'];
 const apis = ['v1', ...kinds.map((kind) => `monitoring.coreos.com/v1/${kind}`)];
@@ -119,11 +119,7 @@ describe('fixes', () => {
     ],
     ['XV-610', { metrics: { serviceMonitor: { enabled: true, interval: '5s' } } }, {}],
   ] as readonly (readonly [CheckId, Tree, KnownFacts])[])('%s', async (id, values, facts) => {
-    const fixed = fix((await runCheck(id, { values, facts }))[0], values);
-    const after = await statusesOf(id, { values: fixed, facts: id === 'XV-601' ? {} : facts });
-    // The check no longer applies once nothing needs it.
-    expect(after.filter((status) => status !== 'pass')).toEqual([]);
-    expect(fixed).not.toEqual(values);
+    await expectFixWorks(id, { values, facts });
   });
 
   test('XV-601 shows how to install the operator', async () => {

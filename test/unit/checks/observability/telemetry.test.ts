@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
 const dashboards = (more: Tree = {}): Tree => ({
@@ -153,10 +154,7 @@ describe('fixes', () => {
     ['XV-611', { values: tracing('http://tempo:4318/v1/traces') }],
     ['XV-611', { values: tracing('grpc://tempo:4317') }],
   ])('%s', async (id, situation) => {
-    const fixed = fix((await runCheck(id, situation))[0], situation.values);
-    expect(fixed).not.toEqual(situation.values);
-    const after = await statusesOf(id, { ...situation, values: fixed });
-    expect(after.filter((status) => status !== 'pass')).toEqual([]);
+    await expectFixWorks(id, situation);
   });
 });
 

@@ -10,11 +10,11 @@ import {
 } from '../../../support/check-facts.ts';
 import {
   type CheckSituation,
-  fix,
   type KnownFacts,
   runCheck,
   statusesOf,
 } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 
 const prometheusTrigger = (more: Tree = {}) =>
   keda({ triggers: { pendingTraces: { enabled: true, ...more } } });
@@ -204,11 +204,7 @@ describe('fixes', () => {
     ['XV-412', { values: externalMetric, facts: { ...none, ...noKeda } }],
     ['XV-414', { values: prometheusTrigger({ query: 'a{b="c"}' }) }],
   ])('%s', async (id, situation) => {
-    const [result] = await runCheck(id, situation);
-    const fixed = fix(result, situation.values);
-    expect(fixed).not.toEqual(situation.values);
-    const rest = await statusesOf(id, { values: fixed, objects: situation.objects ?? [] });
-    expect(rest.filter((status) => status !== 'pass')).toEqual([]);
+    await expectFixWorks(id, situation);
   });
 
   test('XV-413 suggests the Prometheus of the operator', async () => {

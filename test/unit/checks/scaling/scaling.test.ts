@@ -14,6 +14,7 @@ import {
   runCheck,
   statusesOf,
 } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 import type { FactValue } from '../../../support/reads.ts';
 import { makeNamespaceFact, makeWorkload } from '../../../support/workloads.ts';
 
@@ -259,9 +260,8 @@ describe('fixes', () => {
     ['XV-404', hpa({}, { resources: { requests: { cpu: null }, limits: { cpu: null } } })],
     ['XV-411', keda({ fallback: { replicas: 11 } })],
   ] as const)('%s', async (id, values) => {
-    const fixed = fix((await runCheck(id, { values }))[0], values);
     const namespace = { exists: true, terminating: false, conditions: [], labels: {} };
     const facts = { namespace, limitRanges: [] };
-    expect(await statusesOf(id, { values: fixed, facts })).toEqual(['pass']);
+    await expectFixWorks(id, { values, facts });
   });
 });

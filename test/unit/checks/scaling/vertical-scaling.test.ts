@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 
 const vpa = (more: Tree = {}, rest: Tree = {}): Tree => ({
   vpa: { enabled: true, ...more },
@@ -198,10 +199,7 @@ describe('fixes', () => {
     ['XV-420', { values: vpa(policies('cpu'), hpa) }],
     ['XV-421', { values: vpa({ containerPolicies: [{ containerName: 'linkerd-proxy' }] }) }],
   ])('%s', async (id, situation) => {
-    const fixed = fix((await runCheck(id, situation))[0], situation.values);
-    expect(fixed).not.toEqual(situation.values);
-    const rest = await statusesOf(id, { objects: situation.objects ?? [], values: fixed });
-    expect(rest.filter((status) => status !== 'pass' && status !== 'unknown')).toEqual([]);
+    await expectFixWorks(id, situation);
   });
 
   test('suggests in-place updates only if the cluster supports them', async () => {

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { expectFixWorks } from '../../../support/check-table.ts';
 import { makeWorkload } from '../../../support/workloads.ts';
 
 const raft = (accessMode: string) => ({ dispatch: { backend: 'raft' }, storage: { accessMode } });
@@ -272,9 +273,9 @@ describe('fixes', () => {
   });
   test('XV-308 no longer applies', async () => {
     const situation = byDefault('standard', 'fixed');
-    const values = fix((await runCheck('XV-308', situation))[0], situation.values ?? {});
+    const values = await expectFixWorks('XV-308', situation);
     expect(values).toMatchObject({ storage: { class: 'standard' } });
-    expect(await statusesOf('XV-308', { values })).toEqual([]);
+    expect(await statusesOf('XV-308', { ...situation, values })).toEqual([]);
   });
   test('XV-303 and XV-304 pass or no longer apply', async () => {
     const several = redis(kept({}, { replicaCount: 2 }));

@@ -33,7 +33,10 @@ export function noteSecret(material: SecretMaterial): void {
   for (const form of [secret, ...logins].flatMap(formsOf)) passwords.add(form);
 }
 
-/** Tests share a process, so each must start without the passwords of the others. */
+/**
+ * Tests share a process, so each must start without the passwords of the others.
+ * @internal
+ */
 export function forgetPasswords(): void {
   passwords.clear();
   words.clear();

@@ -58,6 +58,8 @@ function markFirstRevision({ api }: Lab, mark: string): void {
 /** The pods stay ready, but have not been for long. */
 function makeUnavailable({ api }: Lab): void {
   for (const { status } of api.objects) if (status?.availableReplicas) status.availableReplicas = 0;
+  for (const { status } of api.all('Pod'))
+    status.conditions[0].lastTransitionTime = new Date().toISOString();
 }
 
 const readJson = async ({ run }: Lab, line: string) =>

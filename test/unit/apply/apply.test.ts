@@ -35,6 +35,7 @@ async function apply(steps: readonly Step[], signal = new AbortController().sign
     running: [],
     recorded: [],
     steps,
+    secrets: [],
     notes: {},
   } as unknown as SteppedChange;
   const events: ReleaseEvent[] = [];

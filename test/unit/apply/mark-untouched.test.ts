@@ -60,6 +60,7 @@ async function restart(stepsFor: (markAgain: Step) => readonly Step[]) {
     live,
     manifest: new Manifest(''),
     steps: [...stepsFor(markAgain), failing],
+    secrets: [],
     notes: {},
   } as unknown as SteppedChange;
   const { result } = await run(applyRelease(deps, change, new AbortController().signal));

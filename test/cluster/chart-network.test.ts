@@ -71,8 +71,8 @@ const releases = {
     monitoring: { tracing: { enabled: true, endpoint: 'http://tempo.monitoring:4317' } },
   },
   'ports on the nodes': {
-    service: { type: 'NodePort', nodePort: 30_180, externalTrafficPolicy: 'Local' },
-    extraPorts: [{ name: 'hooks', port: 8081, nodePort: 30_181 }],
+    service: { type: 'NodePort', nodePort: 30_080, externalTrafficPolicy: 'Local' },
+    extraPorts: [{ name: 'hooks', port: 8081, nodePort: 30_081 }],
   },
   'a headless Service': { service: { clusterIP: 'None' }, networkPolicy: on },
   'raft, with a policy and nothing else': {

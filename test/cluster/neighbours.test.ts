@@ -111,21 +111,22 @@ describeCluster('what others already have in the cluster', (cluster) => {
     );
   });
 
+  // Kubernetes assigns the node ports below 30086 last, so no other test's Service gets these.
   test('a Service with the same node port', async () => {
     const shop = await makeNamespace(cluster);
     await apply(
       cluster,
       shop,
-      service('web', { type: 'NodePort', ports: [{ ...port, nodePort: 32_417 }] }),
+      service('web', { type: 'NodePort', ports: [{ ...port, nodePort: 30_017 }] }),
     );
     const withPort = (number: number) => [
       ...['--expose', 'node-port', '--set', `service.nodePort=${number}`],
     ];
 
-    expect(await judge(cluster, 'XV-717', ...withPort(32_417))).toMatchObject([
-      { status: 'fail', message: `Node port 32417 belongs to Service ${shop}/web.` },
+    expect(await judge(cluster, 'XV-717', ...withPort(30_017))).toMatchObject([
+      { status: 'fail', message: `Node port 30017 belongs to Service ${shop}/web.` },
     ]);
-    expect(await judge(cluster, 'XV-717', ...withPort(32_418))).toMatchObject([{ status: 'pass' }]);
+    expect(await judge(cluster, 'XV-717', ...withPort(30_018))).toMatchObject([{ status: 'pass' }]);
   });
 
   test('a disruption budget for every pod of the namespace', async () => {

@@ -8,6 +8,7 @@ import type { CommandContext } from '../command-context.ts';
 import { shownPath } from '../files/shown-path.ts';
 import type { Draft } from '../plan/draft.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
+import { noticeText } from '../plan/notice.ts';
 import { isStream } from '../plan/values-file/edit-files.ts';
 import { comparedReleaseOf } from '../plan/values-file/edits.ts';
 import {
@@ -51,7 +52,7 @@ export async function fixValues(
   throwIfProblems(exitCodes.usage, problems);
   for (const change of diffTrees(draft.values, values))
     context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
-  for (const notice of notices) context.showOnStderr(`${notice}\n`);
+  for (const notice of notices) context.showOnStderr(`${noticeText(notice)}\n`);
   if (!file) return undefined;
   if (file.path === '-') context.printYaml(file.text);
   else if (context.flags.isOn('dry-run')) {

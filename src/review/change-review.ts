@@ -19,6 +19,7 @@ import {
   blank,
   keepsPipeline,
   maxOnScreen,
+  noteLines,
   objectLines,
   onFailureLines,
   stepLines,
@@ -38,6 +39,7 @@ export function changeScreen(plan: Plan): readonly Line[] {
   return [
     ...changes,
     ...labelled(changes.length > 0 ? 'Also' : 'Changes', otherSteps(plan)),
+    ...noteLines(plan.review.notices),
     ...podLines(plan),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),
     blank,
@@ -53,12 +55,13 @@ export function changeLines(plan: Plan): readonly Line[] {
     ? [
         ...settingLines(plan),
         ...objectLines(plan),
+        ...noteLines(plan.review.notices),
         ...podLines(plan),
         ...undoLines(plan, (revision) => ownCommand(target, 'rollback', String(revision))),
         ...onFailureLines(plan),
         ...stepLines(preview.steps),
       ]
-    : [{ text: 'Nothing would change.' }];
+    : [{ text: 'Nothing would change.' }, ...noteLines(plan.review.notices)];
   return [
     ...rows,
     blank,

@@ -3,7 +3,15 @@ import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ReviewRow } from '../questions/describe.ts';
-import { blank, maxOnScreen, objectLines, onFailureLines, stepLines, volumeLines } from './rows.ts';
+import {
+  blank,
+  maxOnScreen,
+  noteLines,
+  objectLines,
+  onFailureLines,
+  stepLines,
+  volumeLines,
+} from './rows.ts';
 import {
   atRiskLines,
   describePassed,
@@ -39,6 +47,7 @@ export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
     ...objectLines(plan, maxOnScreen),
     ...(isAllNew ? [] : dataLines(plan)),
     ...briefStepLines(plan),
+    ...noteLines(review.notices),
   ];
 }
 
@@ -74,6 +83,7 @@ export function installLines(plan: Plan): readonly Line[] {
     blank,
     ...objectLines(plan),
     ...dataLines(plan),
+    ...noteLines(plan.review.notices),
     ...stepLines(plan.preview.steps),
     ...onFailureLines(plan),
     blank,

@@ -18,8 +18,10 @@ import { firstFailureLines } from './warning-lines.ts';
  */
 export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {}): Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
-  // Notices name commands, but the wizard's user presses keys instead.
-  const notices = plan.review.notices.map(adviceForKeys);
+  // Warnings name commands, but the wizard's user presses keys instead.
+  const notices = plan.review.notices.map((notice) =>
+    typeof notice === 'string' ? adviceForKeys(notice) : notice,
+  );
   const shown = { ...plan, review: { ...plan.review, notices } };
   const majority = majorityLines(plan, adviceForKeys);
   if (!plan.change.live) return [...majority, ...failures, ...installScreen(shown, isSmall)];

@@ -5,6 +5,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
+import { noteLines } from './rows.ts';
 import { warningLines, withFlagRemedies } from './warning-lines.ts';
 
 const isNew = (finding: Finding, { review }: Plan): boolean =>
@@ -12,7 +13,8 @@ const isNew = (finding: Finding, { review }: Plan): boolean =>
 
 export function newWarningLines(plan: Plan): readonly Line[] {
   const findings = plan.findings.filter((finding) => isNew(finding, plan)).map(withFlagRemedies);
-  return warningLines({ review: { notices: plan.review.notices }, findings });
+  const { notices } = plan.review;
+  return [...noteLines(notices), ...warningLines({ review: { notices }, findings })];
 }
 
 /**

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { counted, cut } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
+import { type Notice, notesIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
@@ -55,6 +56,17 @@ export function volumeLines(label: string, data: readonly PlannedData[]): readon
     return `${counted(count, 'volume')} ${kind}`;
   });
   return labelled(label, texts);
+}
+
+/** Returns the notes as rows, grouped by label. */
+export function noteLines(notices: readonly Notice[]): readonly Line[] {
+  const notes = notesIn(notices);
+  return [...new Set(notes.map(({ label }) => label))].flatMap((label) =>
+    labelled(
+      label,
+      notes.filter((note) => note.label === label).map(({ text }) => text),
+    ),
+  );
 }
 
 export function keepsPipeline({ change: { running, manifest } }: Plan): boolean {

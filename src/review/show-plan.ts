@@ -2,6 +2,7 @@ import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { describeFindings } from '../plan/finding-problems.ts';
+import { noticeText } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import type { ReleaseEvent } from '../release/events.ts';
@@ -49,6 +50,9 @@ function reviewEvents({ change, findings, preview, review, onFailure }: Plan): R
     ...(change.live && valueChanges.length === 0 ? [notice('The values do not change.')] : []),
     ...describeTakenSettings(review.takenSettings).map((line) => notice(line)),
     ...formatChanges(valueChanges).map((line) => notice(`values ${line}`)),
-    ...[...notices, ...describeFindings(findings)].map((message) => notice(message, 'warning')),
+    // Notes have this level, too, because scripts rely on it.
+    ...[...notices.map(noticeText), ...describeFindings(findings)].map((message) =>
+      notice(message, 'warning'),
+    ),
   ];
 }

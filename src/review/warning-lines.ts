@@ -3,6 +3,7 @@ import { byCause, isLimit } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, suggestsBackend } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
+import { warningsIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import type { Preview } from '../release/preview.ts';
@@ -59,7 +60,7 @@ export function shownWarnings({ findings, review }: Warned): Finding[] {
  */
 export function warningLines(plan: Warned, max?: number): readonly Line[] {
   return [
-    ...plan.review.notices.map((text): Line => ({ text, sign: 'warning' })),
+    ...warningsIn(plan.review.notices).map((text): Line => ({ text, sign: 'warning' })),
     ...shownWarnings(plan).flatMap((finding) => findingLines(finding, max)),
     ...plan.findings.flatMap(({ check, skippedBecause }): Line[] =>
       skippedBecause === undefined

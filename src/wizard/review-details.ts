@@ -2,6 +2,7 @@ import type { Terminal } from '../cli/terminal.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { createPalette } from '../plain/palette.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
+import { notesIn, noticeText, warningsIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { formatChanges } from '../values/diff.ts';
 import { maskManifest } from '../values/masked-manifest.ts';
@@ -39,7 +40,8 @@ export function describeDetails(
     ...(live && valueChanges.length > 0 ? ['Values:', ...formatChanges(valueChanges), ''] : []),
     ...formatPreview(preview, [], palette),
     '',
-    ...notices.map((text) => `${palette.signs.warning} ${text}`),
+    ...notesIn(notices).map(noticeText),
+    ...warningsIn(notices).map((text) => `${palette.signs.warning} ${text}`),
     ...formatFindings(findings, palette, false),
     '',
     'The same without the wizard:',

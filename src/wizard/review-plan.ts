@@ -5,12 +5,14 @@ import { type Finding, suggestsBackend } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
 import type { PlanRequest } from '../plan/input/request.ts';
+import { warningsIn } from '../plan/notice.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/layout.ts';
+import { noteLines } from '../review/rows.ts';
 import { shownWarnings } from '../review/warning-lines.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
@@ -256,6 +258,7 @@ function describeUpToDate({ review: { notices, outdated } }: DraftPlan): readonl
       sign: 'done',
       tone: 'strong',
     },
-    ...notices.map((text): Line => ({ text, sign: 'warning' })),
+    ...noteLines(notices),
+    ...warningsIn(notices).map((text): Line => ({ text, sign: 'warning' })),
   ];
 }

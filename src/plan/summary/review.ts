@@ -30,6 +30,7 @@ import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
 import type { PlanRequest } from '../input/request.ts';
+import type { Notice } from '../notice.ts';
 import type { Session } from '../session.ts';
 import { describeTotals } from '../totals.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
@@ -71,8 +72,8 @@ export interface Review {
   readonly earlierWarnings?: readonly Finding[];
   /** The warning of a call that drops the live values unasked. It opens the review. */
   readonly resetWarning?: string | undefined;
-  /** Other warnings before the consent. */
-  readonly notices: readonly string[];
+  /** The other warnings, and the notes. */
+  readonly notices: readonly Notice[];
 }
 
 /** What `makePlan` has found and decided. */

@@ -11,6 +11,7 @@ import { checksumsOf } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
+import type { Notice } from '../notice.ts';
 import { includesFile, isStream } from './edit-files.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
@@ -42,7 +43,7 @@ import {
 export interface PlannedValuesFile {
   /** The file to write, or undefined if no file is written. */
   readonly file: PlannedFile | undefined;
-  readonly notices: readonly string[];
+  readonly notices: readonly Notice[];
   /** The files with which `install -f` reproduces the release. */
   readonly editFiles: readonly string[];
   /** The command that applies the next edit, if a password keeps the file from being written. */

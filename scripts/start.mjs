@@ -36,6 +36,8 @@ async function runOnPlayground(tools) {
   const defaultCommand = isInteractive ? [] : ['install', '--preset', 'production-raft', '--yes'];
   const command = firstRun ? defaultCommand : args;
   say(['create-xerv-deploy', ...command].join(' '));
+  // The program gets Ctrl+C, too, and decides what it means: in an editor, it ends nothing.
+  process.on('SIGINT', () => {});
   const { code } = await run(process.execPath, [program, ...command], {
     // On the tour, the program leaves out its own list of next commands.
     env: { ...env, ...(firstRun && { XERV_PLAYGROUND_TOUR: '1' }) },

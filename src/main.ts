@@ -9,7 +9,7 @@ import { trimVariables } from './cli/environment-flags.ts';
 import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
-import { finalExitCode, listenForSignals } from './cli/signals.ts';
+import { type Cancellation, finalExitCode, listenForSignals } from './cli/signals.ts';
 import { detectTerminal } from './cli/terminal.ts';
 import { createWrites } from './cluster/writes.ts';
 import type { CommandContext } from './command-context.ts';
@@ -25,7 +25,7 @@ import { drainOf, printOn, printYamlOn, sayOn } from './plain/output.ts';
 import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
 import { findOwnProgram } from './shell/own-program.ts';
-import type { Ui } from './wizard/ui.ts';
+import type { OpenEditor, Ui } from './wizard/ui.ts';
 
 /** `src/` and `dist/` are both direct subfolders of the package. */
 const packageRoot = fileURLToPath(new URL('..', import.meta.url));
@@ -103,26 +103,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
       concluded = code;
     },
   };
-  const openUi = async () => {
-    const { stdin, stdout, env } = proc;
-    const interrupt = cancellation.cancel;
-    const folders = {
-      homeDirectory: context.homeDirectory,
-      // A resumed session can move the wizard to another folder.
-      get workingDirectory() {
-        return proc.cwd();
-      },
-    };
-    const common = { stdin, folders, signal, interrupt };
-    if (!terminal.draws) {
-      const { openPlainUi } = await import('./ui/plain-ui.ts');
-      return openPlainUi({ ...common, say: show, palette });
-    }
-    if (!terminal.colors) env.FORCE_COLOR = '0';
-    const { openInkUi } = await import('./ui/open.tsx');
-    const { unicode, shell } = terminal;
-    return openInkUi({ ...common, stdout, unicode, shell });
-  };
+
   const ending = (code: ExitCode) => finalExitCode(code, cancellation.exitCode(), concluded);
   const reportEarlyExit = () => {
     const signalled = cancellation.exitCode();
@@ -138,7 +119,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   proc.once('exit', reportEarlyExit);
   let code: ExitCode;
   try {
-    code = ending(await command(context, openUi));
+    code = ending(await command(context, () => openUi(proc, context, cancellation)));
   } catch (error) {
     code = reportFailure(error, context, invocation, cancellation.exitCode());
   } finally {
@@ -151,6 +132,39 @@ async function main(proc: NodeJS.Process): Promise<void> {
   // kill a process that has already reported success.
   await Promise.all([proc.stdout, proc.stderr].map(untilWritten));
   proc.exit();
+}
+
+/** Opens the wizard's screens, or its numbered lines where the terminal cannot draw. */
+async function openUi(
+  proc: NodeJS.Process,
+  context: CommandContext,
+  cancellation: Cancellation,
+): Promise<Ui> {
+  const { stdin, stdout, env } = proc;
+  const { terminal, signal, show, palette } = context;
+  const folders = {
+    homeDirectory: context.homeDirectory,
+    // A resumed session can move the wizard to another folder.
+    get workingDirectory() {
+      return proc.cwd();
+    },
+  };
+  const edit: OpenEditor = async (file) => {
+    const { runEditor } = await import('./cluster/process/editor.ts');
+    show('Waiting for your editor to close the file.\n');
+    return cancellation.ignoringKeys(() => runEditor(file, env, signal));
+  };
+  const runEditor = stdin.isTTY && stdout.isTTY ? edit : undefined;
+  const common = { stdin, folders, signal, interrupt: cancellation.cancel, runEditor };
+
+  if (!terminal.draws) {
+    const { openPlainUi } = await import('./ui/plain-ui.ts');
+    return openPlainUi({ ...common, say: show, palette });
+  }
+
+  if (!terminal.colors) env.FORCE_COLOR = '0';
+  const { openInkUi } = await import('./ui/open.tsx');
+  return openInkUi({ ...common, stdout, unicode: terminal.unicode, shell: terminal.shell });
 }
 
 /** Loads on demand, so that help, `--version` and completion start without the commands and the wizard. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 
 const exitCodeOfSignal = {
@@ -6,6 +7,9 @@ const exitCodeOfSignal = {
   SIGHUP: exitCodes.hangup,
 } as const satisfies Partial<Record<NodeJS.Signals, ExitCode>>;
 
+/** npm forwards a Ctrl+C that we have already received, so it can arrive again this much later. */
+const forwardMilliseconds = 250;
+
 export interface Cancellation {
   /** Aborts on the first signal. Every request and child process listens to it. */
   readonly signal: AbortSignal;
@@ -13,6 +17,8 @@ export interface Cancellation {
   readonly exitCode: () => ExitCode | undefined;
   /** Cancels like Ctrl+C, for prompts that read it as a key. */
   readonly cancel: () => void;
+  /** Leaves Ctrl+C and Ctrl+\ to a program that has the terminal while `work` runs. */
+  readonly ignoringKeys: <T>(work: () => Promise<T>) => Promise<T>;
   /**
    * Call it when nothing is left to cancel. A later signal exits at once and keeps the exit code.
    */
@@ -43,12 +49,28 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
   const controller = new AbortController();
   let received: ExitCode | undefined;
   let isOver = false;
+  let ignoresKeys = false;
   const cancel = (code: ExitCode) => {
+    if (ignoresKeys && code === exitCodeOfSignal.SIGINT) return;
     if (isOver) return proc.exit();
     if (received !== undefined) proc.exit(received);
     received = code;
     controller.abort();
   };
+
+  const ignoringKeys = async <T>(work: () => Promise<T>): Promise<T> => {
+    const ignore = () => {};
+    proc.on('SIGQUIT', ignore);
+    ignoresKeys = true;
+    try {
+      return await work();
+    } finally {
+      await sleep(forwardMilliseconds);
+      ignoresKeys = false;
+      proc.off('SIGQUIT', ignore);
+    }
+  };
+
   // Never removed: without handlers, a signal would kill a process that has already reported
   // success.
   for (const [name, code] of Object.entries(exitCodeOfSignal)) proc.on(name, () => cancel(code));
@@ -56,6 +78,7 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
     signal: controller.signal,
     exitCode: () => received,
     cancel: () => cancel(exitCodes.cancelled),
+    ignoringKeys,
     end: () => {
       isOver = true;
     },

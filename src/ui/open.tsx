@@ -1,9 +1,9 @@
-import { Box, render, useApp } from 'ink';
-import type { ReactNode } from 'react';
+import { type AppProps, Box, render, useApp } from 'ink';
+import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Shell } from '../shell/dialects.ts';
 import type { Folders } from '../wizard/paths.ts';
-import type { Reply, Ui } from '../wizard/ui.ts';
+import type { OpenEditor, Reply, Ui } from '../wizard/ui.ts';
 import { Busy } from './Busy.tsx';
 import { Choice } from './Choice.tsx';
 import { Confirmation } from './Confirmation.tsx';
@@ -24,19 +24,22 @@ interface InkUiOptions {
   readonly signal: AbortSignal;
   /** What Ctrl+C does: the terminal sends it as a key. */
   readonly interrupt: () => void;
+  readonly runEditor?: OpenEditor | undefined;
 }
 
 /** The wizard as screens in the terminal's alternate buffer. */
 export function openInkUi(options: InkUiOptions): Ui {
-  const { stdin, stdout, unicode, shell, folders, signal, interrupt } = options;
+  const { stdin, stdout, unicode, shell, folders, signal, interrupt, runEditor } = options;
   let place = '';
   let screens = 0;
   /** What was said while a question is open; undefined if none is. */
   let held: string[] | undefined;
   let pendingMessages: string[] = [];
+
+  const ink = createRef<AppProps>();
   const frame = (screen: ReactNode) => (
     <Look value={{ place, unicode, shell }}>
-      <Keyboard interrupt={interrupt} />
+      <Keyboard interrupt={interrupt} ref={ink} />
       <WithHelp>{screen}</WithHelp>
     </Look>
   );
@@ -50,6 +53,7 @@ export function openInkUi(options: InkUiOptions): Ui {
     // The program has already decided to ask; Ink would draw nothing where CI is set.
     interactive: true,
   });
+
   const ask = (screen: (onReply: (reply: Reply) => void) => ReactNode): Promise<Reply> =>
     new Promise((resolve, reject) => {
       const cancel = () => reject(signal.reason);
@@ -66,6 +70,7 @@ export function openInkUi(options: InkUiOptions): Ui {
       // A new key, so that React reuses no state of the screen before.
       app.rerender(frame(<Box key={screens}>{screen(onReply)}</Box>));
     });
+
   return {
     setPlace: (text) => {
       place = text;
@@ -102,6 +107,12 @@ export function openInkUi(options: InkUiOptions): Ui {
     read: async (title, text, from = 'start') => {
       await ask((onReply) => <Reader title={title} text={text} from={from} onReply={onReply} />);
     },
+    openEditor:
+      runEditor &&
+      ((file) => {
+        app.rerender(frame(<Busy text="Waiting for your editor" messages={[]} />));
+        return lendTerminal(ink.current, stdin, () => runEditor(file));
+      }),
     close: async () => {
       app.unmount();
       await app.waitUntilExit();
@@ -109,13 +120,38 @@ export function openInkUi(options: InkUiOptions): Ui {
   };
 }
 
+/** Leaves the screen and the keyboard to another program while `work` runs. */
+async function lendTerminal<T>(
+  ink: AppProps | null,
+  stdin: NodeJS.ReadStream,
+  work: () => Promise<T>,
+): Promise<T> {
+  const suspension = await ink?.suspendTerminal();
+  try {
+    // Node goes on reading after Ink has stopped listening, and would take the first key. A pause
+    // stops that, but only once the stream has noticed that Ink's listener is gone.
+    await new Promise((resolve) => setImmediate(resolve));
+    stdin.pause();
+    return await work();
+  } finally {
+    await suspension?.resume();
+  }
+}
+
+interface KeyboardProps {
+  readonly interrupt: () => void;
+  /** Receives Ink's controls, which only a component can get. */
+  readonly ref: Ref<AppProps>;
+}
+
 /** Handles Ctrl+C and Ctrl+Z on every screen, and keeps the input open between screens. */
-function Keyboard({ interrupt }: { readonly interrupt: () => void }) {
-  const { suspendTerminal } = useApp();
+function Keyboard({ interrupt, ref }: KeyboardProps) {
+  const ink = useApp();
+  useImperativeHandle(ref, () => ink, [ink]);
   useKeys((input, key) => {
     if (key.ctrl && input === 'c') interrupt();
     if (key.ctrl && input === 'z' && process.platform !== 'win32')
-      void suspendTerminal(untilContinued);
+      void ink.suspendTerminal(untilContinued);
   });
   return null;
 }

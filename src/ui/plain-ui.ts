@@ -8,6 +8,7 @@ import { explainWords } from '../wizard/glossary.ts';
 import { completeFilePath, expandHome, type Folders } from '../wizard/paths.ts';
 import {
   describeStep,
+  type OpenEditor,
   type Reply,
   type ReviewScreen,
   type TextScreen,
@@ -24,6 +25,7 @@ interface PlainUiOptions {
   readonly folders: Folders;
   readonly signal: AbortSignal;
   readonly interrupt: () => void;
+  readonly runEditor?: OpenEditor | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ interface PlainUiOptions {
  * and for `--plain`. The same screens, with numbers instead of arrows.
  */
 export function openPlainUi(options: PlainUiOptions): Ui {
-  const { stdin, say: write, palette, folders, signal, interrupt } = options;
+  const { stdin, say: write, palette, folders, signal, interrupt, runEditor } = options;
   const reader = openLineReader(stdin, write, interrupt);
   let place = '';
   let isFirst = true;
@@ -168,6 +170,12 @@ export function openPlainUi(options: PlainUiOptions): Ui {
       }
     },
     read: async (title, text) => say(`\n${palette.strong(title)}\n${text}\n`),
+    openEditor:
+      runEditor &&
+      ((file) => {
+        stdin.pause();
+        return runEditor(file).finally(() => stdin.resume());
+      }),
     close: async () => reader.close(),
   };
 }

@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { EditorResult, FilePlace } from '../cluster/process/editor.ts';
 import type { Line, Sign } from '../plain/line.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
@@ -208,6 +209,8 @@ export type Reply =
   /** `value` is the highlighted option. */
   | { readonly kind: 'action'; readonly id: string; readonly value: string };
 
+export type OpenEditor = (place: FilePlace) => Promise<EditorResult>;
+
 /**
  * Shows the wizard: on a terminal as screens, elsewhere as numbered lines. Every function rejects
  * with an AbortError after Ctrl+C.
@@ -230,6 +233,8 @@ export interface Ui {
   ) => Promise<Followed>;
   /** Shows a long text until the user goes back. By default it opens at the start. */
   readonly read: (title: string, text: string, from?: 'start' | 'end') => Promise<void>;
+  /** Lends the terminal to the user's editor. Absent without a terminal. */
+  readonly openEditor?: OpenEditor | undefined;
   /** Restores the terminal. */
   readonly close: () => Promise<void>;
 }

@@ -52,8 +52,8 @@ test.each([
     /^(files\/|node:(fs|child_process|http|net|os))/,
   ],
   [
-    'only three files start processes',
-    /^(?!cluster\/(process\/(exec|process-group)|api\/proxy)\.ts)/,
+    'only four files start processes',
+    /^(?!cluster\/(process\/(editor|exec|process-group)|api\/proxy)\.ts)/,
     /^(execa|node:child_process)$/,
   ],
   [

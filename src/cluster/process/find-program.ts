@@ -59,7 +59,15 @@ export function findProgram(
 }
 
 export function isOnPath(name: string, env: Environment, platform = process.platform): boolean {
-  return candidates(name, env, platform).some((path) => isProgram(path, platform));
+  return findOnPath(name, env, platform) !== undefined;
+}
+
+export function findOnPath(
+  name: string,
+  env: Environment,
+  platform = process.platform,
+): string | undefined {
+  return candidates(name, env, platform).find((path) => isProgram(path, platform));
 }
 
 /** Proposes the command of a package manager that is installed. */

@@ -38,3 +38,22 @@ test('a signal after the outcome exits sooner, and keeps the exit code', () => {
   expect(exit.mock.calls).toEqual([[]]);
   expect(cancellation.exitCode()).toBeUndefined();
 });
+
+test('Ctrl+C in an editor cancels nothing, even if npm forwards it after the editor has ended', async () => {
+  const { proc, cancellation } = listen();
+  await cancellation.ignoringKeys(async () => {
+    proc.emit('SIGINT');
+    setTimeout(() => proc.emit('SIGINT'), 10);
+  });
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  expect(cancellation.signal.aborted).toBe(false);
+
+  proc.emit('SIGINT');
+  expect(cancellation.exitCode()).toBe(130);
+});
+
+test('SIGTERM cancels while an editor is open', async () => {
+  const { proc, cancellation } = listen();
+  await cancellation.ignoringKeys(async () => proc.emit('SIGTERM'));
+  expect(cancellation.exitCode()).toBe(143);
+});

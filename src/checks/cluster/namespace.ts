@@ -6,6 +6,7 @@ import { namespaceObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CheckInput, useContextNamespace } from '../../facts/check-input.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
+import { redact } from '../../values/redact.ts';
 import { orPass, report, unanswered } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
@@ -57,7 +58,7 @@ async function namespaceBlockers(api: ReadApi, name: string): Promise<string[]> 
   if (!found.ok) return [];
   return found.value.status.conditions
     .filter(({ type, status }) => status === 'True' && /Finalizers|Failure/.test(type))
-    .map(({ message }) => message ?? '')
+    .map(({ message }) => redact(message ?? ''))
     .filter((message) => message !== '');
 }
 

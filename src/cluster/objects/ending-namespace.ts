@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { redact } from '../../values/redact.ts';
 import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
 import { describeHeld, findHeldObjects } from './finalizers.ts';
@@ -59,7 +60,7 @@ async function describeDeadApi(
       : '.';
   return {
     message: `APIService ${name} does not answer. Until it does, no namespace of this cluster can be deleted.`,
-    ...(reason && { why: reason }),
+    ...(reason && { why: redact(reason) }),
     next: [
       `Restore ${service ?? 'the add-on that serves it'}.`,
       owner

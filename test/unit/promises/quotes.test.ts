@@ -122,3 +122,16 @@ test('a refusal of helm is masked without a cluster, too', async () => {
   await writeFile(join(lab.directory, 'my.yaml'), `extraObjects: ['{{ fail "${quote}" }}']`);
   await expectMasked(lab, `render -f my.yaml ${variable}`);
 });
+
+test('what holds a terminating namespace is quoted without the password', async () => {
+  const lab = await openLab();
+  const answer = (path: RegExp, status: Stored) =>
+    answerWith(lab, path, 200, JSON.stringify({ metadata: { name: 'xerv' }, status }));
+  const message = `metrics.k8s.io/v1beta1: ${quote}`;
+  answer(/namespaces\/xerv$/, {
+    phase: 'Terminating',
+    conditions: [{ type: 'NamespaceDeletionDiscoveryFailure', status: 'True', message }],
+  });
+  answer(/apiservices\//, { conditions: [{ type: 'Available', status: 'False', message }] });
+  await expectMasked(lab, `check ${variable}`);
+});

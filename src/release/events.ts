@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { NamedValue } from '../values/name-value.ts';
 import type { Path, Scalar } from '../values/tree.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 import type { AtRiskPipelines, Preview } from './preview.ts';
@@ -22,14 +23,6 @@ export const rejectedPipeline = Symbol('rejectedPipeline');
 export const readyFix = Symbol('readyFix');
 
 export type Assignment = readonly [path: Path, value: Scalar];
-
-/** A value of the chart, without its content. */
-export interface NamedValue {
-  /** As `--set` takes it: `extraContainers[0].command`. */
-  readonly path: string;
-  /** Its file and line, preset or flag, if this command has read it from there. */
-  readonly source?: string;
-}
 
 /** Where the values set a container's image and resources. */
 export interface ContainerValues {

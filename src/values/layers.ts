@@ -3,7 +3,7 @@ import { mergeTrees } from './merge.ts';
 import { overlap } from './path.ts';
 import type { Pipeline } from './pipeline.ts';
 import { maskSet } from './set-literal.ts';
-import { deleteNode, getNode, isTree, type Path, type Tree } from './tree.ts';
+import { deleteNode, existingStart, getNode, isTree, type Path, type Tree } from './tree.ts';
 
 /** The source of a layer of values. */
 export type Origin =
@@ -61,7 +61,9 @@ function setsPath(layer: Layer, path: Path): boolean {
   const own = getNode(layer.values, path);
   // A `--set` beyond the end of a list fills the gap with null.
   if (own === null) return true;
-  if (own !== undefined) return layer.typed?.some((typed) => overlap(typed, path)) ?? true;
+  if (layer.typed?.every((typed) => !overlap(typed, existingStart(layer.values, path))))
+    return false;
+  if (own !== undefined) return true;
   return path.some((_, length) => {
     const parent = path.slice(0, length);
     const node = getNode(layer.values, parent);

@@ -1,38 +1,71 @@
 import { chartDefaults } from './chart-values.ts';
 import { findLine } from './file/find-line.ts';
-import { type Layers, originOf } from './layers.ts';
+import { type Layer, type Layers, originOf, userValues } from './layers.ts';
 import { printPath } from './path.ts';
-import { hasNode, type Path } from './tree.ts';
+import { existingStart, getNode, hasNode, isTree, leaves, type Path } from './tree.ts';
 
-/**
- * Says where the user gave a value, such as `values.yaml, line 3`, `--set` or `preset redis`. It never
- * holds the value itself. Undefined for a default, and for a value of the live release.
- */
-export function sourceOf(layers: Layers, path: Path): string | undefined {
-  const origin = originOf(layers, path);
-  const parent = path.slice(0, -1);
+/** A place that gives a value, or a part of it. */
+export interface ValueSource {
+  /** The source in words, such as `values.yaml, line 3`, `--set` or `preset redis`. */
+  readonly name: string;
+  /** The path of a values file. A preset and standard input have none. */
+  readonly file?: string;
+  readonly line?: number;
+}
+
+/** A value of the chart, without its content. */
+export interface NamedValue {
+  /** As `--set` takes it: `extraContainers[0].command`. */
+  readonly path: string;
+  /** The names of `sources` in one text. */
+  readonly source?: string;
+  /** From the weakest to the strongest. Absent unless this command has read a part of the value. */
+  readonly sources?: readonly ValueSource[];
+}
+
+/** Finds every source that has a part in a value. */
+export function locateValue(path: Path, layers: Layers): NamedValue {
+  const behind = layersBehind(path, layers).filter(({ origin }) => origin.kind !== 'secret');
+  if (behind.every(({ origin }) => origin.kind === 'live')) return { path: printPath(path) };
+  const byName = new Map(
+    behind.map((layer) => sourceOf(layer, path)).map((one) => [one.name, one]),
+  );
+  return {
+    path: printPath(path),
+    source: [...byName.keys()].join('; '),
+    sources: [...byName.values()],
+  };
+}
+
+/** Leaves out a layer whose whole part the later layers override. */
+function layersBehind(path: Path, layers: Layers): Layers {
+  const values = userValues(layers);
+  const given = existingStart(values, path);
+  const node = getNode(values, given) ?? null;
   // A key that the user left out belongs to the map around it, unless the chart defines that map.
-  if (!origin) return hasNode(chartDefaults, parent) ? undefined : sourceOf(layers, parent);
+  if (given.length < path.length && isTree(node) && hasNode(chartDefaults, given)) return [];
+  const origins = new Set([...leaves(node, given)].map((leaf) => originOf(layers, leaf.path)));
+  return layers.filter(({ origin }) => origins.has(origin));
+}
+
+function sourceOf({ origin, values, readAgain }: Layer, path: Path): ValueSource {
   switch (origin.kind) {
     case 'file': {
-      if (origin.path === '-') return 'standard input';
-      const layer = layers.findLast((one) => one.origin === origin);
-      const line = layer && findLine(layer.readAgain?.(origin.path) ?? '', layer.values, path);
-      return line ? `${origin.path}, line ${line}` : origin.path;
+      const file = origin.path;
+      if (file === '-') return { name: 'standard input' };
+      const line = findLine(readAgain?.(file) ?? '', values, path);
+      return line ? { name: `${file}, line ${line}`, file, line } : { name: file, file };
     }
     case 'preset':
-      return `preset ${origin.name}`;
+      return { name: `preset ${origin.name}` };
     case 'flag':
     case 'set':
-      return origin.flag;
+      return { name: origin.flag };
     default:
-      return undefined;
+      return { name: 'the current release' };
   }
 }
 
-/** Names a value with its source, such as `extraVolumeMounts[0] (values.yaml, line 3)`. */
-export const nameValue = (path: Path, layers: Layers): string =>
-  withSource(printPath(path), sourceOf(layers, path));
-
-export const withSource = (path: string, source: string | undefined): string =>
+/** Names a value with its sources, such as `extraVolumeMounts[0] (values.yaml, line 3)`. */
+export const nameValue = ({ path, source }: NamedValue): string =>
   source ? `${path} (${source})` : path;

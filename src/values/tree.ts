@@ -36,6 +36,10 @@ export function hasNode(root: TreeNode | undefined, path: Path): boolean {
   return getNode(root, path) !== undefined;
 }
 
+/** Cuts a path before its first step that leads to no node. */
+export const existingStart = (root: Tree, path: Path): Path =>
+  path.filter((_, index) => hasNode(root, path.slice(0, index + 1)));
+
 /**
  * A copy of `root` with `value` at `path`. Creates missing maps and lists on the way, also in place
  * of null, and fills gaps in lists with null.

@@ -7,7 +7,7 @@ import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { isInSecurityContext } from '../../values/dropping-nulls.ts';
-import { nameValue } from '../../values/name-value.ts';
+import { locateValue, nameValue } from '../../values/name-value.ts';
 import { printPath, upToList } from '../../values/path.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import { fail, orElse } from '../results.ts';
@@ -120,7 +120,7 @@ function findValue(object: ManifestObject, field: Path, { given, values }: Check
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
   const { result, path, said } = refused;
   const { why, remedies } = explainValue(refused, input);
-  const name = nameValue(path, input.layers ?? []);
+  const name = nameValue(locateValue(path, input.layers ?? []));
   return fail(`The API server refuses ${name}${why ? `: ${why}` : ''}.`, {
     evidence: [`${result.object}: ${said}`],
     remedies,

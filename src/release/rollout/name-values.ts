@@ -9,10 +9,10 @@ import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { diffTrees } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
-import { sourceOf, withSource } from '../../values/name-value.ts';
+import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
 import { overlap, printPath } from '../../values/path.ts';
 import { getNode, leaves, type Path, type Tree } from '../../values/tree.ts';
-import type { Diagnosis, NamedValue } from '../events.ts';
+import type { Diagnosis } from '../events.ts';
 import {
   hasXervImage,
   upgradeWithImage,
@@ -67,16 +67,12 @@ export function findSources(
   failing: FailingValues | undefined,
 ): NamedValue[] {
   const distinct = new Map(paths.map((path) => [printPath(path), path]));
-  return [...distinct].map(([printed, path]) => {
-    const source = sourceOf(failing?.layers ?? [], path);
-    return { path: printed, ...(source && { source }) };
-  });
+  return [...distinct.values()].map((path) => locateValue(path, failing?.layers ?? []));
 }
 
 /** Says which values a diagnosis points to, and which have changed. It prints no value's content. */
 export function describeValues({ values, changes, changedSince }: Partial<Diagnosis>): string[] {
-  const list = (named: readonly NamedValue[]) =>
-    joinWithAnd(named.map(({ path, source }) => withSource(path, source)));
+  const list = (named: readonly NamedValue[]) => joinWithAnd(named.map(nameValue));
   const since = changedSince ? `since revision ${changedSince}` : 'from the defaults';
   return [
     ...(values ? [`Check the ${values.length > 1 ? 'values' : 'value'} ${list(values)}.`] : []),

@@ -1,5 +1,5 @@
 import { isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
-import { areEqual, getNode, hasNode, type Path, type Tree } from '../tree.ts';
+import { areEqual, existingStart, getNode, type Path, type Tree } from '../tree.ts';
 import { helmYaml, maxAliasCount } from '../yaml.ts';
 import { startOf } from './source-text.ts';
 
@@ -9,7 +9,7 @@ import { startOf } from './source-text.ts';
  * @returns undefined if the text no longer has that value
  */
 export function findLine(text: string, values: Tree, path: Path): number | undefined {
-  const written = path.filter((_, index) => hasNode(values, path.slice(0, index + 1)));
+  const written = existingStart(values, path);
   const lineCounter = new LineCounter();
   try {
     const options = { ...helmYaml, lineCounter, logLevel: 'silent' } as const;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stackLayers } from '../../../src/plan/input/stack-layers.ts';
 import { parseValuesFile } from '../../../src/values/file/values-file.ts';
-import type { Origin } from '../../../src/values/layers.ts';
-import { nameValue, sourceOf } from '../../../src/values/name-value.ts';
+import { type Origin, originOf } from '../../../src/values/layers.ts';
+import { locateValue, nameValue } from '../../../src/values/name-value.ts';
 import { parsePath } from '../../../src/values/path.ts';
 import { makeTestDirectory } from '../../support/raw-chart.ts';
 
@@ -14,8 +14,9 @@ async function layerOf(text: string) {
   const parsed = parseValuesFile(text, path, true);
   if (!parsed.ok) throw new Error('the file is invalid');
   const { layers } = stackLayers({ files: [{ path, values: parsed.document.toTree() }] });
-  const source = (name: string) => sourceOf(layers, parsePath(name) ?? [])?.replace(path, 'FILE');
-  return { path, source };
+  const source = (name: string) =>
+    locateValue(parsePath(name) ?? [], layers).source?.replace(path, 'FILE');
+  return { path, source, layers };
 }
 
 const text = `# Ours.
@@ -67,5 +68,46 @@ test.each<[Origin, string]>([
   [{ kind: 'file', path: '-' }, 'args (standard input)'],
   [{ kind: 'live', revision: 1 }, 'args'],
 ])('a value from %j is named %s', (origin, name) => {
-  expect(nameValue(['args'], [{ origin, values: { args: ['hunter22'] } }])).toBe(name);
+  expect(nameValue(locateValue(['args'], [{ origin, values: { args: ['hunter22'] } }]))).toBe(name);
+});
+
+test('lists the sources from the weakest to the strongest, with file and line', async () => {
+  const base = await layerOf('args: []\nimage: { repository: wrong }\n');
+  const prod = await layerOf('image: { pullPolicy: Always }\n');
+  expect(locateValue(['image'], [...base.layers, ...prod.layers]).sources).toEqual([
+    { name: `${base.path}, line 2`, file: base.path, line: 2 },
+    { name: `${prod.path}, line 1`, file: prod.path, line: 1 },
+  ]);
+});
+
+function stackWith(...expressions: string[]) {
+  const values = { image: { tag: 'a' }, extraContainers: [{ name: 'a' }, { name: 'b' }] };
+  return stackLayers(
+    {
+      files: [{ path: 'mine.yaml', values }],
+      sets: expressions.map((expression) => ({ kind: 'set', expression })),
+    },
+    { revision: 1, values: { nodeSelector: { pool: 'a' } } },
+  ).layers;
+}
+
+test.each([
+  {
+    path: 'image',
+    sets: ['image.pullPolicy=Always', 'image.repository=a'],
+    source: 'mine.yaml; --set',
+  },
+  { path: 'image', sets: ['image.tag=b'], source: '--set' },
+  { path: 'image.tag', sets: ['image=null'], source: '--set' },
+  { path: 'extraContainers[1]', sets: ['extraContainers[1].image=b'], source: 'mine.yaml; --set' },
+  { path: 'extraContainers[0].image', sets: ['extraContainers[1].image=b'], source: 'mine.yaml' },
+  { path: 'extraContainers[2].image', sets: ['extraContainers[2].name=c'], source: '--set' },
+  { path: 'nodeSelector', sets: ['nodeSelector.zone=b'], source: 'the current release; --set' },
+])('with $sets, $path comes from $source', ({ path, sets, source }) => {
+  expect(locateValue(parsePath(path) ?? [], stackWith(...sets)).source).toBe(source);
+});
+
+test('a key that one item lacks does not come from the --set of another item', () => {
+  const layers = stackWith('extraContainers[1].image=b');
+  expect(originOf(layers, ['extraContainers', 0, 'image'])?.kind).toBe('file');
 });

@@ -83,7 +83,11 @@ test.each(slips)('$name names $path', async ({ name, path, container, waits }) =
 
   expect(kind).toBe(waits ? 'timeout' : 'failing');
   const named = [...(diagnosis?.values ?? []), ...(diagnosis?.changes ?? [])];
-  expect(named).toContainEqual({ path: expect.stringContaining(path), source: 'preset mine' });
+  expect(named).toContainEqual({
+    path: expect.stringContaining(path),
+    source: 'preset mine',
+    sources: [{ name: 'preset mine' }],
+  });
   expect(text).toContain(path);
   if (container) expect(diagnosis?.message).toContain(`ontainer ${container} of `);
   expect(diagnosis?.message).not.toMatch(/failed to create|OCI runtime/);

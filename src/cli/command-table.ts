@@ -1,7 +1,18 @@
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
+
+/** The headings under which the help and the docs list the commands. */
+const taskTitles = {
+  change: 'Install and change',
+  prepare: 'Check before a change',
+  inspect: 'Inspect a release',
+  use: 'Use the API',
+  print: 'Print files',
+} as const;
+
 /** A command, for parsing, help and the docs. */
 export interface CommandDescription {
   readonly name: string;
+  readonly task: keyof typeof taskTitles;
   /** One line of help. */
   readonly summary: string;
   /** The positional argument, as usage shows it. */
@@ -44,7 +55,8 @@ export type FlagGroup =
 export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   install: {
     name: 'install',
-    summary: 'install XERV, or bring an existing release to exactly the given values',
+    task: 'change',
+    summary: 'install XERV, or bring a release to exactly the given values',
     groups: [
       'target',
       'values',
@@ -68,7 +80,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   upgrade: {
     name: 'upgrade',
-    summary: 'change an installed release: its live values, plus the ones you pass',
+    task: 'change',
+    summary: 'change a release: its live values, plus the ones you pass',
     groups: [
       'target',
       'upgrading',
@@ -92,7 +105,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   rollback: {
     name: 'rollback',
-    summary: 'return the release to an earlier revision (default: the last one that ran)',
+    task: 'change',
+    summary: 'return to an earlier revision (default: the last one that ran)',
     operand: '[REVISION]',
     groups: [
       'target',
@@ -113,13 +127,15 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   restart: {
     name: 'restart',
-    summary: 'replace the pods, so that they read changed Secrets and ConfigMaps',
+    task: 'change',
+    summary: 'replace the pods, so they read changed Secrets and ConfigMaps',
     groups: ['target', 'skipping', 'apply', 'rollout', 'structured', 'screen'],
     examples: ['create-xerv-deploy restart', 'create-xerv-deploy restart --yes -o json'],
   },
   uninstall: {
     name: 'uninstall',
-    summary: 'remove the release; lists its data first and asks what to do with it',
+    task: 'change',
+    summary: 'remove the release; lists its data and asks what to do with it',
     groups: [
       'target',
       'apply',
@@ -138,6 +154,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   'hand-over': {
     name: 'hand-over',
+    task: 'change',
     summary: 'make helm let go of a release that Flux or Argo CD has applied; stops no pod',
     groups: ['target', 'apply', 'structured', 'screen'],
     examples: [
@@ -147,7 +164,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   check: {
     name: 'check',
-    summary: 'report what will not work with these values on this cluster, and how to fix it',
+    task: 'prepare',
+    summary: 'report what will not work on this cluster, and how to fix it',
     groups: ['target', 'values', 'base', 'questions', 'judging', 'checks', 'findings', 'screen'],
     examples: [
       'create-xerv-deploy check --preset production-raft --preset istio',
@@ -157,7 +175,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   plan: {
     name: 'plan',
-    summary: 'show what would be created, changed, restarted and removed; changes nothing',
+    task: 'prepare',
+    summary: 'show what would be created, changed, restarted and removed',
     groups: [
       'target',
       'values',
@@ -179,31 +198,36 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   explain: {
     name: 'explain',
-    summary: 'explain what a check reads, why it matters and how to fix it; needs no cluster',
+    task: 'prepare',
+    summary: 'explain what a check reads, why it matters and how to fix it',
     operand: '[ID]',
     groups: ['structured', 'screen'],
     examples: ['create-xerv-deploy explain', 'create-xerv-deploy explain XV-301'],
   },
   status: {
     name: 'status',
-    summary: 'show the release, its pods and volumes, and explain what is wrong',
+    task: 'inspect',
+    summary: 'show the release, its pods and volumes, and what is wrong',
     groups: ['probing', 'target', 'structured', 'screen'],
     examples: ['create-xerv-deploy status -n xerv', 'create-xerv-deploy status -o json'],
   },
   list: {
     name: 'list',
-    summary: 'list the XERV releases and kept data in all namespaces that you may see',
+    task: 'inspect',
+    summary: 'list the releases and kept data in all namespaces you may see',
     groups: ['listing', 'target', 'structured', 'screen'],
     examples: ['create-xerv-deploy list', 'create-xerv-deploy list -n shop -o json'],
   },
   history: {
     name: 'history',
-    summary: 'list the revisions: when each was made, whether it ran, and what it changed',
+    task: 'inspect',
+    summary: 'list the revisions, whether they ran, and what they changed',
     groups: ['target', 'structured', 'screen'],
     examples: ['create-xerv-deploy history', 'create-xerv-deploy history -n shop -o json'],
   },
   get: {
     name: 'get',
+    task: 'inspect',
     summary: "print the release's values, manifest or pipeline",
     operand: 'values|manifest|pipeline',
     groups: ['getting', 'target', 'screen'],
@@ -215,12 +239,14 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   'api-key': {
     name: 'api-key',
+    task: 'use',
     summary: 'print the key that callers of the API need, and nothing else',
     groups: ['target', 'structured', 'screen'],
     examples: ['create-xerv-deploy api-key', 'create-xerv-deploy api-key -n shop -o json'],
   },
   logs: {
     name: 'logs',
+    task: 'inspect',
     summary: 'print the logs of all pods, each line with its pod',
     groups: ['logs', 'target', 'screen'],
     examples: [
@@ -231,19 +257,22 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   'port-forward': {
     name: 'port-forward',
-    summary: 'open the API on a local port until Ctrl+C (default: 8080, or a free one)',
+    task: 'use',
+    summary: 'open the API on a local port (default: 8080, or a free one)',
     operand: '[PORT]',
     groups: ['target', 'screen'],
     examples: ['create-xerv-deploy port-forward', 'create-xerv-deploy port-forward 9000 -n shop'],
   },
   render: {
     name: 'render',
+    task: 'print',
     summary: 'print the values and the manifests, for GitOps; needs no cluster',
     groups: ['values', 'questions', 'render', 'screen'],
     examples: ['create-xerv-deploy render --preset production-raft > xerv.yaml'],
   },
   presets: {
     name: 'presets',
+    task: 'print',
     summary: 'list the presets, or print one with its comments',
     operand: '[NAME]',
     groups: ['structured', 'screen'],
@@ -251,6 +280,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   dockerfile: {
     name: 'dockerfile',
+    task: 'print',
     summary: 'print a Dockerfile that builds an image of XERV from crates.io',
     groups: ['screen'],
     examples: [
@@ -260,7 +290,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   },
   completion: {
     name: 'completion',
-    summary: 'print a shell script that completes commands, flags and their values',
+    task: 'print',
+    summary: 'print a shell script that completes commands, flags and values',
     operand: 'SHELL',
     groups: ['screen'],
     examples: [
@@ -271,6 +302,18 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     ],
   },
 };
+
+export const commandsByTask = Object.entries(taskTitles).map(([task, title]) => ({
+  title,
+  commands: Object.values(commandTable).filter((command) => command.task === task),
+}));
+
+/** The examples in the program's own help: a first install, then how to review and apply an edit. */
+export const programExamples: readonly string[] = [
+  'create-xerv-deploy install --preset production-raft',
+  'create-xerv-deploy plan -f xerv-values.yaml',
+  'create-xerv-deploy install -f xerv-values.yaml --yes',
+];
 
 /** What `get` prints. */
 export const releaseParts = {

@@ -1,11 +1,13 @@
 import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { capitalise } from '../base/text.ts';
-import { type CommandName, commandNames } from '../shell/typed-command.ts';
+import type { CommandName } from '../shell/typed-command.ts';
 import {
   type CommandDescription,
+  commandsByTask,
   commandTable,
   type FlagGroup,
   findCommand,
+  programExamples,
 } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { type FlagName, flagsOf, flagText } from './flag-table.ts';
@@ -95,8 +97,13 @@ function programHelp(columns: number, isShort: boolean): string {
     '',
     'Usage: create-xerv-deploy [COMMAND] [FLAGS]',
     '',
-    'Commands:',
-    ...commandNames.map((name) => say(commandTable[name].summary, `  ${name.padEnd(14)}`)),
+    ...commandsByTask.flatMap(({ title, commands }) => [
+      `${title}:`,
+      ...commands.map(({ name, summary }) => say(summary, `  ${name.padEnd(14)}`)),
+      '',
+    ]),
+    'Examples:',
+    ...programExamples.map((example) => describeExample(example, columns)),
     '',
     say(
       'Without a command, a terminal gets the wizard. Otherwise a call with values is install, and one without values is upgrade --install.',
@@ -104,13 +111,7 @@ function programHelp(columns: number, isShort: boolean): string {
     'Flags of a command: create-xerv-deploy COMMAND --help',
   ];
   if (isShort)
-    return [
-      ...overview,
-      'Variables and exit codes: create-xerv-deploy --help',
-      'Examples:',
-      ...[commandTable.install, commandTable.upgrade].map(({ examples }) => `  ${examples[0]}`),
-      '',
-    ].join('\n');
+    return [...overview, 'Variables and exit codes: create-xerv-deploy --help', ''].join('\n');
   return [
     ...overview,
     'The version of this program: create-xerv-deploy --version',

@@ -1,7 +1,7 @@
 import { environmentVariable } from '../base/environment-variable.ts';
 import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
-import { commandTable, type FlagGroup } from './command-table.ts';
+import { commandsByTask, commandTable, type FlagGroup } from './command-table.ts';
 import type { Flag } from './flag.ts';
 import { flagsOf, flagText } from './flag-table.ts';
 import { groupTitles } from './help.ts';
@@ -13,13 +13,14 @@ export function commandLinePage(): string {
     '',
     'Generated from the tables in `src/cli` by `npm run generate`.',
     '',
-    '| command | what it does |',
-    '| --- | --- |',
-    ...commandNames.map((name) => {
-      const { summary, operand } = commandTable[name];
-      const shown = operand ? ` \`${inCell(operand)}\`` : '';
-      return `| [\`${name}\`](#${name})${shown} | ${summary} |`;
-    }),
+    '| task | command | what it does |',
+    '| --- | --- | --- |',
+    ...commandsByTask.flatMap(({ title, commands }) =>
+      commands.map(({ name, summary, operand }, index) => {
+        const shown = operand ? ` \`${inCell(operand)}\`` : '';
+        return `| ${index === 0 ? title : ''} | [\`${name}\`](#${name})${shown} | ${summary} |`;
+      }),
+    ),
     '',
     'Without a command, a terminal gets the wizard. Otherwise a call with values is `install`, and one without values is\n`upgrade --install`, which keeps the values of an installed release. `--version` prints the version.',
     "The program also takes [helm's commands and variables](helm.md).",

@@ -4,6 +4,7 @@ import { commandTable } from '../../../src/cli/command-table.ts';
 import type { Flag } from '../../../src/cli/flag.ts';
 import { flagsOf, flagTable, flagText } from '../../../src/cli/flag-table.ts';
 import { helpFor } from '../../../src/cli/help.ts';
+import { parseInvocation } from '../../../src/cli/parse.ts';
 import { commandNames } from '../../../src/shell/typed-command.ts';
 
 const helpOf = (...args: string[]) => helpFor([...args, '--help']) ?? '';
@@ -14,6 +15,20 @@ describe('help', () => {
     for (const name of commandNames) expect(helpOf()).toContain(`  ${name} `);
     for (const code of Object.values(exitCodes))
       expect(helpOf()).toMatch(new RegExp(`^  ${code} `, 'm'));
+  });
+
+  it('lists each command once, below its task', () => {
+    const listed = helpOf().match(/(?<=^ {2})[a-z-]+(?= {2})/gm);
+    expect(listed?.toSorted()).toEqual(commandNames.toSorted());
+    expect(helpOf()).toMatch(/\n\nUse the API:\n {2}api-key .*\n {2}port-forward .*\n\n/);
+  });
+
+  it.each(['--help', '-h'])('%s gives three examples that the program accepts', (flag) => {
+    const [, block = ''] = /Examples:\n(.*?)\n\n/s.exec(helpFor([flag], 80, true) ?? '') ?? [];
+    const examples = block.split('\n').map((line) => line.trim().split(' ').slice(1));
+    expect(examples).toHaveLength(3);
+    for (const args of examples)
+      expect(parseInvocation(args, {})).toMatchObject({ command: args[0], problems: [] });
   });
 
   it.each(commandNames)('of %s shows each of its flags', (name) => {

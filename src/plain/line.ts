@@ -9,6 +9,8 @@ export interface Line {
   readonly label?: string;
   readonly sign?: Sign;
   readonly tone?: 'strong' | 'faint';
+  /** Marks the empty line of a review below which the lines stay in sight while the rest scrolls. */
+  readonly isDivider?: boolean;
 }
 
 /** Width of the column for labels. */

@@ -20,34 +20,50 @@ import {
   withFlagRemedies,
 } from './warning-lines.ts';
 
+interface ScreenOptions {
+  /** Whether the terminal lacks the room for three warnings with their fixes. */
+  readonly isSmall: boolean;
+  /** Whether an earlier screen has listed XERV's limits. */
+  readonly hasSeenLimits: boolean;
+}
+
 /**
- * The wizard's review of an install. A count of the warnings leads, so that the choices fit on the
- * first page. Long lists are cut here, and complete in the details.
- * @param isSmall whether the terminal lacks the room for three warnings with their fixes
+ * The wizard's review of an install: a count of the warnings, the table, then the warnings.
+ * Long lists are cut here, and complete in the details.
  */
-export function installScreen(plan: Plan, isSmall: boolean): readonly Line[] {
+export function installScreen(
+  plan: Plan,
+  { isSmall, hasSeenLimits }: ScreenOptions,
+): readonly Line[] {
   const { review, preview } = plan;
   // The choices name the volumes, which is enough if all of them are new.
   const isAllNew =
     review.choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
+  const table = [
+    ...effectLines(plan),
+    ...foldUnused(review.choices),
+    ...pipelineLines(plan),
+    ...valueLines(plan, maxOnScreen),
+    ...noteLines(review.notices),
+    ...labelled('In total', review.totals ?? []),
+    ...limitLines(hasSeenLimits ? review.chosenLimits : review.limits),
+    ...objectLines(plan, maxOnScreen),
+    ...(isAllNew ? [] : dataLines(plan)),
+    ...briefStepLines(plan),
+  ];
+
   const warnings = warningLines(plan, maxOnScreen);
-  const values = valueLines(plan, maxOnScreen);
   const count = warnings.filter(({ sign }) => sign === 'warning').length;
   const isBrief = isSmall && count > 2;
   const heading = [`${counted(count, 'warning')} below`, describePassed(plan)].filter(Boolean);
   const text = heading.join(', ') + (isBrief ? '. The details have the fixes.' : '');
+
   return [
-    ...effectLines(plan),
+    ...atRiskLines(preview),
     ...(count > 0 ? [{ text, sign: 'warning' } as const] : passedLines(plan)),
-    ...foldUnused(plan.review.choices),
-    ...pipelineLines(plan),
-    ...(isBrief ? [...warnings.filter(({ sign }) => sign), ...values] : [...values, ...warnings]),
-    ...labelled('In total', plan.review.totals ?? []),
-    ...limitLines(plan),
-    ...objectLines(plan, maxOnScreen),
-    ...(isAllNew ? [] : dataLines(plan)),
-    ...briefStepLines(plan),
-    ...noteLines(review.notices),
+    ...table,
+    ...(warnings.length > 0 ? [{ ...blank, isDivider: true }] : []),
+    ...(isBrief ? warnings.filter(({ sign }) => sign) : warnings),
   ];
 }
 
@@ -71,7 +87,7 @@ function foldUnused(rows: readonly ReviewRow[]): readonly Line[] {
   });
 }
 
-const limitLines = ({ review: { limits } }: Plan) => labelled('Limits', limits ? [limits] : []);
+const limitLines = (limits?: string) => labelled('Limits', limits ? [limits] : []);
 
 /** A command's prompt follows this text, so the most important lines come last. */
 export function installLines(plan: Plan): readonly Line[] {
@@ -80,16 +96,17 @@ export function installLines(plan: Plan): readonly Line[] {
     ...pipelineLines(plan),
     ...valueLines(plan),
     ...labelled('In total', plan.review.totals ?? []),
+    ...limitLines(plan.review.limits),
     blank,
     ...objectLines(plan),
     ...dataLines(plan),
     ...noteLines(plan.review.notices),
     ...stepLines(plan.preview.steps),
     ...onFailureLines(plan),
-    blank,
     ...effectLines(plan),
+    blank,
+    ...atRiskLines(plan.preview),
     ...failureLines(plan.findings),
-    ...limitLines(plan),
     ...warningLines({ ...plan, findings: plan.findings.map(withFlagRemedies) }),
     ...passedLines(plan),
   ];
@@ -115,7 +132,6 @@ function effectLines(plan: Plan): readonly Line[] {
       'Pods',
       preview.disruption.map(({ workload, message }) => `${workload}: ${message}`),
     ),
-    ...atRiskLines(preview),
   ];
 }
 

@@ -16,7 +16,10 @@ import { firstFailureLines } from './warning-lines.ts';
  * Returns the review as the wizard's screen. An outage and the failed checks come first.
  * @param hasKey whether a key fixes the first failed check, so that its fix need not be described
  */
-export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {}): Line[] {
+export function reviewScreen(
+  plan: Plan,
+  { hasKey = false, isSmall = false, hasSeenLimits = false } = {},
+): Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
   // Warnings name commands, but the wizard's user presses keys instead.
   const notices = plan.review.notices.map((notice) =>
@@ -24,7 +27,8 @@ export function reviewScreen(plan: Plan, { hasKey = false, isSmall = false } = {
   );
   const shown = { ...plan, review: { ...plan.review, notices } };
   const majority = majorityLines(plan, adviceForKeys);
-  if (!plan.change.live) return [...majority, ...failures, ...installScreen(shown, isSmall)];
+  if (!plan.change.live)
+    return [...majority, ...failures, ...installScreen(shown, { isSmall, hasSeenLimits })];
   return [
     ...majority,
     ...failures,

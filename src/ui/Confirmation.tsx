@@ -36,7 +36,9 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const mayAgree = refusal === undefined && isRead && isShown;
   const [text, setText] = useState('');
   const { columns, rows } = useWindowSize();
-  const lines = (rows < roomyRows && screen.briefLines) || screen.lines;
+  const lines = (rows < roomyRows && screen.briefLines) || screen.lines || [];
+  // A failed check needs the room, and the user cannot agree until it is fixed.
+  const divider = refusal === undefined ? lines.findIndex(({ isDivider }) => isDivider) : -1;
   const longest = reasonRows * (columns - 2);
   const act = (input: string, key: Key, text = '') => {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
@@ -82,7 +84,8 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   return (
     <Screen
       title={title}
-      lines={lines}
+      lines={divider < 0 ? lines : lines.slice(0, divider)}
+      pinned={divider < 0 ? undefined : lines.slice(divider + 1)}
       keys={mayAgree && !isTyping ? [`y ${verb}`] : []}
       actions={actionsBeside(mayAgree ? text : '', actions)}
       hint={needsHint && mayAgree && !isTyping ? `Press y to ${verb}.` : undefined}

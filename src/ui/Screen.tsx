@@ -1,5 +1,6 @@
 import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
 import { type ReactNode, useContext, useEffect, useRef, useState } from 'react';
+import { counted } from '../base/text.ts';
 import { minScreenSize } from '../cli/terminal.ts';
 import type { Line, Sign } from '../plain/line.ts';
 import { explainWords } from '../wizard/glossary.ts';
@@ -21,6 +22,8 @@ interface ScreenProps {
   readonly title: string;
   readonly sign?: Sign | undefined;
   readonly lines?: readonly Line[] | undefined;
+  /** These follow the content, and stay in sight while it scrolls. If too long, they scroll after it. */
+  readonly pinned?: readonly Line[] | undefined;
   readonly trail?: Trail | undefined;
   /** How many rows the question needs. Where the whole trail does not fit beside them, it takes one row. */
   readonly neededRows?: number;
@@ -72,8 +75,17 @@ export function Screen(props: ScreenProps) {
 }
 
 /** The words and keys of a screen. */
-function HelpFrame({ title, lines = [], actions = [], childrenText = '' }: ScreenProps) {
-  const texts = [...lines.flatMap(({ label = '', text }) => [label, text]), childrenText];
+function HelpFrame({
+  title,
+  lines = [],
+  pinned = [],
+  actions = [],
+  childrenText = '',
+}: ScreenProps) {
+  const texts = [
+    ...[...lines, ...pinned].flatMap(({ label = '', text }) => [label, text]),
+    childrenText,
+  ];
   const words = explainWords([title, ...texts, ...actions.map(({ label }) => label)].join('\n'));
   return (
     <Frame
@@ -101,7 +113,7 @@ function HelpFrame({ title, lines = [], actions = [], childrenText = '' }: Scree
 function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const { title, lines = [], keys = [], actions = [], follow, backLabel, isTyping = false } = props;
   const { bottom, children, hasHelp, isHelp = false } = props;
-  const { trail, neededRows = 6, below } = props;
+  const { trail, neededRows = 6, below, pinned } = props;
   const { columns, rows } = useWindowSize();
   const wholeTrail = trail && frameRows + trail.topics.length + neededRows <= rows && trail;
   const { place } = useContext(Look);
@@ -109,7 +121,12 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const content = useRef<DOMElement>(null);
   const room = useBoxMetrics(viewport).height;
   const { height } = useBoxMetrics(content);
-  const last = Math.max(0, height - room);
+  const overflow = Math.max(0, height - room);
+  const pinnedContent = useRef<DOMElement>(null);
+  const bottomBox = useRef<DOMElement>(null);
+  const freeRows = rows - frameRows - useBoxMetrics(bottomBox).height;
+  const pinnedRoom = Math.max(minPinnedRows, freeRows - rowsAbovePinned);
+  const last = overflow + Math.max(0, useBoxMetrics(pinnedContent).height - pinnedRoom);
   const [scroll, setScroll] = useState(0);
   // After paging, the highlighted row may be off the screen until the cursor moves.
   const [pagedAt, setPagedAt] = useState<number>();
@@ -189,10 +206,10 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
       <Box
         ref={viewport}
         flexDirection="column"
-        flexGrow={1}
+        flexGrow={pinned ? 0 : 1}
         flexShrink={1}
         overflow="hidden"
-        contentOffsetY={offset}
+        contentOffsetY={Math.min(offset, overflow)}
       >
         <Box ref={content} flexDirection="column" flexShrink={0}>
           {wholeTrail ? (
@@ -205,7 +222,26 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
           {below}
         </Box>
       </Box>
-      {bottom && <Box flexShrink={0}>{bottom}</Box>}
+      {pinned && (
+        <Box flexDirection="column" flexGrow={1} flexShrink={0}>
+          <Text dimColor>
+            {offset < overflow ? `↓ ${counted(overflow - offset, 'more line')}` : ' '}
+          </Text>
+          <Box
+            flexDirection="column"
+            maxHeight={pinnedRoom}
+            overflow="hidden"
+            contentOffsetY={Math.max(0, offset - overflow)}
+          >
+            <Box ref={pinnedContent} flexDirection="column" flexShrink={0}>
+              <Lines lines={pinned} />
+            </Box>
+          </Box>
+        </Box>
+      )}
+      <Box ref={bottomBox} flexShrink={0}>
+        {bottom}
+      </Box>
       <Box flexShrink={0} height={1}>
         {props.hint && <Text color="yellow">{props.hint}</Text>}
       </Box>
@@ -228,6 +264,10 @@ function keyGap(keys: readonly string[], room: number): number {
 
 /** The heading and the keys, with their margins. */
 export const frameRows = 5;
+
+/** Pinned lines leave room for the main choices of an install, except on the smallest screens. */
+const rowsAbovePinned = 9;
+const minPinnedRows = 2;
 
 const keyHelp: readonly Line[] = [
   { label: '↑ ↓', text: 'move, or scroll a long text' },

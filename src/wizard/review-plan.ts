@@ -197,7 +197,7 @@ async function showPlan(
   failed: readonly Finding[],
   moreKeys: readonly KeyAction[],
 ) {
-  const { ui, context, manualChanges: choice } = state;
+  const { ui, context, hasSeenLimits = false, manualChanges: choice } = state;
   const { findings, preview, review } = plan;
   const { target, action } = plan.change;
   const fixes =
@@ -216,8 +216,8 @@ async function showPlan(
   const verb = isUpgrade ? 'Upgrade' : 'Change';
   const screen = {
     title: `${action === 'install' ? 'Install' : verb} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen(shown, { hasKey }),
-    briefLines: reviewScreen(shown, { hasKey, isSmall: true }),
+    lines: reviewScreen(shown, { hasKey, hasSeenLimits }),
+    briefLines: reviewScreen(shown, { hasKey, hasSeenLimits, isSmall: true }),
     endsWithRisks: action !== 'install',
     verb: action,
     refusal: whyNotYet(failed, keys),

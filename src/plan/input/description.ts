@@ -17,6 +17,8 @@ export function reviewDescription(text: string | undefined, makesRevision: boole
         ? [{ label: 'Description', text: maskMessage(text).replace(/\s+/g, ' ') }]
         : [],
     notices:
-      text && !makesRevision ? ['There is no new revision to store the description in.'] : [],
+      text && !makesRevision
+        ? [{ label: 'Description', text: 'There is no new revision to store the description in.' }]
+        : [],
   };
 }

@@ -204,7 +204,7 @@ function describeLosses(
   inFile: Tree,
   replaced: readonly Difference[],
   pendingEdits: readonly Difference[],
-): string[] {
+): Notice[] {
   // The user knows a file that the command has read.
   if (isTopmostFile) return [];
   // A failed command leaves the name of its Secret in the file. That name is not the user's edit.
@@ -221,7 +221,7 @@ function describeLosses(
     ...describeUnapplied(
       shown,
       oldValues.filter((value) => isByUser(value) && !isNamed(value)),
-    ),
+    ).map((text) => ({ label: 'Values file', text })),
   ];
 }
 

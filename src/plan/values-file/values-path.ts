@@ -9,6 +9,7 @@ import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
 import type { ReleaseName, Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
+import type { Note } from '../notice.ts';
 
 export const defaultName = 'xerv-values.yaml';
 
@@ -48,7 +49,7 @@ export async function choosePath(
   context: CommandContext,
   target: FileOwner,
   fallback?: string,
-): Promise<{ readonly path: string; readonly notice?: string }> {
+): Promise<{ readonly path: string; readonly notice?: Note }> {
   const named = namedPath(context, fallback);
   if (named !== undefined) return { path: named };
   const usual = pathOf(context);
@@ -70,7 +71,11 @@ export async function choosePath(
   if (ownFile || !usualMismatch) return { path: ownFile?.path ?? usual };
   const path = files.find(({ owner }) => !owner)?.path ?? usual;
   const shown = shownPath(path, context.workingDirectory);
-  return { path, notice: `${usualMismatch} This release’s values go to ${shown}.` };
+  const fullText = `${usualMismatch} This release’s values go to ${shown}.`;
+  return {
+    path,
+    notice: { label: 'Values file', text: `${shown} (the usual file is taken)`, fullText },
+  };
 }
 
 /** @param place the namespace and the release, joined by a dash */

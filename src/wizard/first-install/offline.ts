@@ -47,15 +47,14 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       values: given,
     }),
     ...warningsOf(state).map(({ message }) => message),
-    notice,
     old.exists &&
       old.text !== file.text &&
       `This replaces ${file.shown}. ${await describeCopy(path, file.shown)}`,
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
     ...describeSuspected(file.shown, given),
     'No cluster was checked.',
-    limitsNote(values),
   ];
+  const limits = state.hasSeenLimits ? '' : limitsNote(values);
   const reply = await ui.review({
     title: 'Write the values file?',
     lines: [
@@ -63,8 +62,9 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       ...layersWithSecrets.flatMap(({ pipeline }) =>
         pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
       ),
-      { text: '' },
-      { label: 'Values file', text: file.shown },
+      notice ?? { label: 'Values file', text: file.shown },
+      ...(limits ? [{ label: 'Limits', text: limits }] : []),
+      { text: '', isDivider: true },
       ...warnings.flatMap((text) => (text ? { text, sign: 'warning' as const } : [])),
       ...problems.flatMap(problemLines),
     ],

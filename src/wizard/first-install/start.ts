@@ -111,9 +111,14 @@ async function chooseStart(
     const session = left.find((row) => isSession(row) && row.option.value === selected);
     if (session) return continueFrom(state, session);
     const chosen = await completeStart(state, left, reply);
-    if (chosen) return { kind: 'chosen', state: chosen };
+    const hasSeenLimits = showsLimits(ownData, left);
+    if (chosen) return { kind: 'chosen', state: { ...chosen, hasSeenLimits } };
   }
 }
+
+/** A returning user has seen XERV's limits, and the additional options need their rows. */
+const showsLimits = (ownData: OwnData | undefined, left: readonly LeftBehind[]): boolean =>
+  !ownData && left.length === 0;
 
 function startScreen(
   state: WizardState,
@@ -125,8 +130,7 @@ function startScreen(
   const text = ownData?.text ?? otherData;
   // Both keys would not fit in one row, and the list of releases leads to a new namespace, too.
   const switchKey = otherData || state.isSwitched ? releasesKey : namespaceKey;
-  // A returning user has seen XERV's limits, and the additional options need their rows.
-  const limits = ownData || left.length > 0 ? undefined : limitsNote();
+  const limits = showsLimits(ownData, left) && limitsNote();
   return {
     title: 'How do you want to run XERV?',
     lines: text ? [{ text }] : [],

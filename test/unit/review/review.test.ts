@@ -42,19 +42,20 @@ const withReview = (review: Partial<Plan['review']>): Plan => ({
   review: { ...plan.review, ...review },
 });
 
-test('the wizard’s review shows failures, then the choices, then the warnings, and truncates long lists', () => {
+test('the wizard’s review shows failures, then the table, then the warnings, and truncates long lists', () => {
   const texts = reviewScreen(plan).map(({ text }) => text);
   expect(texts).toEqual([
     'about XV-7 (XV-7)',
     ...['1', '2', '3', '4', '2 more', 'Do it.', 'about XV-8 (XV-8)'],
+    '6 warnings below, 1 check passed',
     '1 volume of 1Gi: DELETED with all data',
     'Deployment/xerv: 1 pod to restart',
-    '6 warnings below, 1 check passed',
     ...['Raft', '1, 2, 3, 4, 2 more'],
-    ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
-    ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more',
     'write the values',
+    '',
+    ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
+    ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
   ]);
   expect(reviewScreen(plan, { hasKey: true }).map(({ text }) => text)).not.toContain('Do it.');
 });

@@ -97,6 +97,25 @@ test.each([
   await untilDrawn('y upgrade');
 });
 
+test.each([
+  { offer: 'y install', typed: undefined, lastWarning: 'warning 9' },
+  { offer: 'Type prod', typed: { word: 'prod', why: 'Production.' }, lastWarning: 'warning 5' },
+])(
+  'beside $offer, warnings stay in sight below a long table, and scroll after it',
+  async ({ offer, typed, lastWarning }) => {
+    const { ui, stdin, untilDrawn } = openScreens();
+    const rowsOf = (name: string) =>
+      Array.from({ length: 30 }, (_, row) => ({ text: `${name} ${row}` }));
+    const lines = [...rowsOf('row'), { text: '', isDivider: true }, ...rowsOf('warning')];
+    void ui.review({ title: 'Install?', verb: 'install', lines, typed });
+    for (const text of ['row 7', '22 more lines', lastWarning, offer]) await untilDrawn(text);
+
+    stdin.write(end);
+
+    for (const text of ['row 29', 'warning 29']) await untilDrawn(text);
+  },
+);
+
 test('keys move closer together where that saves a row', async () => {
   const { ui, untilDrawn } = openScreens();
   const lines = Array.from({ length: 30 }, (_, row) => ({ text: `row ${row}` }));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
+import { noticeText } from '../../../../src/plan/notice.ts';
 import { findCompleteFiles, isStream } from '../../../../src/plan/values-file/edit-files.ts';
 import { compareFile, describeEdits } from '../../../../src/plan/values-file/edits.ts';
 import { planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';
@@ -60,7 +61,7 @@ async function plan(
     live: live && { revision: 1, values: live, valuesOf: async () => undefined },
   });
   if (planned.notices.length > 0) expectNoSecret(planned.notices, 'hunter2');
-  return { ...planned, text: printed(planned.notices.join('\n')) };
+  return { ...planned, text: printed(planned.notices.map(noticeText).join('\n')) };
 }
 
 describe('an object in extraObjects', () => {

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Problem } from '../../../../src/base/errors.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
+import { noticeText } from '../../../../src/plan/notice.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { cmd } from '../../../../src/shell/command.ts';
@@ -151,7 +152,12 @@ describe('the values file', () => {
   it('names the values of an uninstalled release that a new install drops', async () => {
     write('xerv-values.yaml', (await plan({ auth: { enabled: true } })).file?.text);
     expect((await plan({ replicaCount: 3 })).notices).toEqual([
-      native('This install does not apply these values of ./xerv-values.yaml: auth.enabled.'),
+      {
+        label: 'Values file',
+        text: native(
+          'This install does not apply these values of ./xerv-values.yaml: auth.enabled.',
+        ),
+      },
     ]);
   });
 
@@ -170,7 +176,7 @@ describe('the values file', () => {
       const { file, notices, problems } = await plan({}, { target: { ...lab, ...change } });
       expect(problems).toEqual([]);
       write(file?.shown ?? '', file?.text);
-      return [file?.shown, ...notices];
+      return [file?.shown, ...notices.map(noticeText)];
     };
     const kind = { context: 'kind-kind', identity: 'ca:2' };
     const recreated = { context: 'kind-kind', identity: 'ca:3' };

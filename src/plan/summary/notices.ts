@@ -1,0 +1,110 @@
+// The notices of an install or upgrade, by subject. `review.ts` puts them in order.
+
+import { servers } from '../../base/backends.ts';
+import { isInRange, isNewer } from '../../base/versions.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { describeFailure } from '../../release/record/describe-state.ts';
+import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
+import { versionIn } from '../../release/xerv-version.ts';
+import type { ExtractedSecrets } from '../../values/secrets.ts';
+import { getNode } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { Notice } from '../notice.ts';
+import { describeIgnoredChoices } from '../values/ignored-choices.ts';
+import { hasSavedFile } from '../values-file/kept-values.ts';
+import type { Planned } from './planned.ts';
+
+/** Says where the values differ from what the user typed, or from the user's files. */
+export function valuesNotices(context: CommandContext, planned: Planned): Notice[] {
+  const { request, draft, findings, files } = planned;
+  return [
+    ...describeIgnoredChoices(context, { ...draft, layers: request.layers ?? [], findings }),
+    ...files.undone,
+    ...(files.merge?.warning ? [files.merge.warning] : []),
+    ...files.leftBehind,
+  ];
+}
+
+/** Says what the change inherits from the live release. */
+export function releaseNotices(planned: Planned, makesRevision: boolean): Notice[] {
+  const { draft, withoutSteps } = planned;
+  return [
+    ...describeOtherChart(draft, versionIn(withoutSteps.manifest.objects)),
+    ...describeBase(planned, makesRevision),
+    ...draft.overrides.notices.map(releaseNote),
+  ];
+}
+
+const releaseNote = (text: string): Notice => ({ label: 'Release', text });
+
+/** Warns of a default version on kept data: only the values that the uninstall saved say what ran there. */
+export async function warnOfKeptData(
+  context: CommandContext,
+  { draft, request, compared }: Planned,
+) {
+  const { state, values, appVersion, session } = draft;
+  const used = compared.preview.data.flatMap(({ claim, fate }) => (fate === 'used' ? claim : []));
+  const kept = state.keptData?.ok ? state.keptData.value : [];
+  const mounts = kept.some(({ name, volume }) => used.includes(name) && volume.kind !== 'none');
+  if (!mounts || ['tag', 'digest'].some((key) => getNode(values, ['image', key]))) return [];
+  if (await hasSavedFile(context, session.target, request.input)) return [];
+  return [
+    `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or use the values file that the uninstall saved, if it saved one.`,
+  ];
+}
+
+/** Warns if the values hold XERV back, or of a downgrade to a named chart. XV-904 covers the bundled chart. */
+function describeOtherChart({ chart, chartVersion, appVersion, live }: Draft, version = '') {
+  if (live && isNewer(chartVersion, live.chartVersion) && isInRange(version, `<${appVersion}`))
+    return [
+      `The values pin XERV ${version}, but chart ${chartVersion} comes with ${appVersion}. To upgrade XERV, too, add --xerv-version ${appVersion}.`,
+    ];
+  if (chart.bundled || !live || !isNewer(live.chartVersion, chartVersion)) return [];
+  return [
+    `This takes the release back from chart ${live.chartVersion} to ${chartVersion}. An older XERV may not read the data of a newer one.`,
+  ];
+}
+
+/** Says if the live revision failed or is unfinished, because its values may be the cause. */
+function describeBase({ revisions, request, draft }: Planned, makesRevision: boolean): Notice[] {
+  if (!revisions) return [];
+  const { startsFromLive, isRetry } = request;
+  const { newest: live, isUnfinished } = revisions;
+  if (stateOf(revisions, live.revision) !== 'failed') {
+    if (!isUnfinished || !makesRevision) return [];
+    const keeps = startsFromLive ? ' and starts from its values' : '';
+    return [
+      `The rollout of revision ${live.revision} is not finished. This change replaces it${keeps}.`,
+    ];
+  }
+  if (!startsFromLive) return [releaseNote(describeFailure(revisions))];
+
+  const workingRevision = ranBefore(revisions);
+  const start = `Revision ${live.revision} failed. This starts from its values`;
+  // The user has no other revision to start from, or has already chosen this one.
+  if (workingRevision === undefined || isRetry) return [releaseNote(`${start}.`)];
+  const rollback = ownCommand(draft.session.target, 'rollback', String(workingRevision));
+  return [
+    advise(
+      `${start}, not those of revision ${workingRevision}, which ran before. To start from that one, roll back`,
+      rollback,
+    ),
+  ];
+}
+
+/** A password that goes into a Secret needs a warning only if helm's record already holds it. */
+export function describeMovedPasswords(movedPasswords: ExtractedSecrets['movedPasswords']) {
+  const recorded = movedPasswords.filter(({ origin }) => origin.kind === 'live');
+  const given = movedPasswords.filter(({ origin }) => origin.kind !== 'live');
+  return {
+    rows: given.map(({ backend }) => ({
+      label: 'Password',
+      text: `the ${servers[backend].product} URL goes into a Secret, not into the values`,
+    })),
+    notices: recorded.map(
+      ({ backend }) =>
+        `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`,
+    ),
+  };
+}

@@ -1,0 +1,55 @@
+import { isFinalHelm } from '../../apply/steps/step-kind.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { blocksRollback } from '../../cluster/objects/immutable-fields.ts';
+import type { Manifest, ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Preview } from '../../release/preview.ts';
+import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
+import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
+import type { Draft } from '../draft.ts';
+import type { Planned } from './planned.ts';
+
+/** Adds to the preview what the values files and helm's history say. */
+export function completePreview({
+  draft,
+  files,
+  withoutSteps,
+  compared,
+  revisions,
+}: Planned): Preview {
+  const { forgotten: forgottenFiles, merge } = files;
+  const workingRevision = revisions && lastWorkingRevision(revisions);
+  return {
+    ...compared.preview,
+    ...(forgottenFiles && { forgottenFiles }),
+    ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
+    upgradeNotes: notesOf(draft, withoutSteps.manifest),
+    ...wayBackOf(
+      draft,
+      withoutSteps.manifest.objects,
+      workingRevision,
+      compared.steps.some(isFinalHelm),
+    ),
+  };
+}
+
+/** Returns the command that rolls back to the last working revision, unless that one stays live or is out of reach. */
+function wayBackOf(
+  { session, live }: Draft,
+  objects: readonly ManifestObject[],
+  workingRevision: number | undefined,
+  makesRevision: boolean,
+): Pick<Preview, 'wayBack'> {
+  if (workingRevision === undefined) return {};
+  if (
+    workingRevision === live?.revision &&
+    (!makesRevision || blocksRollback(live.manifest.objects, objects))
+  )
+    return {};
+  return { wayBack: ownCommand(session.target, 'rollback', String(workingRevision)) };
+}
+
+/** Returns the notes on what a newer chart or server changes for the live release. */
+function notesOf({ live, chartName, chartVersion, values }: Draft, { objects }: Manifest) {
+  if (!live || chartName !== live.chartName) return [];
+  return notesBetween(versionOf(live), { chartVersion, values, objects });
+}

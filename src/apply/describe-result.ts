@@ -6,7 +6,7 @@ import type { Change, InstallChange } from '../release/types.ts';
 import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
 import { isRetagged } from '../values/image-name.ts';
-import { printPath } from '../values/path.ts';
+import { printPath, summarisePaths } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
 import type { Attempt } from './steps/step.ts';
 
@@ -97,8 +97,6 @@ function describePipeline({ running, manifest, secrets }: InstallChange): string
 
 /** Names the changed values, for an upgrade that the review's summary does not describe. */
 function describeValues({ live, values }: InstallChange): string[] {
-  const [firstChange, ...moreChanges] = diffTrees((live?.values ?? {}) as Tree, values);
-  if (!firstChange) return [];
-  const more = moreChanges.length > 0 ? ` and ${counted(moreChanges.length, 'other value')}` : '';
-  return [`Changed ${printPath(firstChange.path)}${more}.`];
+  const paths = diffTrees((live?.values ?? {}) as Tree, values).map(({ path }) => path);
+  return paths.length > 0 ? [`Changed ${joinWithAnd(summarisePaths(paths).map(printPath))}.`] : [];
 }

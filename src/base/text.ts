@@ -27,11 +27,11 @@ export function describeDuration(milliseconds: number): string {
   return counted(Math.floor(seconds / 86_400), 'day');
 }
 
-/** The beginning of a list, and how many entries follow. */
-export function cut(items: readonly string[], max = Infinity): readonly string[] {
+/** The beginning of a list, how many entries follow, and where to see them. */
+export function cut(items: readonly string[], max = Infinity, where = ''): readonly string[] {
   // A single leftover entry is shown: it takes no more room than the count.
   if (items.length <= max + 1) return items;
-  return [...items.slice(0, max), `${items.length - max} more`];
+  return [...items.slice(0, max), `${items.length - max} more ${where}`.trim()];
 }
 
 /** How many equal characters to show before the difference of two long texts. */

@@ -20,6 +20,7 @@ export const nodeName = Symbol('nodeName');
 export const containerLog = Symbol('containerLog');
 export const containerValues = Symbol('containerValues');
 export const rejectedPipeline = Symbol('rejectedPipeline');
+export const changesFirst = Symbol('changesFirst');
 export const readyFix = Symbol('readyFix');
 
 export type Assignment = readonly [path: Path, value: Scalar];
@@ -67,8 +68,10 @@ export interface Diagnosis {
   readonly [readyFix]?: { readonly step: string; readonly assignments: readonly Assignment[] };
   /** The values behind the part of the pod that has failed. */
   readonly values?: readonly NamedValue[];
-  /** Other values by which the pod differs from one that ran. They need not be the cause. */
+  /** Other values that differ from a revision that ran. They need not be the cause. */
   readonly changes?: readonly NamedValue[];
+  /** Set if none of `values` has changed, which makes `changes` the likelier cause. */
+  readonly [changesFirst]?: true;
   /** The revision that `changes` compares with. Without it, they are changes from the defaults. */
   readonly changedSince?: number;
   /** One sentence. */

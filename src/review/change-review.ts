@@ -17,6 +17,7 @@ import { wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../values/quantity.ts';
 import {
   blank,
+  cutForScreen,
   keepsPipeline,
   maxOnScreen,
   noteLines,
@@ -83,7 +84,7 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
       text: describeSides(row) + (isForNewVolumes(row) ? ', for new volumes only' : ''),
     })),
     ...labelled('Pipeline', pipeline && !keepsPipeline(plan) ? [pipeline] : []),
-    ...labelled('Values', cut(otherValues, max)),
+    ...labelled('Values', cutForScreen(otherValues, max)),
     ...labelled('Files', merge ? [mergeNote(merge)] : []),
     ...dataLines(plan),
     ...labelled(

@@ -1,10 +1,11 @@
-import { counted, cut } from '../base/text.ts';
+import { counted } from '../base/text.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ReviewRow } from '../questions/describe.ts';
 import {
   blank,
+  cutForScreen,
   maxOnScreen,
   noteLines,
   objectLines,
@@ -116,7 +117,7 @@ const pipelineLines = ({ preview }: Plan) =>
   labelled('Pipeline', preview.pipeline ? [preview.pipeline] : []);
 
 const valueLines = ({ review: { otherValues = [] } }: Plan, max?: number) =>
-  labelled('Values', otherValues.length > 0 ? [cut(otherValues, max).join(', ')] : []);
+  labelled('Values', otherValues.length > 0 ? [cutForScreen(otherValues, max).join(', ')] : []);
 
 /** An install can take over pods and volumes that are already there. */
 function effectLines(plan: Plan): readonly Line[] {

@@ -34,7 +34,7 @@ import {
   type UndoAction,
 } from './rollback-outcome.ts';
 import { showPlan } from './show-plan.ts';
-import { withoutPodAdvice } from './undone-cause.ts';
+import { withLinesAfterUndo, withoutPodAdvice } from './undone-cause.ts';
 
 interface FailedChange {
   readonly context: CommandContext;
@@ -92,9 +92,12 @@ async function* undoChange(
   if (decision.kind === 'still-runs') return confirmStillRuns(failed, ended, decision.revision);
 
   const { message, diagnoses, problems } = ended.event;
-  yield { type: 'failure', message, diagnoses: diagnoses.map(withoutPodAdvice), problems };
-
   const { action } = decision;
+  const { change } = failed.plan;
+  const restored = action.action === 'rollback' ? change.valuesFile?.before : undefined;
+  const causes = withLinesAfterUndo(diagnoses, change, restored);
+  yield { type: 'failure', message, diagnoses: causes.map(withoutPodAdvice), problems };
+
   const undo = await planUndo(failed, action);
   if (undo.kind === 'cancelled') return cancelledBeforeUndo(ended);
   if (undo.kind === 'skipped') return notUndone(ended, undo.why);
@@ -104,7 +107,8 @@ async function* undoChange(
   // The rollback has taken over the saved pipelines, so the failed change must not report them again.
   const { progress } = failed.attempt;
   if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;
-  return afterUndo(ended, undone, action, failed.plan.change.target);
+  const event = { ...ended.event, diagnoses: withLinesAfterUndo(diagnoses, change) };
+  return afterUndo({ ...ended, event }, undone, action, change.target);
 }
 
 async function decide(

@@ -9,6 +9,9 @@ import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts'
 /** How many entries of a list the review's screen shows. The details show all of them. */
 export const maxOnScreen = 4;
 
+export const cutForScreen = (items: readonly string[], max?: number): readonly string[] =>
+  cut(items, max, 'in the details');
+
 export const blank: Line = { text: '' };
 
 const verbs: readonly (readonly [ObjectAction, string])[] = [
@@ -26,7 +29,7 @@ export function objectLines({ preview }: Plan, max?: number): readonly Line[] {
       .filter((planned) => planned.action === action)
       .map(({ object }) => object);
     const isInstall = action === 'created' && preview.action === 'install';
-    const names = isInstall ? countKinds(objects) : cut(objects, max);
+    const names = isInstall ? countKinds(objects) : cutForScreen(objects, max);
     return objects.length === 0 ? [] : [{ label, text: names.join(', ') }];
   });
 }

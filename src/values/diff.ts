@@ -143,6 +143,9 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   if (isTree(before.masked) && isTree(after.masked))
     return Object.keys({ ...before.masked, ...after.masked }).map(partAt);
   if (!isList(before.masked) || !isList(after.masked)) return [];
+  // If only a password changes, the masked lists look alike, so the entry must be named.
+  if ([before.masked, after.masked].every(isShortList) && !areEqual(before.masked, after.masked))
+    return [];
   if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
   // Entries that only move up or down are no change.
   const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
@@ -154,6 +157,9 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
     ...onlyIn(after, before).map((index) => ({ ...partAt(index), before: absent })),
   ];
 }
+
+const isShortList = (list: readonly TreeNode[]): boolean =>
+  !list.some(isTree) && JSON.stringify(list).length <= maxValueLength;
 
 function textOf({ masked }: Side): string {
   if (masked === undefined) return 'none';

@@ -2,7 +2,8 @@ import { chartDefaults } from './chart-values.ts';
 import { findLine } from './file/find-line.ts';
 import { type Layer, type Layers, originOf, userValues } from './layers.ts';
 import { printPath } from './path.ts';
-import { existingStart, getNode, hasNode, isTree, leaves, type Path } from './tree.ts';
+import { redact } from './redact.ts';
+import { existingStart, getNode, hasNode, isTree, leaves, type Path, type Tree } from './tree.ts';
 
 /** A place that gives a value, or a part of it. */
 export interface ValueSource {
@@ -25,21 +26,29 @@ export interface NamedValue {
 
 /** Finds every source that has a part in a value. */
 export function locateValue(path: Path, layers: Layers): NamedValue {
-  const behind = layersBehind(path, layers).filter(({ origin }) => origin.kind !== 'secret');
-  if (behind.every(({ origin }) => origin.kind === 'live')) return { path: printPath(path) };
+  const merged = userValues(layers);
+  const printed = printPath(path.map(maskKey));
+  const behind = layersBehind(path, layers, merged).filter(
+    ({ origin }) => origin.kind !== 'secret',
+  );
+  if (behind.every(({ origin }) => origin.kind === 'live')) return { path: printed };
+
   const byName = new Map(
-    behind.map((layer) => sourceOf(layer, path)).map((one) => [one.name, one]),
+    behind.map((layer) => sourceOf(layer, path, merged)).map((one) => [one.name, one]),
   );
   return {
-    path: printPath(path),
+    path: printed,
     source: [...byName.keys()].join('; '),
     sources: [...byName.values()],
   };
 }
 
+/** A missing space in YAML can turn a password into a part of a key. Ordinary keys stay whole. */
+const maskKey = (step: Path[number]): Path[number] =>
+  typeof step === 'string' && /[^\w./-]/.test(step) ? redact(step) : step;
+
 /** Leaves out a layer whose whole part the later layers override. */
-function layersBehind(path: Path, layers: Layers): Layers {
-  const values = userValues(layers);
+function layersBehind(path: Path, layers: Layers, values: Tree): Layers {
   const given = existingStart(values, path);
   const node = getNode(values, given) ?? null;
   // A key that the user left out belongs to the map around it, unless the chart defines that map.
@@ -48,12 +57,14 @@ function layersBehind(path: Path, layers: Layers): Layers {
   return layers.filter(({ origin }) => origins.has(origin));
 }
 
-function sourceOf({ origin, values, readAgain }: Layer, path: Path): ValueSource {
+function sourceOf({ origin, values, readAgain }: Layer, path: Path, merged: Tree): ValueSource {
   switch (origin.kind) {
     case 'file': {
       const file = origin.path;
       if (file === '-') return { name: 'standard input' };
-      const line = findLine(readAgain?.(file) ?? '', values, path);
+      const text = readAgain?.(file) ?? '';
+      // The command may have written the merged values into this file.
+      const line = findLine(text, values, path) ?? findLine(text, merged, path);
       return line ? { name: `${file}, line ${line}`, file, line } : { name: file, file };
     }
     case 'preset':

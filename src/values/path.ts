@@ -41,3 +41,18 @@ export function upToList(path: Path): Path {
   const index = path.findIndex((step) => typeof step === 'number');
   return index === -1 ? path : path.slice(0, index);
 }
+
+const maxPaths = 5;
+
+/** Shortens a long list to one path for each top-level value. */
+export function summarisePaths(paths: readonly Path[]): Path[] {
+  if (paths.length <= maxPaths) return [...paths];
+  return [...new Set(paths.map(([key]) => key))].map((key) =>
+    paths.filter((path) => path[0] === key).reduce(commonStart),
+  );
+}
+
+function commonStart(one: Path, other: Path): Path {
+  const end = one.findIndex((step, index) => step !== other[index]);
+  return end === -1 ? one : one.slice(0, end);
+}

@@ -1,5 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type Diagnosis, readyFix } from '../release/events.ts';
+import { namedValues } from '../release/rollout/name-values.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
 import { maskValues } from '../values/masked-manifest.ts';
@@ -18,9 +19,9 @@ import { toEdits } from './edits.ts';
 import { currentValues, type WizardState, withEdits } from './state.ts';
 import type { Option } from './ui.ts';
 
-/** The paths of the values that a diagnosis names: first those that it points to, then the changes. */
-export const namedPaths = ({ values = [], changes = [] }: Diagnosis): string[] =>
-  [...values, ...changes].map(({ path }) => path);
+/** The paths of the values that a diagnosis names, in the order of its advice. */
+export const namedPaths = (diagnosis: Diagnosis): string[] =>
+  namedValues(diagnosis).map(({ path }) => path);
 
 /** Offers the fix of a diagnosis, and an edit of each value that it names. */
 export async function changeValue(

@@ -33,11 +33,12 @@ export function describeDetails(
   command: string,
   { unicode }: Pick<Terminal, 'unicode'>,
 ): string {
-  const { notices, valueChanges = [] } = review;
+  const { notices, valueChanges = [], otherValues = [] } = review;
+  const values = live ? formatChanges(valueChanges) : otherValues;
   // Details are wrapped as plain text, which colours would break.
   const palette = createPalette({ colors: false, unicode });
   return [
-    ...(live && valueChanges.length > 0 ? ['Values:', ...formatChanges(valueChanges), ''] : []),
+    ...(values.length > 0 ? ['Values:', ...values, ''] : []),
     ...formatPreview(preview, [], palette),
     '',
     ...notesIn(notices).map(noticeText),

@@ -41,7 +41,6 @@ describeCluster('an upgrade with a slip in the values of a pod', (cluster) => {
       const said = JSON.stringify(diagnosis);
       const named = diagnosis && namedBy(diagnosis).find(({ path }) => overlap(path, slip.path));
       if (!diagnosis || !named) throw new Error(`The failure does not name ${slip.path}: ${said}`);
-      expect.soft(diagnosis.changes?.length ?? 0, said).toBeLessThanOrEqual(5);
       expect.soft(named.source, said).toMatch(new RegExp(`${slip.name}\\.yaml, line \\d+`));
       expect.soft(JSON.stringify(diagnosis.next), said).toContain(named.path);
       // The pod's name starts with "xerv", too.

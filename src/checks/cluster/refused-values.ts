@@ -1,14 +1,16 @@
-import { asClause } from '../../base/text.ts';
+import { asClause, joinWithAnd } from '../../base/text.ts';
 import { explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
 import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';
 import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { findChangedValues } from '../../values/changed-values.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { isInSecurityContext } from '../../values/dropping-nulls.ts';
+import { userValues } from '../../values/layers.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
-import { printPath, upToList } from '../../values/path.ts';
+import { printPath, summarisePaths, upToList } from '../../values/path.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import { fail, orElse } from '../results.ts';
 import type { CheckResult, Remedy, ValueChange } from '../types.ts';
@@ -120,11 +122,29 @@ function findValue(object: ManifestObject, field: Path, { given, values }: Check
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
   const { result, path, said } = refused;
   const { why, remedies } = explainValue(refused, input);
-  const name = nameValue(locateValue(path, input.layers ?? []));
-  return fail(`The API server refuses ${name}${why ? `: ${why}` : ''}.`, {
+  const name = (one: Path) => nameValue(locateValue(one, input.layers ?? []));
+  const changes = isAboutFields(result) ? changesBehind(path, input).map(name) : [];
+  const noun = changes.length > 1 ? 'changes' : 'change';
+  const [start, advice] =
+    changes.length > 0
+      ? [
+          `With the ${noun} to ${joinWithAnd(changes)}, the`,
+          `Correct the ${noun}, or adjust the refused value.`,
+        ]
+      : ['The', 'Correct that value.'];
+  return fail(`${start} API server refuses ${name(path)}${why ? `: ${why}` : ''}.`, {
     evidence: [`${result.object}: ${said}`],
-    remedies,
+    remedies: remedies ?? [{ text: advice }],
   });
+}
+
+/** Finds the user's changes if the refused value is not among them. Its neighbours come first. */
+function changesBehind(path: Path, { live, given, layers = [] }: CheckInput): Path[] {
+  const before = live ?? userValues(layers.filter(({ origin }) => origin.kind === 'preset'));
+  const changed = findChangedValues(before, given);
+  if (changed.has(path)) return [];
+  const distance = ([key]: Path) => Number(key !== path[0]);
+  return summarisePaths(changed.paths).sort((one, other) => distance(one) - distance(other));
 }
 
 /** The keys that only one of the two security contexts has. */
@@ -138,7 +158,7 @@ const securityKeys = {
 function explainValue(
   { result, path, field, said, isUnknown }: RefusedValue,
   { given, target, values }: CheckInput,
-): { readonly why?: string; readonly remedies: readonly Remedy[] } {
+): { readonly why?: string; readonly remedies?: readonly Remedy[] } {
   const value = getNode(given, path);
   // The wizard removes a value with null, which stays in a list item or in a map of the user's.
   const isDropped = isInSecurityContext(path) || hasNode(chartDefaults, path);
@@ -184,7 +204,7 @@ function explainValue(
       remedies: [{ text: 'Add the volume to extraVolumes, or correct the name.' }],
     };
   const refusal = isAboutFields(result) ? undefined : readRefusal(result.message);
-  if (!refusal) return { remedies: [{ text: 'Correct that value.' }] };
+  if (!refusal) return {};
   const { message, next: text, ...more } = explainRefusal(refusal, target);
   const leaveOut = refusal.reason === 'class-missing' && removal();
   return {

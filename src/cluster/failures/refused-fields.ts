@@ -17,11 +17,13 @@ export function refusedFields(
   { message, causes }: Pick<ApiFailure, 'message'> & { readonly causes?: ApiFailure['causes'] },
   object: Tree,
 ): RefusedField[] {
-  if (causes)
-    return causes.map(({ field = '', message }) => ({
-      field: withKey(object, locate(object, field), message),
+  if (causes) {
+    const fields = causes.map(({ field = '', message }) => ({
+      field: withKey(object, withIndex(object, locate(object, field), message), message),
       said: `${field}: ${message}`,
     }));
+    return fields.filter((one) => !mountsRefusedVolume(object, one, fields));
+  }
   // An object that cannot be decoded gets no causes. Apply and create word this differently.
   const undecoded = [
     ...message.matchAll(/(?<=^ +|\): )(\.(?:[^\s[]|\[.*?\])+): (.*)/gm),
@@ -33,6 +35,22 @@ export function refusedFields(
   }));
   if (undecoded.length > 0) return undecoded;
   return unnamedFields(message, object).map((field) => ({ field, said: message }));
+}
+
+/** Kubernetes forgets an invalid volume, and then also refuses every mount of it. */
+function mountsRefusedVolume(
+  object: Tree,
+  mount: RefusedField,
+  all: readonly RefusedField[],
+): boolean {
+  if (!/volumeMounts\[\d+\]\.name: Not found/.test(mount.said)) return false;
+  return all.some(({ field }) => {
+    const at = field.indexOf('volumes');
+    return (
+      at !== -1 &&
+      getNode(object, [...field.slice(0, at + 2), 'name']) === getNode(object, mount.field)
+    );
+  });
 }
 
 /** Finds the fields for the messages that name none. */
@@ -55,7 +73,10 @@ function unnamedFields(message: string, object: Tree): Path[] {
 function locate(object: Tree, field: string): Path {
   const path: (string | number)[] = [];
   // Kubernetes leaves out `metadata` for a pod template.
-  const whole = field.replace(/^spec\.template\.(?=labels|annotations)/, '$&metadata.');
+  const whole = field
+    .replace(/^spec\.template\.(?=labels|annotations)/, '$&metadata.')
+    // It gives a few fields their names in Go, such as `spec.LoadBalancerSourceRanges`.
+    .replace(/^spec\.[A-Z](?=[a-z])/, (start) => start.toLowerCase());
   for (const [, inBrackets, key = ''] of whole.matchAll(/\[((?:"[^"]*"|[^\]])*)\]|([^.[]+)/g)) {
     const node = getNode(object, path);
     if (inBrackets === undefined || !isList(node)) path.push(inBrackets ?? key);
@@ -78,6 +99,17 @@ function indexIn(items: readonly unknown[], keys: string): number {
       return [String(given), redact(String(given))].includes(text ?? other ?? '');
     }),
   );
+}
+
+/** Kubernetes names no item in `volumeMounts.subPath`. If none has the quoted text, the list counts. */
+function withIndex(object: Tree, field: Path, message: string): Path {
+  const [list, key] = [field.slice(0, -1), field.at(-1)];
+  const items = getNode(object, list);
+  if (!isList(items) || typeof key !== 'string') return field;
+  const index = items.findIndex((item) =>
+    message.includes(`value: ${JSON.stringify(getNode(item, [key]))}`),
+  );
+  return index === -1 ? list : [...list, index, key];
 }
 
 /** For a map such as the labels, Kubernetes quotes the wrong key or its value instead of naming it. */

@@ -27,7 +27,7 @@ import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
-import { listPaths, listSome } from './list-paths.ts';
+import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
 import { describeOtherOwner, namedPath } from './values-path.ts';
 import { readOwnFile, readWritten } from './written-file.ts';
@@ -128,8 +128,9 @@ function describeDrift(file: ComparedFile, target: Target, planned: Tree | undef
   const edits = planned ? editsLeft(file, planned) : file.edits;
   if (edits.length > 0) return describeEdits(file, edits, target);
   if (planned || file.newer.length === 0) return [];
-  const lacking = compareValues(file.values, file.live.values).map(describeValue);
-  return [`${describeAge(file)} It lacks ${listSome(lacking)}.`];
+  const lacking = compareValues(file.values, file.live.values);
+  const listed = lacking.length > 3 ? listPaths(lacking) : lacking.map(describeValue).join(', ');
+  return [`${describeAge(file)} It lacks ${listed}.`];
 }
 
 /** Returns the edits that stay in the file after a command with these values, and still do not run. */

@@ -5,7 +5,7 @@ import type { Difference } from '../../values/diff.ts';
 import { type Layers, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
 import { getChild, isList } from '../../values/tree.ts';
-import { listSome } from './list-paths.ts';
+import { listPaths } from './list-paths.ts';
 
 /** Some `-f` files: the paths, and the number of those that have none to note. */
 export type FileSet = Pick<FilesNote, 'files' | 'unnamed'>;
@@ -48,17 +48,15 @@ export function describeForgotten(
 ): ForgottenFiles | undefined {
   const isByFlag = ({ path }: Difference) =>
     ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');
-  const removed = changes
-    .filter((change) => removesValue(change) && !isByFlag(change))
-    .map(({ path }) => printPath(path));
+  const removed = changes.filter((change) => removesValue(change) && !isByFlag(change));
   if (removed.length === 0) return undefined;
   const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];
   const advice =
     files.length + unnamed === 1 ? 'that file, give it too' : 'those files, give them too';
   return {
     files: [...files],
-    removed,
-    message: `The last deploy used ${joinWithAnd([...files, ...others])}, but this one does not. It removes ${listSome(removed)}. If you still need ${advice}.`,
+    removed: removed.map(({ path }) => printPath(path)),
+    message: `The last deploy used ${joinWithAnd([...files, ...others])}, but this one does not. It removes ${listPaths(removed)}. If you still need ${advice}.`,
   };
 }
 

@@ -10,13 +10,14 @@ import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
+import { parsePath } from '../../values/path.ts';
 import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
-import { listSome } from './list-paths.ts';
+import { listPaths } from './list-paths.ts';
 import { describeOutdated, describeSuspected, findNewPasswords } from './passwords.ts';
 import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
@@ -36,7 +37,8 @@ export async function planKeptValues(
     return { pipelineFile: await findPipelineFile(context, plan) };
   if (!release) return findKeptValues(context, target);
   if (userFiles.length > 0) {
-    const lacking = listSome(release.filesNote?.changed ?? []);
+    const changed = release.filesNote?.changed ?? [];
+    const lacking = listPaths(changed.map((name) => ({ path: parsePath(name) ?? [name] })));
     return {
       userFiles,
       // If the files lack the backend or the volume, the printed command must name both.

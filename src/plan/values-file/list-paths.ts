@@ -1,12 +1,9 @@
-import { printPath } from '../../values/path.ts';
+import { printPath, summarisePaths } from '../../values/path.ts';
 import type { Path } from '../../values/tree.ts';
 
+/** Names values in one line. A long list still names every top-level value. */
 export function listPaths(values: readonly { readonly path: Path }[]): string {
-  return listSome(values.map(({ path }) => printPath(path)));
-}
-
-export function listSome(items: readonly string[]): string {
-  return items.length > 3
-    ? `${items.slice(0, 2).join(', ')} and ${items.length - 2} more`
-    : items.join(', ');
+  return summarisePaths(values.map(({ path }) => path))
+    .map(printPath)
+    .join(', ');
 }

@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import * as z from 'zod/mini';
 import { diffTrees } from '../../values/diff.ts';
-import { printPath } from '../../values/path.ts';
+import { printPath, summarisePaths } from '../../values/path.ts';
 import { areEqual, getNode, type Tree } from '../../values/tree.ts';
 
 /** A pipeline as far as we know it. The crate xerv-cli 0.1.0 returns no definitions. */
@@ -125,5 +125,6 @@ export function changedKeys(before: string, after: string): string[] {
   const paths = diffTrees(one, other).map(({ path }) =>
     path[0] === 'nodes' && !isShared(path[1]) ? path.slice(0, 2) : path,
   );
-  return [...new Set(paths.map((path) => printPath(path)))];
+  const distinct = new Map(paths.map((path) => [printPath(path), path]));
+  return summarisePaths([...distinct.values()]).map(printPath);
 }

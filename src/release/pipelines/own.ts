@@ -5,7 +5,6 @@ import { isAbsolute, relative, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { ownAnnotations } from '../../base/labels.ts';
 import { isSameText } from '../../base/line-ends.ts';
-import { cut } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -82,7 +81,7 @@ export function describePipelineChange(
   if (before.secret === after.secret) return `every pod loads ${after.name}`;
   if (before.name !== after.name) return `${before.name} is replaced by ${after.name}`;
   const keys = changedKeys(before.definition ?? '', after.definition ?? '');
-  return `${after.name} changes: ${cut(keys, 3).join(', ') || 'only its comments or layout'}`;
+  return `${after.name} changes: ${keys.join(', ') || 'only its comments or layout'}`;
 }
 
 /** Annotations that lead a later command to the file. A pipe has no path to come back to. */

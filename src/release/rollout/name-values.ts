@@ -6,13 +6,13 @@ import { advise } from '../../cli/own-command.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { reachesPod } from '../../cluster/objects/value-behind.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { findChangedValues } from '../../values/changed-values.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
-import { diffTrees } from '../../values/diff.ts';
-import { coalesce } from '../../values/merge.ts';
+import type { Layers } from '../../values/layers.ts';
 import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
-import { overlap, printPath } from '../../values/path.ts';
-import { getNode, leaves, type Path, type Tree } from '../../values/tree.ts';
-import type { Diagnosis } from '../events.ts';
+import { overlap, parsePath, printPath, summarisePaths } from '../../values/path.ts';
+import { getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
+import { changesFirst, type Diagnosis } from '../events.ts';
 import {
   hasXervImage,
   upgradeWithImage,
@@ -22,23 +22,25 @@ import {
 import type { CauseContext, FailingValues, PossibleCause } from './causes/possible-cause.ts';
 import { templateOf, valueOfField } from './pod-fields.ts';
 
-const maxChanges = 5;
-
 /** Adds the values to a diagnosis: as data, and as the first lines of its advice. */
 export function nameValues(found: PossibleCause, context: CauseContext): PossibleCause {
   if (!found.suspect) return found;
   const { pod, container, fields, isSymptom } = found.suspect;
   const { failing, target } = context;
-  const paths = fields.flatMap((field) => valuesOfField(pod, field, context));
-  const changes = (failing && (isSymptom || paths.length === 0) ? findChanges(failing) : [])
-    .filter((change) => !paths.some((path) => overlap(path, change)))
-    .slice(0, maxChanges);
+  const paths = fields
+    .flatMap((field) => valuesOfField(pod, field, context))
+    // The chart's own probes work, so one that fails only shows a fault elsewhere.
+    .filter((path) => !isSymptom || !hasDefault(path) || hasNode(failing?.values, path));
+  const { changes, leadsWithChanges } = findChanges(paths, failing, isSymptom);
+
   const diagnosis: Diagnosis = {
     ...found.diagnosis,
     ...(paths.length > 0 && { values: findSources(paths, failing) }),
     ...(changes.length > 0 && { changes: findSources(changes, failing) }),
+    ...(leadsWithChanges && { [changesFirst]: true }),
     ...(changes.length > 0 && failing?.ran && { changedSince: failing.ran.revision }),
   };
+
   const advice = [...describeValues(diagnosis), diagnosis.next];
   if (!diagnosis.next && paths.length === 0)
     advice.push(`See why: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`);
@@ -71,41 +73,74 @@ export function findSources(
 }
 
 /** Says which values a diagnosis points to, and which have changed. It prints no value's content. */
-export function describeValues({ values, changes, changedSince }: Partial<Diagnosis>): string[] {
-  const list = (named: readonly NamedValue[]) => joinWithAnd(named.map(nameValue));
+export function describeValues(diagnosis: Partial<Diagnosis>): string[] {
+  const { values, changes, changedSince } = diagnosis;
+  const sentence = (start: string, named: readonly NamedValue[] | undefined) =>
+    named ? [`${start} ${joinWithAnd(named.map(nameValue))}.`] : [];
+  const noun = values?.length === 1 ? 'value' : 'values';
   const since = changedSince ? `since revision ${changedSince}` : 'from the defaults';
-  return [
-    ...(values ? [`Check the ${values.length > 1 ? 'values' : 'value'} ${list(values)}.`] : []),
-    ...(changes ? [`${values ? 'Other changes' : 'Changes'} ${since}: ${list(changes)}.`] : []),
-  ];
+  return diagnosis[changesFirst] || !values
+    ? [
+        ...sentence(`Changes ${since}:`, changes),
+        ...sentence(`Also check the unchanged ${noun}`, values),
+      ]
+    : [...sentence(`Check the ${noun}`, values), ...sentence(`Other changes ${since}:`, changes)];
 }
 
-/**
- * Finds the values by which the pods differ from those that ran. If there are many, each top-level value counts once.
- * The image comes first, and so do the values without a default, which the chart passes on unchecked.
- */
-function findChanges({ values, ran }: FailingValues): Path[] {
-  const [before, after] = [(ran?.values ?? {}) as Tree, values];
-  const paths = diffTrees(coalesce(chartDefaults, before), coalesce(chartDefaults, after))
-    .map(({ path }) => path)
-    .filter(reachesPod);
-  const merged = [...new Set(paths.map(([key]) => key))].map((key) =>
-    paths.filter((path) => path[0] === key).reduce(commonStart),
-  );
-  return (paths.length > maxChanges ? merged : paths).sort(
-    (one, other) => Number(isLikely(other)) - Number(isLikely(one)),
-  );
+/** The values that a diagnosis names, in the order of its advice. */
+export function namedValues(diagnosis: Diagnosis): NamedValue[] {
+  const { values = [], changes = [] } = diagnosis;
+  return diagnosis[changesFirst] ? [...changes, ...values] : [...values, ...changes];
+}
+
+/** Finds the lines of a diagnosis' values again, because a file has another text by now. */
+export function withCurrentLines(diagnosis: Diagnosis, layers: Layers): Diagnosis {
+  const { values, changes, next } = diagnosis;
+  const locate = (named: NamedValue) => {
+    const path = parsePath(named.path);
+    return path ? locateValue(path, layers) : named;
+  };
+  const located = {
+    ...diagnosis,
+    ...(values && { values: values.map(locate) }),
+    ...(changes && { changes: changes.map(locate) }),
+  };
+  const sentences = describeValues(located);
+  return {
+    ...located,
+    next: [...sentences, ...next.split('\n').slice(sentences.length)].join('\n'),
+  };
+}
+
+/** Finds the changes since the last revision that ran, unless a named value explains the failure. */
+function findChanges(
+  named: readonly Path[],
+  failing: FailingValues | undefined,
+  isSymptom = false,
+) {
+  const changed = findChangedValues((failing?.ran?.values ?? {}) as Tree, failing?.values ?? {});
+  const suspects = named.filter(changed.has);
+  // The registry is a part of every image, so it can break a container whose own value is right.
+  const hasNewRegistry = changed.paths.some((path) => overlap(path, ['global', 'imageRegistry']));
+  if (suspects.length > 0 && !isSymptom && !hasNewRegistry)
+    return { changes: [], leadsWithChanges: false };
+
+  const others = changed.paths.filter((path) => !suspects.some((one) => overlap(one, path)));
+  return {
+    changes: summarisePaths(others).sort((one, other) => rank(one) - rank(other)),
+    leadsWithChanges: suspects.length === 0 && others.length > 0,
+  };
+}
+
+/** The image comes first, with the values that the chart passes on to a pod unchecked. */
+function rank(path: Path): number {
+  if (!reachesPod(path)) return 2;
+  return isImage(path) || !hasDefault(path) ? 0 : 1;
 }
 
 const isImage = ([key, part]: Path): boolean => key === 'image' && part !== 'pullPolicy';
-const isLikely = (path: Path): boolean => isImage(path) || !hasDefault(path);
 
 const hasDefault = (path: Path): boolean =>
   [...leaves(getNode(chartDefaults, path) ?? null)].some(
     ({ node }) => node !== '' && typeof node !== 'object',
   );
-
-function commonStart(one: Path, other: Path): Path {
-  const end = one.findIndex((step, index) => step !== other[index]);
-  return end === -1 ? one : one.slice(0, end);
-}

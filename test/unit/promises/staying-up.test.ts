@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Stored } from '../../support/memory/api.ts';
@@ -108,6 +108,21 @@ test('--rollback-on-failure undoes a sidecar that keeps dying, and repeats the v
   const { code, text } = await (await openWith(keepsDying)).run(`${upgrade} --rollback-on-failure`);
   expect(code).toBe(4);
   expect(text).toMatch(/olled back[\s\S]*Cause: .*\n.*extraContainers\[0\] \(mine\.yaml, line 3\)/);
+});
+
+test.each([
+  { when: 'a failure', flags: '' },
+  { when: 'an automatic rollback', flags: ' --rollback-on-failure' },
+])('after $when, every named line is that of the file as it stands', async ({ flags }) => {
+  const lab = await openWith(keepsDying);
+  const file = join(lab.directory, 'xerv-values.yaml');
+  await writeFile(file, sidecar);
+
+  const { text } = await lab.run(`upgrade -f xerv-values.yaml --yes${flags}`);
+
+  const lines = (await readFile(file, 'utf8')).split('\n');
+  const line = lines.findIndex((one) => one.includes('name: shipper')) + 1;
+  expect(new Set(text.match(/yaml, line \d+/g))).toEqual(new Set([`yaml, line ${line}`]));
 });
 
 test.each([

@@ -49,9 +49,24 @@ describe('a change in words', () => {
     expect(changes.map(describeValue)).toEqual(['hosts[0].paths[0].path: /api (was /xerv)']);
   });
 
-  it('names the entry that comes or goes, not those that move', () => {
-    expect(transitions({ a: [2, 3] }, { a: [1, 2, 3] })).toEqual(['a[0]: none → 1']);
-    expect(transitions({ a: [1, 2, 3] }, { a: [1, 3] })).toEqual(['a[1]: 2 → none']);
+  it('shows a short list whole', () => {
+    expect(transitions({ args: [] }, { args: ['serve', '--host', '::', '--prot', '80'] })).toEqual([
+      'args: [] → ["serve","--host","::","--prot","80"]',
+    ]);
+  });
+
+  it('masks a password in a short list, and says which entry changes', () => {
+    const login = (password: string) => ({ args: ['--password', password] });
+    expectNoSecret(transitions({ args: [] }, login('hunter22')), 'hunter2');
+    expect(transitions(login('hunter22'), login('hunter23'))).toEqual([
+      'args[1]: [secret] → [secret]',
+    ]);
+  });
+
+  it('names the entry of a long list that comes or goes, not those that move', () => {
+    const long = 'x'.repeat(100);
+    expect(transitions({ a: [2, long] }, { a: [1, 2, long] })).toEqual(['a[0]: none → 1']);
+    expect(transitions({ a: [1, 2, long] }, { a: [1, long] })).toEqual(['a[1]: 2 → none']);
   });
 
   it('shows where two long texts differ', () => {

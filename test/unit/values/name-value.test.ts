@@ -111,3 +111,17 @@ test('a key that one item lacks does not come from the --set of another item', (
   const layers = stackWith('extraContainers[1].image=b');
   expect(originOf(layers, ['extraContainers', 0, 'image'])?.kind).toBe('file');
 });
+
+test('the line stays known after the command has written a flag into that value', async () => {
+  const { path, layers } = await layerOf('image: { repository: a }\n');
+  await writeFile(path, '# A header.\nimage: { repository: a, tag: b }\n');
+  const flag = {
+    origin: { kind: 'flag', flag: '--xerv-version' },
+    values: { image: { tag: 'b' } },
+  } as const;
+  expect(locateValue(['image'], [...layers, flag]).source).toBe(`${path}, line 2; --xerv-version`);
+});
+
+test('a password that has slipped into a key is masked', () => {
+  expect(locateValue(['podLabels', 'redis://:hunter.22@cache'], []).path).not.toContain('hunter');
+});

@@ -1,12 +1,23 @@
 import { expect, test } from 'vitest';
+import { toApiFailure } from '../../../../src/cluster/api/api-failure.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { printPath } from '../../../../src/values/path.ts';
+import { notePasswords } from '../../../../src/values/redact.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { runCheck } from '../../../support/check-input.ts';
 import { namespace } from '../../../support/mesh-situations.ts';
+import { expectNoSecret } from '../../../support/secrets.ts';
 
-const mount = { name: 'mine', mountPath: '/mi.ne' };
-const helper = { name: 'helper', image: 'helper', resources: { limits: { memory: '1GB' } } };
+const mount = { name: 'mine', mountPath: '/mi.ne', subPath: '/a' };
+const helper = {
+  name: 'helper',
+  image: 'helper',
+  volumeMounts: [
+    { name: 'a', subPath: 'a' },
+    { name: 'B', subPath: '/b' },
+  ],
+  resources: { limits: { memory: '1GB' } },
+};
 const extraObject = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' } };
 const values: Tree = {
   extraVolumeMounts: [mount],
@@ -38,6 +49,7 @@ const objects = [
   object('Deployment', 'other', { template }, 'other-1.0.0'),
   object('StatefulSet', 'raft', { template, volumeClaimTemplates: [{}] }),
   object('Ingress', 'xerv', { rules: [{ host: '192.0.2.10' }] }),
+  object('Service', 'xerv', { loadBalancerSourceRanges: ['all'] }),
   object('ConfigMap', 'mine', {}),
 ];
 
@@ -72,6 +84,39 @@ test.each([
       invalid('Pod/xerv-*', [`spec.${noVolume[0]}`, noVolume[1]]),
     ],
     says: [/refuses extraVolumeMounts\[0\]\.name \(--set\): the pod has no valid volume/],
+  },
+  {
+    what: 'mounts whose index Kubernetes leaves out',
+    dryRun: [
+      invalid(
+        'Pod/xerv-*',
+        ['spec.containers[0].volumeMounts.subPath', 'Invalid value: "/a": must be a relative path'],
+        ['spec.containers[1].volumeMounts.subPath', 'Invalid value: "/b": must be a relative path'],
+        ['spec.containers[1].volumeMounts.mountPropagation', 'Forbidden'],
+      ),
+    ],
+    says: [
+      /refuses extraVolumeMounts\[0\]\.subPath /,
+      /\.volumeMounts\[1\]\.subPath /,
+      /refuses extraContainers\[0\]\.volumeMounts /,
+    ],
+  },
+  {
+    what: 'a field that Kubernetes capitalises',
+    dryRun: [invalid('Service/xerv', ['spec.LoadBalancerSourceRanges[0]', 'Invalid value: "all"'])],
+    says: [/refuses service\.loadBalancerSourceRanges\[0\]/],
+  },
+  {
+    what: 'an invalid volume, its mount, and a mount without a volume',
+    dryRun: [
+      invalid(
+        'Pod/xerv-*',
+        ['spec.volumes[2].name', 'Invalid value: "B": …'],
+        ['spec.containers[1].volumeMounts[1].name', 'Not found: "B"'],
+        [`spec.${noVolume[0]}`, noVolume[1]],
+      ),
+    ],
+    says: [/refuses extraVolumes\[1\]\.name /, /refuses extraVolumeMounts\[0\]\.name /],
   },
   {
     what: 'a label',
@@ -204,4 +249,49 @@ test.each([
     facts: { dryRun, namespace: namespace(ofNamespace) },
   });
   expect(results).toMatchObject([{ status: 'fail', message: expect.stringContaining(says) }]);
+});
+
+const limits = { memory: '128Mi' };
+const request = 'spec.containers[0].resources.requests.memory';
+
+test.each([
+  {
+    when: 'only the limit has changed',
+    given: { ...values, resources: { limits } },
+    field: request,
+    says: 'With the change to resources.limits.memory (--set), the API server refuses resources.requests.memory.',
+  },
+  {
+    when: 'the request has changed, too',
+    given: { ...values, resources: { limits, requests: { memory: '3Gi' } } },
+    field: request,
+    says: 'The API server refuses resources.requests.memory (--set).',
+  },
+  {
+    when: 'a changed item lacks a key',
+    given: { ...values, extraContainers: [{ name: 'helper' }] },
+    field: 'spec.containers[1].ports',
+    says: 'The API server refuses extraContainers[0].ports (--set).',
+  },
+])('XV-102 names the changed value first if $when', async ({ given, field, says }) => {
+  const dryRun = [invalid('Pod/xerv-*', [field, 'Invalid value'])];
+  const results = await runCheck('XV-102', {
+    values: given,
+    live: values,
+    objects,
+    facts: { dryRun },
+  });
+  expect(results).toMatchObject([{ message: says }]);
+});
+
+test('XV-102 prints no password about a container that a webhook may have added', async () => {
+  notePasswords({ extraEnv: [{ name: 'DB_PASSWORD', value: 'Hunter2Hunter2' }] });
+  const said = 'Invalid value: "Hunter2Hunter2 redis://:Hunter3@cache"';
+  const body = JSON.stringify({ kind: 'Status', message: said });
+  const { message } = toApiFailure({ status: 422, contentType: 'application/json', body });
+  const dryRun = [{ ...invalid('Pod/xerv-*', ['spec.containers[1].args', message]), message }];
+  const facts = { dryRun, namespace: namespace({ 'istio-injection': 'enabled' }) };
+  const results = await runCheck('XV-102', { values, objects, facts });
+  expect(JSON.stringify(results)).toMatch(/A webhook may.*Invalid value/);
+  expectNoSecret(results, 'Hunter');
 });

@@ -170,3 +170,55 @@ test.each([
   const { text } = await watchSlip(name, { failing: { values, ran: { revision: 1, values: {} } } });
   expect(text.includes('another image')).toBe(isAdvised);
 });
+
+/** Watches a slip as if these values had made it, after a revision with the values `before`. */
+const watchChange = (name: string, before: Tree, changes: Tree) =>
+  watchSlip(name, {
+    failing: { values: { ...before, ...changes }, ran: { revision: 1, values: before } },
+  });
+
+test('a slip among many changes is named, and the default probe is not', async () => {
+  const { diagnosis, text } = await watchChange(
+    'other-port',
+    {},
+    {
+      server: { host: '127.0.0.1' },
+      podAnnotations: { team: 'payments', owner: 'ann' },
+      podLabels: { tier: 'backend' },
+      executor: { maxConcurrentNodes: 8 },
+      terminationGracePeriodSeconds: 20,
+      hostAliases: [{ ip: '127.0.0.1', hostnames: ['db.internal'] }],
+      monitoring: { logging: { level: 'debug' } },
+      ingress: { className: 'nginx' },
+    },
+  );
+  expect(diagnosis?.changes).toHaveLength(8);
+  expect(text).toMatch(/\nChanges since revision 1: .*server\.host.* and ingress\.className\./);
+  expect(text).not.toContain('startupProbe');
+});
+
+test('the changes come before a value that has not changed', async () => {
+  const { values } = await readSlip('sidecar-dies-soon');
+  const extraContainers = [...(values.extraContainers as Tree[]), { name: 'second' }];
+  const { text } = await watchChange('sidecar-dies-soon', values, { extraContainers });
+  expect(text).toContain(
+    'Changes since revision 1: extraContainers.\nAlso check the unchanged value extraContainers[0].',
+  );
+});
+
+test.each([
+  { beside: 'a label', other: { podLabels: { a: 'b' } }, changes: undefined },
+  {
+    beside: 'a registry, which is a part of its image',
+    other: { global: { imageRegistry: 'mirror' } },
+    changes: [{ path: 'global.imageRegistry' }],
+  },
+])('a changed sidecar beside $beside lists the changes $changes', async ({ other, changes }) => {
+  const { values } = await readSlip('sidecar-dies-soon');
+  const { diagnosis } = await watchChange('sidecar-dies-soon', values, {
+    ...other,
+    extraContainers: (values.extraContainers as Tree[]).map((one) => ({ ...one, tty: true })),
+  });
+  expect(diagnosis?.next).toMatch(/^Check the value extraContainers/);
+  expect(diagnosis?.changes).toEqual(changes);
+});

@@ -44,9 +44,8 @@ async function changeRelease(
     const startsFromLive = keepsLiveValues(context, request);
     const layers = request.layers.filter((layer) => !isEmptyFile(layer));
     const hasFileValues = layers.some(({ origin }) => origin.kind === 'file');
-    // An install that reads no file may remove values that the user has nowhere else.
-    const valuesFilePolicy =
-      requestedAction === 'install' && !hasFileValues ? 'update-with-copy' : 'update';
+    // A command that reads no file may remove values that the user has nowhere else.
+    const valuesFilePolicy = hasFileValues ? 'update' : 'update-with-copy';
     const planRequest = { ...request, requestedAction, startsFromLive, valuesFilePolicy } as const;
 
     const plan = await planWithPrompts(context, async (manualChanges) => {

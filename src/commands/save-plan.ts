@@ -5,6 +5,7 @@ import { withUnixLineEnds } from '../base/line-ends.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
+import { shownBackup } from '../files/shown-path.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
 import type { Request } from '../plan/input/request.ts';
 import type { DraftPlan } from '../plan/plan.ts';
@@ -12,6 +13,7 @@ import { chartDigest, digestOf, fingerprintOf } from '../plan/plan-file/fingerpr
 import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
 import { formatPlanFile } from '../plan/plan-file/store.ts';
 import { describeSuspected } from '../plan/values-file/passwords.ts';
+import { describeFileCopy } from '../release/file-copies.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { diffTrees } from '../values/diff.ts';
 import { maskNode, recognised } from '../values/mask.ts';
@@ -42,11 +44,11 @@ export async function savePlan(
   // The plan names its chart; `install --plan` refuses another.
   const flags = { ...planned.flags, chart: [], 'chart-version': [] };
   const apply = ownCommand({ ...planned, flags }, 'install', '--plan', path);
-  await writeFileAtomically(resolve(workingDirectory, path), text, {
-    mode: 0o600,
-    backup: true,
-    cleanup,
-  });
+  const file = { path: resolve(workingDirectory, path), shown: path };
+  const options = { mode: 0o600, backup: true, cleanup };
+  const { backup } = await writeFileAtomically(file.path, text, options);
+  if (backup)
+    context.showOnStderr(`${describeFileCopy({ file: path, path: shownBackup(file, backup) })}\n`);
   context.showOnStderr(`Plan saved to ${path}. Apply it: ${apply}\n`);
 }
 

@@ -1,4 +1,5 @@
 import type { CommandContext } from '../command-context.ts';
+import { shownBackup } from '../files/shown-path.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
 import type { PlannedFile } from '../release/types.ts';
 
@@ -12,6 +13,6 @@ export async function writeAndReport(
 ): Promise<void> {
   const options = { mode: 0o600, backup: true, keepsEncoding: true, keepsMode, cleanup };
   const { backup } = await writeFileAtomically(path, text, options);
-  const kept = backup ? ` (old content kept in ${backup.replace(path, shown)})` : '';
+  const kept = backup ? ` (old content kept in ${shownBackup({ path, shown }, backup)})` : '';
   showOnStderr(`Values written to ${shown}${kept}\n`);
 }

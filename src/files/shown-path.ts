@@ -11,3 +11,11 @@ export function shownPath(path: string, workingDirectory: string): string {
   const isBelow = below !== '' && below !== '..' && !below.startsWith(`..${sep}`);
   return isBelow && !isAbsolute(below) ? `.${sep}${below}` : path;
 }
+
+/** Shows a backup's path as its file's path is shown. A link's backup keeps its full path. */
+export function shownBackup(
+  { path, shown }: { readonly path: string; readonly shown: string },
+  backup: string,
+): string {
+  return backup.startsWith(`${path}.`) ? shown + backup.slice(path.length) : backup;
+}

@@ -3,7 +3,7 @@ import { constants, rmSync } from 'node:fs';
 import {
   access,
   chmod,
-  copyFile,
+  lstat,
   open,
   readdir,
   readFile,
@@ -73,22 +73,24 @@ export async function writeFileAtomically(
       `.${basename(target)}.${randomBytes(6).toString('hex')}.tmp`,
     );
     const done = options.cleanup.add(() => rmSync(temporary, { force: true }));
+    let backup: string | undefined;
     try {
       await writeAndFlush(temporary, bytes, options.mode);
       // The umask would narrow a mode that is given when the file is created.
       if (before && options.keepsMode) await copyMode(target, temporary);
-      const backup =
-        before !== undefined && options.backup ? await keepBackup(target, options.mode) : undefined;
+      if (before && options.backup) backup = await keepBackup(path, before, options.mode);
       await rename(temporary, target);
-      await flushDirectory(dirname(target));
-      const action = before === undefined ? 'created' : 'replaced';
-      return { action, path, ...(backup === undefined ? {} : { backup }) };
     } catch (error) {
       await rm(temporary, { force: true });
+      // The old file is intact, and no message would name its backup.
+      if (backup) await rm(backup, { force: true });
       throw error;
     } finally {
       done();
     }
+    await flushDirectory(dirname(target));
+    const action = before === undefined ? 'created' : 'replaced';
+    return { action, path, ...(backup === undefined ? {} : { backup }) };
   } catch (error) {
     throw new DeployError(exitCodes.failure, describeWriteProblem(path, error));
   }
@@ -147,26 +149,39 @@ async function copyMode(from: string, to: string): Promise<void> {
   await chmod(to, mode & 0o777).catch(() => undefined);
 }
 
-/** Returns the number that the next backup of a file gets. */
-export async function nextBackupNumber(file: string): Promise<number> {
-  const path = await followLink(file);
+/** Returns the path that a file's next backup gets, or undefined if it can get none. */
+export async function nextBackupPath(file: string): Promise<string | undefined> {
+  try {
+    if (!(await stat(file)).isFile()) return undefined;
+    const { path, number } = await nextBackup(file);
+    return `${path}.${number}`;
+  } catch {
+    // The write reports this problem.
+    return undefined;
+  }
+}
+
+/** The backups of a link lie beside its target. */
+async function nextBackup(file: string): Promise<{ path: string; number: number }> {
+  const path = (await lstat(file)).isSymbolicLink() ? await realpath(file) : file;
   const prefix = `${basename(path)}.`;
   const numbers = (await readdir(dirname(path)))
     .filter((name) => name.startsWith(prefix) && /^[1-9]\d{0,8}$/.test(name.slice(prefix.length)))
     .map((name) => Number(name.slice(prefix.length)));
-  return Math.max(0, ...numbers) + 1;
+  return { path, number: Math.max(0, ...numbers) + 1 };
 }
 
-async function keepBackup(path: string, mode: number): Promise<string> {
-  for (let number = await nextBackupNumber(path); ; number += 1) {
+async function keepBackup(file: string, bytes: Buffer, mode: number): Promise<string> {
+  for (let { path, number } = await nextBackup(file); ; number += 1) {
     const backup = `${path}.${number}`;
     try {
-      await copyFile(path, backup, constants.COPYFILE_EXCL);
-      await chmod(backup, mode);
+      await writeAndFlush(backup, bytes, mode);
       return backup;
     } catch (error) {
       // EEXIST: another process has just used this number.
-      if (errorCode(error) !== 'EEXIST') throw error;
+      if (errorCode(error) === 'EEXIST') continue;
+      await rm(backup, { force: true });
+      throw error;
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
+import { describeCopies } from '../release/file-copies.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
 import type { Target } from '../release/target.ts';
@@ -118,6 +119,7 @@ function formatOutcome(
     palette.strong(headline),
     ...(state ? indented(state, 2) : []),
     ...summariseXerv(event.xerv ?? []).flatMap((line) => indented(line, 2)),
+    ...describeCopies(event).flatMap((line) => indented(line, 2)),
     ...diagnoses.flatMap((diagnosis) => formatDiagnosis(diagnosis, palette, event.message)),
     ...formatProblems(problems, palette),
     ...(next.length > 0 ? ['', ...next.flatMap((line) => indented(line, 2))] : []),

@@ -5,6 +5,8 @@ export interface Note {
   readonly text: string;
   /** The wording for JSON and the details, if `text` is shortened or needs its label. */
   readonly fullText?: string;
+  /** Whether it holds only if the values file is written. */
+  readonly isAboutWrite?: boolean;
 }
 
 /** A plain string is a warning: something that may make the user say no, or that needs action. */

@@ -6,6 +6,12 @@ import type { AtRiskPipelines, Preview } from './preview.ts';
 import type { PodState } from './rollout/pod-state.ts';
 import type { Target } from './target.ts';
 
+/** A numbered copy with the old content of a file. Both paths are as the user sees them. */
+export interface FileCopy {
+  readonly file: string;
+  readonly path: string;
+}
+
 export interface ClaimState {
   readonly name: string;
   readonly phase: string;
@@ -95,7 +101,12 @@ export type ReleaseEvent =
       readonly type: 'plan';
       readonly plan: Preview;
     }
-  | { readonly type: 'notice'; readonly level: 'info' | 'warning'; readonly message: string }
+  | {
+      readonly type: 'notice';
+      readonly level: 'info' | 'warning';
+      readonly message: string;
+      readonly copy?: FileCopy;
+    }
   | {
       readonly type: 'step';
       readonly step: string;
@@ -152,6 +163,8 @@ export type ReleaseEvent =
       };
       /** What XERV itself says, once its pods are ready. */
       readonly xerv?: readonly XervAnswer[];
+      /** The copies of values files that the command has made. */
+      readonly copies?: readonly FileCopy[];
       /** The pipelines that were saved before pods stopped. */
       readonly saved?: AtRiskPipelines['pipelines'];
     };

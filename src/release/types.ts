@@ -163,8 +163,8 @@ export interface PlannedFile {
   readonly text: string;
   /** Whether a copy of the old content stays; by default yes. */
   readonly keepsOld?: boolean;
-  /** The warning that a saved file is replaced as a whole. */
-  readonly replacement?: string;
+  /** What happens to the old content; by default an edit. */
+  readonly kind?: 'edit' | 'removal' | 'replacement';
   /** Whether it has edits that this change does not apply. */
   readonly hasEdits?: boolean;
   /** The content that `text` was made from. */

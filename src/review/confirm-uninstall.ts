@@ -6,9 +6,11 @@ import type { Problem } from '../base/errors.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
+import { noticeText } from '../plan/notice.ts';
 import { planUninstall } from '../plan/plan-uninstall.ts';
 import type { Consent, Session } from '../plan/session.ts';
 import { type PlannedEffects, uninstallEffects } from '../plan/typed-name.ts';
+import { describeCopy } from '../plan/values-file/describe-copy.ts';
 import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice, type Outcome } from '../release/outcome.ts';
@@ -81,10 +83,15 @@ async function makeReview(
 ): Promise<{ readonly review: UninstallReview; readonly keptValues: KeptValues }> {
   const permissionProblem = deleteData ? await missingDeletePermission(session, plan) : undefined;
   const keptValues = deleteData ? {} : await planKeptValues(context, plan, userFiles);
+  const copy = await describeCopy(context, keptValues.toWrite);
   const review = {
     plan,
-    lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues)],
-    warnings: [...plan.warnings, ...(keptValues.unsaved ? [keptValues.unsaved] : [])],
+    lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues, copy)],
+    warnings: [
+      ...plan.warnings,
+      ...(keptValues.unsaved ? [keptValues.unsaved] : []),
+      ...copy.map(noticeText),
+    ],
     problems: [...plan.problems, ...(permissionProblem ? [permissionProblem] : [])],
     effects: uninstallEffects(plan, deleteData),
   };

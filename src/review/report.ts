@@ -4,6 +4,7 @@ import { describeTarget, formatCause } from '../plain/event-lines.ts';
 import { formatLines, type Line } from '../plain/line.ts';
 import { createJsonReporter, createTextReporter, type Reporter } from '../plain/reporter.ts';
 import type { Action, ReleaseEvent } from '../release/events.ts';
+import { withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';
 
@@ -61,8 +62,9 @@ export async function reportAll(
   reporter: Reporter,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
 ): Promise<ExitCode> {
+  const reported = withCopies(events);
   for (;;) {
-    const result = await events.next();
+    const result = await reported.next();
     if (result.done) {
       concluded(result.value.exitCode);
       return result.value.exitCode;

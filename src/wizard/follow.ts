@@ -3,6 +3,7 @@ import { describeForcedExit } from '../commands/report-failure.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
+import { describeCopies, withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
 import { forTour } from '../review/report.ts';
 import type { Ending, Failure, Quit } from './results.ts';
@@ -26,7 +27,7 @@ export async function follow(
     void ui.close();
     context.showOnStderr(describeForcedExit(targetOf(state)).text);
   });
-  const { outcome, event } = await ui.follow(title, events).finally(withdraw);
+  const { outcome, event } = await ui.follow(title, withCopies(events)).finally(withdraw);
   ended.push({ outcome, event });
   context.concluded(outcome.exitCode);
   if (event.outcome === 'done') await deleteSavedAnswers(context, choices);
@@ -65,11 +66,12 @@ export function completeEnding({ context, ended }: WizardState, result: Ending |
     const event = summarise(change, [...earlier.slice(index + 1), last]);
     return endingOf(context, { ...change, event }).lines.filter((line) => line !== '');
   });
-  return {
-    kind: 'ended',
-    exitCode,
-    lines: summaries.length > 0 ? ['', ...summaries, ...lines] : lines,
-  };
+  // An earlier failure is no longer news, but its copies still exist.
+  const copies = ended
+    .slice(0, -1)
+    .flatMap(({ event }) => (event.outcome === 'done' ? [] : describeCopies(event)));
+  const before = [...summaries, ...copies];
+  return { kind: 'ended', exitCode, lines: before.length > 0 ? ['', ...before, ...lines] : lines };
 }
 
 /** Only the last change can say what runs now. An earlier one keeps the advice that no later one repeats. */

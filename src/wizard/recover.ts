@@ -3,6 +3,7 @@ import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
+import { describeCopies } from '../release/file-copies.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
 import { unpack } from '../shell/command.ts';
@@ -100,6 +101,7 @@ function failureLines({ event }: Failure): readonly Line[] {
     { text: message, sign: 'failed' },
     // Whether XERV is still up matters most, so it comes before the evidence.
     { text: state, tone: 'strong' },
+    ...describeCopies(event).map((text) => ({ text })),
     ...(mainDiagnosis ? evidenceLines(mainDiagnosis) : []),
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
     ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),

@@ -5,7 +5,7 @@ import { type Finding, suggestsBackend } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
 import type { PlanRequest } from '../plan/input/request.ts';
-import { warningsIn } from '../plan/notice.ts';
+import { notesIn, warningsIn } from '../plan/notice.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
@@ -258,7 +258,7 @@ function describeUpToDate({ review: { notices, outdated } }: DraftPlan): readonl
       sign: 'done',
       tone: 'strong',
     },
-    ...noteLines(notices),
+    ...noteLines(notesIn(notices).filter(({ isAboutWrite }) => !isAboutWrite)),
     ...warningsIn(notices).map((text): Line => ({ text, sign: 'warning' })),
   ];
 }

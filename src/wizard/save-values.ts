@@ -5,7 +5,9 @@ import { deleteSavedAnswers } from '../files/session-files.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLines } from '../plain/line.ts';
 import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
+import { type Notice, warningsIn } from '../plan/notice.ts';
 import type { DraftPlan } from '../plan/plan.ts';
+import { describeCopy } from '../plan/values-file/describe-copy.ts';
 import { isStream } from '../plan/values-file/edit-files.ts';
 import { headerFor } from '../plan/values-file/file-text.ts';
 import { listPaths } from '../plan/values-file/list-paths.ts';
@@ -13,9 +15,11 @@ import { describeSuspected, findNewPasswords } from '../plan/values-file/passwor
 import { namedPath } from '../plan/values-file/values-path.ts';
 import { readWritten } from '../plan/values-file/written-file.ts';
 import type { ReleaseEvent } from '../release/events.ts';
+import { withCopies } from '../release/file-copies.ts';
 import { concludeDone, concludeFailed, type Outcome } from '../release/outcome.ts';
 import { row } from '../release/status/next-steps.ts';
 import type { Change, PlannedFile } from '../release/types.ts';
+import { noteLines } from '../review/rows.ts';
 import { updateHeader } from '../values/file/header.ts';
 import type { Tree } from '../values/tree.ts';
 import { problemLines } from './connect.ts';
@@ -45,16 +49,20 @@ export async function savePlannedValues(
   const secrets = findMissingSecrets(release).filter(({ name }) =>
     pending.some((secret) => secret.name === name),
   );
+  const lines = describeSaving(plan, await describeCopy(context, file));
   let problems: readonly Line[] = [];
   for (;;) {
     const reply = await ui.review({
       title: `Save the values without ${plan.change.action === 'install' ? 'installing' : 'upgrading'}?`,
-      lines: refusal ? [{ text: refusal, sign: 'failed' }] : [...describeSaving(plan), ...problems],
+      lines: refusal ? [{ text: refusal, sign: 'failed' }] : [...lines, ...problems],
       verb: 'save',
       refusal: refusal && 'The values cannot be saved.',
     });
     if (reply.kind !== 'chosen' || !file) return undefined;
-    const saved = await ui.follow(savingTitle, saveValues(state, file, release, secrets));
+    const saved = await ui.follow(
+      savingTitle,
+      withCopies(saveValues(state, file, release, secrets)),
+    );
     if (saved.event.outcome === 'done') {
       await deleteSavedAnswers(context, target);
       // `completeEnding` reports all changes but the last, so this ending must report the last.
@@ -75,16 +83,13 @@ function fileToSave({ change }: DraftPlan): PlannedFile | undefined {
   return { ...file, text: updateHeader(file.text, headerFor(target, file.shown)) };
 }
 
-function describeSaving(plan: DraftPlan): Line[] {
+function describeSaving(plan: DraftPlan, copy: readonly Notice[]): Line[] {
   const { valuesFile } = plan.change;
   return [
-    { label: 'Values file', text: valuesFile?.shown ?? '' },
+    ...noteLines([{ label: 'Values file', text: valuesFile?.shown ?? '' }, ...copy]),
     { label: 'Cluster', text: 'stays as it is' },
     { label: 'Afterwards', text: 'the wizard ends, and prints how to apply the file' },
-    ...(valuesFile?.replacement
-      ? [{ text: valuesFile.replacement, sign: 'warning' as const }]
-      : []),
-    ...describeSuspected('The file', plan.draft.values).map(
+    ...[...warningsIn(copy), ...describeSuspected('The file', plan.draft.values)].map(
       (text): Line => ({ text, sign: 'warning' }),
     ),
     ...failedLines(plan),

@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -46,7 +46,7 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     expect(written).toEqual(await liveValues(place));
     expect(written).toMatchObject({ monitoring: { logging: { level: 'debug' } } });
     expect(await readFile(file, 'utf8')).not.toContain('unpullable');
-    expect(await readdir(directory)).not.toContain('xerv-values.yaml.1');
+    expect(await readFile(`${file}.1`, 'utf8')).toBe(before);
     const status = await run(['status', '-o', 'json', '-n', namespace]);
     expect(JSON.parse(status.stdout)).toMatchObject({
       health: 'healthy',

@@ -4,9 +4,11 @@ import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { readTextFile } from '../../files/read-text.ts';
+import { shownBackup } from '../../files/shown-path.ts';
 import { writeFileAtomically } from '../../files/write-file.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
-import { conclude, notice } from '../../release/outcome.ts';
+import { describeFileCopy } from '../../release/file-copies.ts';
+import { conclude } from '../../release/outcome.ts';
 import type { Target } from '../../release/target.ts';
 import type { HelmFields, PlannedFile, ReleaseWriter } from '../../release/types.ts';
 import { type Attempt, concluded, type Progress, type StepEnd } from './step.ts';
@@ -53,11 +55,10 @@ export async function* writeValuesFile(
       backup: keepsOld,
       cleanup,
     });
-    // The backup is beside the file, and its name starts with the file's name.
-    if (written.backup)
-      yield notice(
-        `The old content of ${shown} is kept in ${written.backup.replace(path, shown)}.`,
-      );
+    if (written.backup) {
+      const copy = { file: shown, path: shownBackup(valuesFile, written.backup) };
+      yield { type: 'notice', level: 'info', message: describeFileCopy(copy), copy };
+    }
     return undefined;
   } catch (error) {
     if (error instanceof DeployError) return error.problems;

@@ -45,10 +45,11 @@ import { describeChange } from '../summary/change.ts';
 import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
 import { otherValues } from '../values/other-values.ts';
+import { describeCopy } from '../values-file/describe-copy.ts';
 import { comparedReleaseOf } from '../values-file/edits.ts';
 import { changeWithoutFiles } from '../values-file/files-note.ts';
 import { restoreValuesFile } from '../values-file/restored-file.ts';
-import { planValuesFile } from '../values-file/values-file.ts';
+import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
 import { wantsNoFile } from '../values-file/values-path.ts';
 import { describeFormerPassword } from './former-password.ts';
 import { keepInRevision } from './kept-revision.ts';
@@ -56,10 +57,14 @@ import { readRollbackRevision } from './rollback-revision.ts';
 
 /**
  * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
- * that need consent. `checkServerDowngrade` replaces XV-904.
+ * that need consent. XV-209 runs, too, because the Raft members' volumes may have become stale since.
+ * `checkServerDowngrade` replaces XV-904.
  */
 const rollbackChecks: readonly Check[] = catalogue.filter(
-  (check) => check.stopsHelm || (check.needsTypedName && check !== chartVersionCheck),
+  (check) =>
+    check.stopsHelm ||
+    check.id === 'XV-209' ||
+    (check.needsTypedName && check !== chartVersionCheck),
 );
 
 interface RollbackRequest {
@@ -126,19 +131,8 @@ export async function makeRollbackPlan(
     checks: rollbackChecks,
     revision: goal,
   });
-  const problems: Problem[] = [];
   const values = goal.values as Tree;
-  const input = { topmostFile: undefined };
-  const plannedFile =
-    request.writesValuesFile === false || wantsNoFile(context)
-      ? { file: undefined, notices: [], editFiles: [] }
-      : await planValuesFile(context, target, input, values, problems, {
-          live: comparedReleaseOf(session.releases, live, signal),
-        });
-  const written = failed
-    ? restoreValuesFile(failed.valuesFile, plannedFile, live.revision)
-    : plannedFile;
-  throwIfProblems(exitCodes.usage, problems);
+  const written = await planRollbackFile(context, draft, live, request);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
   const { filesNote, leftBehind } = failed
     ? { filesNote: failed.live?.filesNote, leftBehind: [] }
@@ -219,6 +213,27 @@ export async function makeRollbackPlan(
     notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };
   return { session, change, findings, preview, review };
+}
+
+async function planRollbackFile(
+  context: CommandContext,
+  { session: { target, releases }, values }: Draft,
+  live: StoredRelease,
+  { writesValuesFile, failed }: RollbackRequest,
+): Promise<PlannedValuesFile> {
+  if (writesValuesFile === false || wantsNoFile(context))
+    return { file: undefined, notices: [], editFiles: [] };
+  const problems: Problem[] = [];
+  const input = { topmostFile: undefined };
+  const usual = await planValuesFile(context, target, input, values, problems, {
+    live: comparedReleaseOf(releases, live, context.signal),
+    policy: failed ? 'update' : 'rollback',
+  });
+  throwIfProblems(exitCodes.usage, problems);
+
+  const planned = failed ? restoreValuesFile(failed.valuesFile, usual, live.revision) : usual;
+  const copy = await describeCopy(context, planned.file);
+  return { ...planned, notices: [...planned.notices, ...copy] };
 }
 
 /** Whether the newest revision is a rollback to this one, and worked. */

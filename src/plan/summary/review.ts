@@ -84,7 +84,7 @@ export async function writeReview(
   const { signal, flags } = context;
   const { request, draft, findings, files, withoutSteps, compared } = planned;
   const { api, live } = draft;
-  const { target, manifest, valuesFile } = withoutSteps;
+  const { target, manifest } = withoutSteps;
   const { preview, steps, restarts } = compared;
   const makesRevision = steps.some(isFinalHelm);
   const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
@@ -100,11 +100,7 @@ export async function writeReview(
     ...change.risks,
     ...compared.notices,
   ];
-  const losses = [
-    ...(valuesFile?.replacement ? [valuesFile.replacement] : []),
-    ...risks,
-    ...(await warnOfKeptData(context, planned)),
-  ];
+  const losses = [...risks, ...(await warnOfKeptData(context, planned))];
   const cluster = [
     ...planned.otherInstalls,
     ...compared.pipelines.notices,

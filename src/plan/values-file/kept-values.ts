@@ -15,6 +15,7 @@ import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
+import { type Notice, notesIn, warningsIn } from '../notice.ts';
 import { isStream } from './edit-files.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
@@ -114,12 +115,16 @@ function hasUserEdits(document: ValuesDocument, newText: string): boolean {
 }
 
 /** Returns the lines for the review of an uninstall. */
-export function keptValuesLines({ toWrite, unsaved, warnings = [] }: KeptValues): readonly Line[] {
+export function keptValuesLines(
+  { toWrite, unsaved, warnings = [] }: KeptValues,
+  copy: readonly Notice[] = [],
+): readonly Line[] {
   if (unsaved) return [{ text: unsaved, sign: 'warning' }];
   if (!toWrite) return [];
   return [
     { label: 'Values', text: `saved to ${toWrite.shown}` },
-    ...warnings.map((text): Line => ({ text, sign: 'warning' })),
+    ...notesIn(copy).map(({ text }) => ({ label: '', text })),
+    ...[...warnings, ...warningsIn(copy)].map((text): Line => ({ text, sign: 'warning' })),
   ];
 }
 

@@ -3,6 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import { skipArguments } from '../input/skips.ts';
+import { describeCopy } from './describe-copy.ts';
 import { findCompleteFiles } from './edit-files.ts';
 import { comparedReleaseOf, describeUndone } from './edits.ts';
 import { compareUserFiles, type FilesReport } from './files-note.ts';
@@ -39,7 +40,8 @@ export async function planFiles(
     compareUserFiles(context, draft, request),
   ]);
   const undone = [...undoneByHeader, ...report.undone];
-  return { ...report, undone, written, editArguments, problems };
+  const notices = [...written.notices, ...(await describeCopy(context, written.file))];
+  return { ...report, undone, written: { ...written, notices }, editArguments, problems };
 }
 
 /** Only a first install replaces a file, and a change on top of the live values needs no copy of it. */

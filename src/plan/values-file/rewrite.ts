@@ -29,6 +29,8 @@ export type UpdatePolicy =
   | 'update'
   /** The old file stays as a copy if the change removes values from it. */
   | 'update-with-copy'
+  /** The user has not chosen the values one by one, so a copy stays if any goes or changes. */
+  | 'rollback'
   /** Other values replace a file that was only saved or has no header, instead of joining it. */
   | 'replace-unapplied';
 
@@ -94,9 +96,11 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     : updateChecksums(checksums, values, isTopmostFile ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, updated));
   // Without a release, the file is the only record of the old values.
-  const lost = live
-    ? replaced.filter(({ kind }) => kind !== 'removed')
-    : changed.filter(losesValue);
+  // A rollback also takes out the edits that a change has applied.
+  const lost =
+    live && change.policy !== 'rollback'
+      ? replaced.filter(({ kind }) => kind !== 'removed')
+      : changed.filter(losesValue);
   const removes =
     change.policy === 'update-with-copy' &&
     changed.some((one) => isRemoval(one) && losesValue(one));

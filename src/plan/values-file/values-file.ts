@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
-import { nextBackupNumber, nullDevice } from '../../files/write-file.ts';
+import { nullDevice } from '../../files/write-file.ts';
 import type { Target } from '../../release/target.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Command } from '../../shell/command.ts';
@@ -136,7 +136,6 @@ export async function planValuesFile(
 
 interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
   readonly live: LiveValues | undefined;
-  readonly path: string;
   readonly old: WrittenFile;
 }
 
@@ -149,16 +148,13 @@ async function planText(context: CommandContext, change: WantedChange) {
   return old.document ? planEdit(context, change, old.document) : planNewFile(context, change);
 }
 
-export const describeCopy = async (path: string, shown: string): Promise<string> =>
-  `A copy stays in ${shown}.${await nextBackupNumber(path)}.`;
-
 /** Edits that the user saves during the review end up in the copy, too. */
-async function planReplacement(wanted: WantedChange) {
-  const { target, path, shown, values, topmostFile } = wanted;
+function planReplacement(wanted: WantedChange) {
+  const { target, shown, values, topmostFile } = wanted;
   const checksums = checksumsOf(values, undefined);
   const file = {
     text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
-    replacement: `This replaces ${shown}. ${await describeCopy(path, shown)}`,
+    kind: 'replacement' as const,
     recordAsApplied: (text: string, revision: number) =>
       recordAsApplied(text, { ...wanted, checksums }, revision),
   };
@@ -177,7 +173,7 @@ function planNewFile(context: CommandContext, wanted: WantedChange) {
 
 /** An existing file is edited in place. */
 async function planEdit(context: CommandContext, wanted: WantedChange, document: ValuesDocument) {
-  const { target, path, shown, live, values } = wanted;
+  const { target, shown, live, values } = wanted;
   const before = wanted.old.text;
   const compared = live && (await compareFile(shown, document, live));
   const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
@@ -191,10 +187,10 @@ async function planEdit(context: CommandContext, wanted: WantedChange, document:
   const notices = [
     ...describeEdits(compared ?? { shown, edits: pendingEdits, newer: [] }, pendingEdits, target),
     ...describeLosses(wanted, document.toTree(), replaced, pendingEdits),
-    ...(removes ? [`This removes values from ${shown}. ${await describeCopy(path, shown)}`] : []),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
-  const file = { text, before, keepsOld, hasEdits: pendingEdits.length > 0 };
+  const kind: PlannedFile['kind'] = removes ? 'removal' : 'edit';
+  const file = { text, before, kind, keepsOld, hasEdits: pendingEdits.length > 0 };
   return { values: rewritten.values, notices, file: { ...file, ...laterUpdates(context, change) } };
 }
 

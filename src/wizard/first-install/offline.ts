@@ -1,12 +1,14 @@
 import { serverNames, urlKey } from '../../base/backends.ts';
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
+import { warningsIn } from '../../plan/notice.ts';
 import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
+import { describeCopy } from '../../plan/values-file/describe-copy.ts';
 import { planOfflineFile } from '../../plan/values-file/offline-file.ts';
 import { describeHeldPasswords, describeSuspected } from '../../plan/values-file/passwords.ts';
-import { describeCopy } from '../../plan/values-file/values-file.ts';
 import { choosePath, namedPath } from '../../plan/values-file/values-path.ts';
 import { reviewRows } from '../../questions/describe.ts';
+import { noteLines } from '../../review/rows.ts';
 import { userValues } from '../../values/layers.ts';
 import { extractSecrets } from '../../values/secrets.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
@@ -40,6 +42,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   });
   const passwordRefusal = await findPasswordRefusal(state, given, file);
   if (passwordRefusal) problems.push({ message: passwordRefusal });
+  const copy = await describeCopy(context, { ...file, kind: 'replacement' });
   const warnings = [
     ...describeIgnoredChoices(context, {
       chart: { bundled: context.flags.text('chart') === undefined },
@@ -47,9 +50,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       values: given,
     }),
     ...warningsOf(state).map(({ message }) => message),
-    old.exists &&
-      old.text !== file.text &&
-      `This replaces ${file.shown}. ${await describeCopy(path, file.shown)}`,
+    ...warningsIn(copy),
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
     ...describeSuspected(file.shown, given),
     'No cluster was checked.',
@@ -62,7 +63,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       ...layersWithSecrets.flatMap(({ pipeline }) =>
         pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
       ),
-      notice ?? { label: 'Values file', text: file.shown },
+      ...noteLines([notice ?? { label: 'Values file', text: file.shown }, ...copy]),
       ...(limits ? [{ label: 'Limits', text: limits }] : []),
       { text: '', isDivider: true },
       ...warnings.flatMap((text) => (text ? { text, sign: 'warning' as const } : [])),

@@ -1,5 +1,6 @@
 import { deleteSavedAnswers } from '../../files/session-files.ts';
 import type { Line } from '../../plain/line.ts';
+import { describeCopies } from '../../release/file-copies.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { withoutChoices } from '../choose-release.ts';
 import { checkAgain } from '../connect.ts';
@@ -161,10 +162,12 @@ async function runEntry(
   return runEntry(entry, { ...recovery.state, cluster }, overview);
 }
 
-function afterChange(home: Home, { outcome, message, problems }: Followed['event']): Home {
+function afterChange(home: Home, event: Followed['event']): Home {
+  const { outcome, message, problems } = event;
   if (outcome !== 'done') return { ...home, cachedOverview: undefined, hasFailed: true, news: [] };
   const news: readonly Line[] = [
     { text: message, sign: 'done', tone: 'strong' },
+    ...describeCopies(event).map((text) => ({ text })),
     ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
   ];
   const offers = home.offers.filter(({ isOfTarget }) => !isOfTarget);

@@ -97,9 +97,9 @@ describe('--set of one field in a list', () => {
     const { run, directory } = await openLab();
     await run(`${install} --yes`);
     for (const more of ['extraEnv[1].value=b', 'extraEnv[2].name=C,extraEnv[2].value=c'])
-      expect((await run(`${install},${more} --yes`)).text).not.toContain('This removes');
+      expect((await run(`${install},${more} --yes`)).text).not.toContain('It loses values');
     expect(await readdir(directory)).not.toContain('xerv-values.yaml.1');
-    expect((await run(`${install} --yes`)).text).toContain('This removes');
+    expect((await run(`${install} --yes`)).text).toContain('It loses values');
     expect(await readdir(directory)).toContain('xerv-values.yaml.1');
   });
 

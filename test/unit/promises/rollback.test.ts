@@ -289,3 +289,14 @@ test.each([
     text: expect.stringContaining('No earlier revision of release xerv is known to have run.'),
   });
 });
+
+test.each([
+  { volumes: 'remain', deleted: [], warns: true },
+  { volumes: 'are deleted', deleted: ['data-xerv-3', 'data-xerv-4'], warns: false },
+])('a rollback to Raft members whose PVCs $volumes warns: $warns', async ({ deleted, warns }) => {
+  const { api, run } = await openLab('install --backend raft --replicas 5', 'upgrade --replicas 3');
+  for (const name of deleted) api.remove('PersistentVolumeClaim', name);
+  const { code, text } = await run('rollback 1 --dry-run');
+  expect(code, text).toBe(0);
+  expect(/data of earlier ones.*delete pvc data-xerv-3 data-xerv-4/s.test(text), text).toBe(warns);
+});

@@ -118,7 +118,7 @@ test('another choice replaces a saved file as a whole, and the review names the 
   await saveRaft(lab);
   const saved = await read('xerv-values.yaml');
   const { last } = await lab.wizard(['Evaluation', 'y'], here);
-  expect(last?.text).toMatch(/replaces .\/xerv-values.yaml.*xerv-values.yaml.1/);
+  expect(last?.text).toMatch(/is replaced.*xerv-values.yaml.1/);
   expect(last?.text).not.toContain('edits');
   expect(parse(await read('xerv-values.yaml'))).toEqual({
     replicaCount: 1,

@@ -1,0 +1,40 @@
+import type { CommandContext } from '../../command-context.ts';
+import { shownBackup } from '../../files/shown-path.ts';
+import { nextBackupPath } from '../../files/write-file.ts';
+import type { PlannedFile } from '../../release/types.ts';
+import type { Notice } from '../notice.ts';
+import { listPaths } from './list-paths.ts';
+import { findNewPasswords } from './passwords.ts';
+import { parseWritten, readWritten } from './written-file.ts';
+
+const wordings = {
+  edit: { short: 'It changes.', verb: 'changes' },
+  removal: { short: 'It loses values.', verb: 'removes values from' },
+  replacement: { short: 'It is replaced.', verb: 'replaces' },
+} as const;
+
+/** Names, for a review, the numbered copy that writing this file would make. */
+export async function describeCopy(
+  context: CommandContext,
+  file: PlannedFile | undefined,
+): Promise<Notice[]> {
+  if (!file || file.keepsOld === false) return [];
+  const old = await readWritten(context, file.path);
+  const path = old.exists && old.text !== file.text && (await nextBackupPath(file.path));
+  if (!path) return [];
+
+  const copy = shownBackup(file, path);
+  const { short, verb } = wordings[file.kind ?? 'edit'];
+  const note = {
+    label: 'Values file',
+    text: `${short} A copy stays in ${copy}.`,
+    fullText: `This ${verb} ${file.shown}. A copy stays in ${copy}.`,
+    isAboutWrite: true,
+  };
+
+  // A password that stays in the file has its own warning.
+  const newValues = parseWritten(context, file.text)?.toTree();
+  const passwords = findNewPasswords(old.document?.toTree() ?? {}, newValues);
+  if (passwords.length === 0) return [note];
+  return [note, `${copy} will hold a password: ${listPaths(passwords)}. Keep it out of Git.`];
+}

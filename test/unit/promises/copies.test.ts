@@ -1,0 +1,191 @@
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmod, realpath, rename, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { expectMode } from '../../support/file-mode.ts';
+import { openLab, raft } from '../../support/memory/lab.ts';
+import type { Seen } from '../../support/memory/user.ts';
+
+const file = 'xerv-values.yaml';
+const here = '--context lab';
+const label = 'podLabels: {team: orders}\n';
+const slip = 'image: {repository: registry.example/unpullable}\n';
+const inReview = (number = 1) => `A copy stays in ./${file}.${number}.`;
+const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
+const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
+
+/** Installs XERV, and adds lines to the values file. */
+async function withEdit(lines: string, install = 'install --log-level warn') {
+  const lab = await openLab();
+  await lab.run(`${install} --yes`);
+  const path = join(lab.directory, file);
+  appendFileSync(path, lines);
+  const read = (suffix = '') => readFileSync(path + suffix, 'utf8');
+  const copies = () => readdirSync(lab.directory).filter((name) => /\.\d+$/.test(name));
+  return { ...lab, path, read, copies };
+}
+
+async function withAppliedEdit(lines = label + slip) {
+  const lab = await withEdit(lines);
+  const { code, text } = await lab.run(`install -f ${file} --yes`);
+  expect(code, text).toBe(lines.includes(slip) ? 4 : 0);
+  return lab;
+}
+
+describe('a rollback', () => {
+  test('keeps the lines that it takes out in a private copy, after the older copies', async () => {
+    const { run, read, path } = await withAppliedEdit();
+    writeFileSync(`${path}.4`, 'older');
+    await chmod(path, 0o644);
+    const before = read();
+    const { code, stdout } = await run('rollback --yes');
+    expect([code, read('.4'), read('.5')]).toEqual([0, 'older', before]);
+    expect(read()).not.toContain('orders');
+    expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5));
+    expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5));
+    expectMode(path, 0o644);
+    expectMode(`${path}.5`, 0o600);
+  });
+
+  test.each([
+    { does: 'changes a value', flags: '--log-level debug', count: 1 },
+    { does: 'only adds a value', flags: '--set podLabels=null', count: 0 },
+  ])('that $does makes $count copies', async ({ flags, count }) => {
+    const { run, copies } = await withAppliedEdit(label);
+    await run(`upgrade ${flags} --yes`);
+    const { code, stdout } = await run('rollback --yes');
+    expect([code, copies().length, stdout.includes(inReview())]).toEqual([0, count, count > 0]);
+  });
+
+  test('names the copy in a dry run, and does not make it', async () => {
+    const { run, copies } = await withAppliedEdit();
+    expect((await run('rollback --dry-run')).stdout).toContain(inReview());
+    expect(copies()).toEqual([]);
+  });
+
+  test.each(['done', 'failed', 'cancelled'])('names the copy in JSON if %s', async (outcome) => {
+    const { run, api, pressCtrlC } = await withAppliedEdit();
+    api.onRequest = (request) => {
+      if (!request.startsWith('helm rollback') || outcome === 'done') return undefined;
+      if (outcome === 'cancelled') pressCtrlC();
+      return outcome === 'failed' ? 500 : undefined;
+    };
+    const { stdout } = await run('rollback --yes -o json');
+    expect(stdout).toContain(inReview());
+    const copies = [{ file: `./${file}`, path: `./${file}.1` }];
+    expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
+  });
+
+  test('warns of a password that stays only in the copy', async () => {
+    const { run } = await withAppliedEdit(
+      'extraEnv: [{name: DB_PASSWORD, value: hunter2secret}]\n',
+    );
+    const { text } = await run('rollback --yes');
+    expect(text).toContain(`./${file}.1 will hold a password: extraEnv`);
+    expect(text).not.toContain('hunter2secret');
+  });
+
+  test.skipIf(process.platform === 'win32')('names the copy beside a link’s target', async () => {
+    const { run, path, directory } = await withAppliedEdit();
+    await rename(path, join(directory, 'real.yaml'));
+    await symlink('real.yaml', path);
+    const { stdout } = await run('rollback --yes');
+    const copy = await realpath(join(directory, 'real.yaml.1'));
+    for (const verb of ['stays', 'is kept']) expect(stdout).toContain(`${verb} in ${copy}.`);
+  });
+});
+
+describe('--rollback-on-failure', () => {
+  test('needs no copy of a file that the failed change created', async () => {
+    const { run, directory } = await openLab('install');
+    const line = 'upgrade --image registry.example/unpullable:1 --rollback-on-failure --yes';
+    expect((await run(line)).text).toContain('is rolled back');
+    expect(readdirSync(directory)).not.toContain(`${file}.1`);
+  });
+
+  test('leaves the lines in the file, and names no copy', async () => {
+    const { run, read, copies } = await withEdit(`# mine\n${slip}`);
+    const before = read();
+    const { text } = await run(`install -f ${file} --rollback-on-failure --yes`);
+    expect([read(), copies()]).toEqual([before, []]);
+    expect(text).not.toContain(inReview());
+  });
+});
+
+describe('the wizard', () => {
+  const keys = ['Apply my edits', 'y', 'Roll back to revision 1', 'y', 'esc'];
+  const notesOf = (home: Seen | undefined) => home?.panel?.notes.map(({ text }) => text).join('\n');
+
+  test('names the copy in the review, on the home screen and at the end', async () => {
+    const { wizard, read } = await withEdit(label + slip);
+    const { screens, last, stdout } = await wizard(keys, here);
+    expect(screens[3]?.text).toContain(inReview());
+    for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome());
+    expect(read('.1')).toContain(label + slip);
+  });
+
+  test('keeps an edit and a copy that appear during the review', async () => {
+    const { wizard, read, path } = await withEdit(label + slip);
+    const left = [...keys];
+    const { last } = await wizard(({ verb }) => {
+      if (verb === 'roll back') {
+        writeFileSync(`${path}.1`, 'other');
+        appendFileSync(path, 'podAnnotations: {late: edit}\n');
+      }
+      return left.shift();
+    }, here);
+    expect(notesOf(last)).toContain(inOutcome(2));
+    expect(read('.1')).toBe('other');
+    expect(read('.2')).toContain(label);
+    expect(read()).toContain('late: edit');
+  });
+
+  test('names the copy of a failed rollback, also after a second try', async () => {
+    const { wizard, api } = await withEdit(label + slip);
+    let tries = 0;
+    api.onRequest = (request) =>
+      request.startsWith('helm rollback') && ++tries === 1 ? 500 : undefined;
+    const { screens, stdout } = await wizard([...keys.slice(0, 4), 'Try again', 'y', 'esc'], here);
+    expect(tries).toBe(2);
+    for (const text of [screens[4]?.text, stdout]) expect(text).toContain(inOutcome());
+  });
+
+  test('names the copy when it only saves the values', async () => {
+    const { wizard } = await withEdit(label);
+    const line = `${here} --set podLabels.team=other`;
+    const { last, stdout } = await wizard(['Review my changes', 'w', 'y'], line);
+    expect(last?.text).toContain(inReview());
+    expect(stdout).toContain(inOutcome());
+  });
+
+  test('names no copy if it has nothing to change', async () => {
+    const { wizard } = await withEdit(label);
+    const line = `${here} --log-level warn --values-out ${file}`;
+    const { last } = await wizard(['Review my changes'], line);
+    expect(notesOf(last)).toContain('The release has these settings');
+    expect(notesOf(last)).not.toContain(inReview());
+  });
+});
+
+test.each([
+  { does: 'replaces an edit', open: withEdit, flags: '--set podLabels.team=other' },
+  { does: 'resets the values', open: withAppliedEdit, flags: '--reset-values' },
+])('an upgrade that $does names its copy', async ({ open, flags }) => {
+  const { run, read } = await open(label);
+  const { stdout } = await run(`upgrade ${flags} --yes`);
+  for (const text of [inReview(), inOutcome()]) expect(stdout).toContain(text);
+  expect(read('.1')).toContain(label);
+});
+
+test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format) => {
+  const { run, directory } = await withEdit(label, raft);
+  writeFileSync(join(directory, 'xerv-values-lab-xerv-xerv-kept.yaml'), label);
+  const { stdout } = await run(`uninstall --yes -o ${format}`);
+  expect(stdout).toMatch(/A copy stays in \S+-kept\.yaml\.1\..*is kept in \S+-kept\.yaml\.1\./s);
+});
+
+test('plan --out names the copy of the file that it replaces', async () => {
+  const { run, directory } = await openLab();
+  writeFileSync(join(directory, 'plan.json'), 'older');
+  expect((await run('plan --out plan.json')).stderr).toMatch(/is kept in \S*plan\.json\.1\./);
+});

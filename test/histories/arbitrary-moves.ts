@@ -236,6 +236,14 @@ export const anyMove = weighted<Move>(
   [6, run(change)],
   [2, run(harmless)],
   [3, tuple(constant('orElse'), failingUpgrade, line('rollback', consent))],
+  [
+    4,
+    tuple(
+      constant('editValues'),
+      line(failingUpgrade, '-f xerv-values.yaml', onFailure),
+      weighted([3, rollback], [1, constant('')]),
+    ),
+  ],
   [2, run(undoneUpgrade)],
   [5, interrupt(change)],
   [1, interrupt(undoneUpgrade)],

@@ -65,8 +65,11 @@ const known: Readonly<Record<string, History>> = {
       ['deployPipeline'],
       // These pods wait for their successors, so no trial is due.
       ['run', `upgrade ${typo} --confirm=xerv`],
-      ['run', 'upgrade --image=ghcr.io/ml-rust/xerv:0.1.4-crash-loop --confirm=xerv'],
-      ['run', 'rollback --confirm=xerv'],
+      [
+        'editValues',
+        'upgrade -f xerv-values.yaml --image=ghcr.io/ml-rust/xerv:0.1.4-crash-loop --confirm=xerv',
+        'rollback --confirm=xerv',
+      ],
       ['run', 'upgrade --backend=nats --nats-bundled --confirm=xerv'],
     ],
   },

@@ -11,6 +11,7 @@ import {
   servingPods,
   workloadsOf,
 } from './observe.ts';
+import { addOwnLine, copiesNamedBy } from './own-lines.ts';
 import {
   apiOf,
   callPod,
@@ -40,9 +41,12 @@ import { chart, foldersOf, rivalOf, runTool, type World } from './world.ts';
 const moves = {
   run,
 
-  /** Runs `next` if the command fails, like `upgrade || rollback` in a CI job. */
-  async orElse(scene: Scene, line: string, next: string) {
-    if ((await run(scene, line)).code !== 0) await run(scene, next);
+  orElse,
+
+  /** Adds a line to the values file by hand, before a command that fails. */
+  async editValues(scene: Scene, line: string, next: string) {
+    await addOwnLine(scene.world, scene.model);
+    await orElse(scene, line, next);
   },
 
   interrupt,
@@ -262,6 +266,11 @@ async function run(scene: Scene, line: string): Promise<Run> {
   return run(scene, `${line.replace(/ --manual-changes[ =]\w+/, '')} ${answer}`);
 }
 
+/** Runs `next` if the command fails, like `upgrade || rollback` in a CI job. */
+async function orElse(scene: Scene, line: string, next: string): Promise<void> {
+  if ((await run(scene, line)).code !== 0 && next) await run(scene, next);
+}
+
 async function interrupt(
   scene: Scene,
   line: string,
@@ -357,6 +366,7 @@ async function judge({ world, model }: Scene, runs: readonly Run[], note?: strin
   )
     throw new Error('The audit log missed the writes of a new revision.');
   const pipelines = await readPipelines(world, after);
+  for (const name of runs.flatMap(copiesNamedBy)) model.namedCopies.add(name);
   for (const one of runs) {
     const rivals = runs.filter((other) => other !== one && other.writes().length > 0);
     await checkPromises({ world, model, run: one, rivals, before: model.state, after, pipelines });

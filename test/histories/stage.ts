@@ -47,7 +47,14 @@ async function openScene({ namespaces, ...ground }: Ground) {
   namespaces.push(world.namespace);
   const state = await observe(world);
   const pipelines = await readPipelines(world, state);
-  const model: Model = { state, pipelines, ran: new Set(), discarded: new Set() };
+  const model: Model = {
+    state,
+    pipelines,
+    ran: new Set(),
+    discarded: new Set(),
+    ownLines: [],
+    namedCopies: new Set(),
+  };
   return { world, model };
 }
 

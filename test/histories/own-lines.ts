@@ -1,0 +1,31 @@
+import { randomBytes } from 'node:crypto';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseDocument } from 'yaml';
+import type { Evidence, Model } from './model.ts';
+import type { Run } from './program.ts';
+import { readValuesFile, type World } from './world.ts';
+
+/** Adds a label to the values file. It has no comment, whose loss alone would cause a copy. */
+export async function addOwnLine(world: World, { ownLines }: Model): Promise<void> {
+  const key = `mine-${randomBytes(4).toString('hex')}`;
+  const document = parseDocument(await readValuesFile(world));
+  document.setIn(['podLabels', key], 'kept');
+  await writeFile(join(world.directory, 'xerv-values.yaml'), document.toString());
+  ownLines.push(`${key}: kept`);
+  world.transcript.push(`$EDITOR xerv-values.yaml  # podLabels.${key}=kept`);
+}
+
+export const copiesNamedBy = ({ output }: Run): string[] =>
+  output.match(/xerv-values\.yaml\.\d+/g) ?? [];
+
+/** Yields each added line that is neither in the file, nor in a copy that a command has named. */
+export async function* lostOwnLines({ world, model }: Evidence): AsyncIterable<string> {
+  const copies = (await readdir(world.directory)).filter((name) => model.namedCopies.has(name));
+  const texts = await Promise.all([
+    readValuesFile(world),
+    ...copies.map((name) => readFile(join(world.directory, name), 'utf8')),
+  ]);
+  for (const line of model.ownLines)
+    if (!texts.some((text) => text.includes(line))) yield `"${line}" is gone.`;
+}

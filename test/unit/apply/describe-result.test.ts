@@ -20,6 +20,10 @@ test.each([
   ['Scaled to 5 replicas.', row('Replicas', '3', '5', { replicas: 5 })],
   ['The chart is now 0.6.0.', row('Chart', '0.5.0', '0.6.0')],
   ['Changed priorityClassName.', { values: { priorityClassName: 'high' } }],
+  [
+    'Changed a, b.c and d.',
+    { values: { a: { x: 1, y: 1, z: 1 }, b: { c: { x: 1, y: 1 } }, d: 1 } },
+  ],
   ['Applied the current settings again.', {}],
 ])('an upgrade ends with "%s"', (sentence, fields) => {
   const manifest = manifestOf('0.2.0');

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
+import { describeRefusedValues } from '../../../../src/checks/cluster/refused-values.ts';
 import { toApiFailure } from '../../../../src/cluster/api/api-failure.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
 import { printPath } from '../../../../src/values/path.ts';
 import { notePasswords } from '../../../../src/values/redact.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { runCheck } from '../../../support/check-input.ts';
+import { checkInput, runCheck } from '../../../support/check-input.ts';
 import { namespace } from '../../../support/mesh-situations.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
@@ -282,6 +284,23 @@ test.each([
     facts: { dryRun },
   });
   expect(results).toMatchObject([{ message: says }]);
+});
+
+test('in an install, a preset’s value does not count as the user’s change', () => {
+  const requests = { memory: '3Gi' };
+  const { layers } = stackLayers({
+    presets: [{ name: 'large', values: { resources: { requests } } }],
+    files: [{ path: 'mine.yaml', values: { resources: { limits } } }],
+  });
+  const input = { ...checkInput({ values: { resources: { requests, limits } }, objects }), layers };
+  const { results } = describeRefusedValues(
+    [invalid('Pod/xerv-*', [request, 'Invalid value'])],
+    input,
+    false,
+  );
+  expect(results[0]?.message).toMatch(
+    /^With the change to resources\.limits\.memory \(mine\.yaml\)/,
+  );
 });
 
 test('XV-102 prints no password about a container that a webhook may have added', async () => {

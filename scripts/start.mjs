@@ -2,8 +2,8 @@
 //
 //   npm start                    opens the wizard on the playground; without a terminal it installs
 //                                the preset production-raft there
-//   npm start -- ARGS            runs the program with ARGS on the playground
-//   npm start -- kubectl ARGS    runs kubectl with ARGS on the playground
+//   npm start -s -- ARGS         runs the program with ARGS there; -s hides npm's banner
+//   npm start -s -- kubectl ARGS runs kubectl with ARGS on the playground
 //   npm start -- stop            stops the playground
 import { join } from 'node:path';
 import { bringUpPlayground, stopPlayground } from './playground.mjs';
@@ -13,12 +13,21 @@ import { root, say, setUp } from './setup.mjs';
 const args = process.argv.slice(2);
 const program = join(root, 'bin/create-xerv-deploy.js');
 
-const nextSteps = `
+const unpullable = 'ghcr.io/unpullable/xerv:1.0';
+
+const stepsAfterTour = `
   Open the wizard    npm start
-  Status             npm start -- status
-  See a failure      npm start -- upgrade --image ghcr.io/unpullable/xerv:1.0
-  See a check fail   npm start -- check --preset linkerd
-  Use kubectl        npm start -- kubectl get pods -A
+  Status             npm start -s -- status
+  See a failure      npm start -s -- upgrade --image ${unpullable}`;
+
+// Only the wizard knows which release it has changed or removed, so it prints the commands for that.
+const stepsAfterWizard = `
+  Open the wizard    npm start
+  See a failure      choose the image ${unpullable} there`;
+
+const playgroundSteps = `
+  See a check fail   npm start -s -- check --preset linkerd
+  Use kubectl        npm start -s -- kubectl get pods -A
   Stop it all        npm start -- stop`;
 
 if (args[0] === 'stop') {
@@ -33,15 +42,16 @@ async function runOnPlayground(tools) {
   if (args[0] === 'kubectl') return (await run(tools.kubectl, args.slice(1), { env })).code;
   const firstRun = args.length === 0;
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY;
-  const defaultCommand = isInteractive ? [] : ['install', '--preset', 'production-raft', '--yes'];
-  const command = firstRun ? defaultCommand : args;
+  const isTour = firstRun && !isInteractive;
+  const command = isTour ? ['install', '--preset', 'production-raft', '--yes'] : args;
   say(['create-xerv-deploy', ...command].join(' '));
   // The program gets Ctrl+C, too, and decides what it means: in an editor, it ends nothing.
   process.on('SIGINT', () => {});
   const { code } = await run(process.execPath, [program, ...command], {
     // On the tour, the program leaves out its own list of next commands.
-    env: { ...env, ...(firstRun && { XERV_PLAYGROUND_TOUR: '1' }) },
+    env: { ...env, ...(isTour && { XERV_PLAYGROUND_TOUR: '1' }) },
   });
-  if (firstRun && code === 0) console.log(nextSteps);
+  if (firstRun && code === 0)
+    console.log((isTour ? stepsAfterTour : stepsAfterWizard) + playgroundSteps);
   return code;
 }

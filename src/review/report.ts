@@ -30,7 +30,7 @@ export function createReporter(
   };
 }
 
-/** After a success, `npm start` prints the playground's next commands, which replace ours. */
+/** After the install that `npm start` makes without a terminal, its next commands replace ours. */
 export function forTour({ env }: Pick<CommandContext, 'env'>, event: ReleaseEvent): ReleaseEvent {
   const isDone = event.type === 'outcome' && event.outcome === 'done';
   if (!isDone || !env.XERV_PLAYGROUND_TOUR) return event;

@@ -15,8 +15,9 @@ export function findOwnProgram(
 ): Command | undefined {
   // npm runs its scripts in the package's folder, wherever the user is.
   const here = env.INIT_CWD ?? '.';
+  // Without -s, npm prints a banner to stdout, which would get into a pipe or a file.
   if (env.XERV_PLAYGROUND)
-    return cmd`npm ${relative(root, here) === '' ? [] : ['--prefix', root]} start --`;
+    return cmd`npm ${relative(root, here) === '' ? [] : ['--prefix', root]} start -s --`;
   const isInstalled = root.split(sep).includes('node_modules');
   if (isInstalled && /^(?:exec|init|run(?:-script)?)$/.test(env.npm_command ?? ''))
     return cmd`npx ${name}`;

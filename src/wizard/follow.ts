@@ -5,7 +5,6 @@ import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
-import { forTour } from '../review/report.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
 import { targetOf } from './state.ts';
@@ -45,10 +44,10 @@ export async function follow(
 
 /** Returns the exit code of a change, and the lines to print once the screen is gone. */
 export function endingOf(
-  context: Pick<WizardState['context'], 'palette' | 'env'>,
+  context: Pick<WizardState['context'], 'palette'>,
   { outcome, event }: Followed,
 ): Ending {
-  const lines = createEventFormatter(context.palette)(forTour(context, event));
+  const lines = createEventFormatter(context.palette)(event);
   return { kind: 'ended', exitCode: outcome.exitCode, lines };
 }
 

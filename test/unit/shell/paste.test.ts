@@ -55,7 +55,7 @@ const forms: readonly (readonly [command: string, ...received: string[]])[] = [
   [cmd`kubectl ${awkward}`, noted(awkward)],
   [cmd`kubectl ${long}`, noted(long)],
   [withVariables({ OTHER: 'a', SITE: site }, cmd`kubectl get`), `[${site}][get]`],
-  [startedAs(cmd`npm start --`, 'status', '-n', 'a'), '[start][--][status][-n][a]'],
+  [startedAs(cmd`npm start -s --`, 'status', '-n', 'a'), '[start][-s][--][status][-n][a]'],
   [chain(cmd`kubectl say a ${long}`, '|', cmd`kubectl -f -`), '[-f][-][a~.]'],
   [chain(cmd`kubectl a`, '&&', cmd`kubectl ${long}`), '[a]', noted(long)],
   [chain(cmd`kubectl fail`, '&&', cmd`kubectl delete`)],

@@ -107,8 +107,8 @@ test.skipIf(onWindows)('commands start the program as the user did', async () =>
   expect(start(installed, { npm_command: 'exec' })).toBe('npx create-xerv-deploy');
   expect(start(clone)).toBe(`node '${clone}/${script}'`);
   expect(start(clone, { npm_command: 'exec', INIT_CWD: clone })).toBe(`node ${script}`);
-  expect(start(clone, { XERV_PLAYGROUND: '1', INIT_CWD: clone })).toBe('npm start --');
-  expect(start(clone, { XERV_PLAYGROUND: '1' })).toBe(`npm --prefix '${clone}' start --`);
+  expect(start(clone, { XERV_PLAYGROUND: '1', INIT_CWD: clone })).toBe('npm start -s --');
+  expect(start(clone, { XERV_PLAYGROUND: '1' })).toBe(`npm --prefix '${clone}' start -s --`);
 });
 
 test('on the playground, only other programs need its kubeconfig', () => {

@@ -7,7 +7,7 @@ import { parseHeader } from '../values/file/header.ts';
 import { correctName, explainBadName } from '../values/target-names.ts';
 import { connect, problemsOf } from './connect.ts';
 import { folderOptions, type ReleaseOption } from './folder-options.ts';
-import { liveOf, targetOf, type WizardState, withChoices } from './state.ts';
+import { isScripted, liveOf, targetOf, type WizardState, withChoices } from './state.ts';
 import { type Option, takeOrAsk } from './ui.ts';
 
 /**
@@ -174,35 +174,45 @@ export function withoutChoices(state: WizardState): WizardState {
   };
 }
 
+/** Asks for the name, as the list has promised, and then for the namespace. */
 async function askNewTarget(
   start: WizardState,
   { releases }: FoundReleases,
   typedName: string | undefined,
 ): Promise<WizardState | undefined> {
+  // Piped answers give the namespace first.
+  const [first, second]: [NamePart, NamePart] = isScripted(start)
+    ? ['namespace', 'release']
+    : ['release', 'namespace'];
   let state = start;
+  let typed: Partial<Record<NamePart, string | undefined>> = { release: typedName };
   for (;;) {
-    const placed = await askName(state, 'namespace');
-    if (!placed) return undefined;
-    const taken = releases.filter(({ namespace }) => namespace === placed.choices.namespace);
-    const named = await askName(placed, 'release', {
-      taken: taken.map(({ name }) => name),
-      typed: typedName,
-    });
-    if (named) return named;
-    state = placed;
+    const partial = await askName(state, first, { typed: typed[first] });
+    if (!partial) return undefined;
+    const complete = await askName(partial, second, { typed: typed[second], taken: releases });
+    if (complete) return complete;
+    state = partial;
+    typed = { ...typed, [first]: undefined };
   }
 }
 
+type NamePart = 'namespace' | 'release';
+
 interface NameOptions {
-  readonly taken?: readonly string[];
+  readonly taken?: FoundReleases['releases'];
   /** The name that the user has already typed on a list. */
   readonly typed?: string | undefined;
 }
 
+const adviceIfTaken: Readonly<Record<NamePart, string>> = {
+  namespace: 'Choose another namespace, or go back for another name.',
+  release: 'Choose another name, or go back for another namespace.',
+};
+
 /** Asks for the namespace or the name of the release, without connecting to it. */
 export async function askName(
   state: WizardState,
-  what: 'namespace' | 'release',
+  what: NamePart,
   { taken = [], typed }: NameOptions = {},
 ): Promise<WizardState | undefined> {
   const reply = await takeOrAsk(state.ui, typed, {
@@ -210,10 +220,11 @@ export async function askName(
     value: state.choices[what],
     check: (text) => {
       const name = text.trim();
-      if (taken.includes(name))
+      const { namespace, release } = withChoices(state, { [what]: name }).choices;
+      if (taken.some((other) => other.namespace === namespace && other.name === release))
         return {
-          message: `Namespace ${state.choices.namespace} already has a release called ${name}.`,
-          next: 'Choose another name, or go back for another namespace.',
+          message: `Namespace ${namespace} already has a release called ${release}.`,
+          next: adviceIfTaken[what],
         };
       const message = explainBadName(what, name);
       const valid = correctName(what, name);

@@ -13,6 +13,7 @@ import { currentValues, isScripted, type WizardState } from '../state.ts';
 import type { Ui } from '../ui.ts';
 import { reinstallStops } from './reinstall.ts';
 import { askStart, isComplete } from './start.ts';
+import { takePreselected } from './take-preselected.ts';
 
 /**
  * Leads through a new install: the first screen, the topics, the review and the rollout.
@@ -37,6 +38,7 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       stopsOf(topic, start).map((stop, index) => ({
         ...stop,
         ask: (state: WizardState) => askOnTrail(state, topic, stop, index > 0),
+        ...(!stop.isRequired && { skip: (state: WizardState) => takePreselected(state, stop) }),
       })),
     ),
   ];

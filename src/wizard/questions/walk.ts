@@ -16,6 +16,8 @@ export interface Stop {
   readonly isSettled?: (state: WizardState) => boolean;
   /** @returns undefined if the user goes back */
   readonly ask: (state: WizardState) => Promise<WizardState | undefined>;
+  /** Returns the state with which the walk continues if the stop is not asked. */
+  readonly skip?: (state: WizardState) => Promise<WizardState>;
 }
 
 /** The result of the sequence, or the state with which the user returns to the last screen. */
@@ -40,6 +42,7 @@ export async function walk<T>(
     // Esc also leads to the screens that the user answered before skipping to the review.
     const unskipped = isResuming && stop?.isBehind ? { ...state, skipsToReview: false } : state;
     if (stop && !(await stop.isAsked(unskipped))) {
+      state = (await stop.skip?.(state)) ?? state;
       ahead = laterStops;
       continue;
     }

@@ -11,7 +11,7 @@ const here = '--context lab';
 const piped = `${here} --plain`;
 const raftPreset = 'Production Raft cluster';
 const savedRow = 'Install ./xerv-values.yaml';
-/** Tab on the backend, to which Esc leads, keeps the replicas of the preset. */
+/** Tab on the backend, to which Esc leads, skips the replicas. */
 const toReview = [raftPreset, 'esc', 'tab'];
 const ownImage = ['e', 'Image', 'Which image?', 'registry.example/mine:1'];
 
@@ -105,7 +105,7 @@ describe('a session', () => {
 
   test('returns to the review, with its edits and fixes', async () => {
     const { wizard } = await withThreeNodes();
-    const left = await wizard([...toReview, 'f', ...ownImage], here);
+    const left = await wizard([raftPreset, '5', 'tab', 'f', ...ownImage], here);
     expect(left.text).toContain('--resume');
     expect(left.last?.text).toContain('registry.example/mine:1');
     expect((await wizard(['enter'], here)).last?.text).toBe(left.last?.text);
@@ -128,7 +128,8 @@ test('another choice replaces a saved file as a whole, and the review names the 
 });
 
 test('after saving, the wizard reminds of a failed check', async () => {
-  expect((await saveRaft(await withThreeNodes())).text).toContain('fail XV-801');
+  const { wizard } = await withThreeNodes();
+  expect((await wizard([raftPreset, '5', 'tab', 'w', 'y'], here)).text).toContain('fail XV-801');
 });
 
 describe('Esc', () => {
@@ -212,8 +213,22 @@ describe('Raft on three nodes', () => {
   test.each([
     { line: here, replicas: 3 },
     { line: piped, replicas: 5 },
+  ])('has $replicas replicas after Tab with $line', async ({ line, replicas }) => {
+    const { last } = await (await withThreeNodes()).wizard(toReview, line);
+    expect(last?.text).toContain(`Replicas  ${replicas}`);
+  });
+
+  test.each([
+    { line: here, replicas: 3 },
+    { line: piped, replicas: 5 },
   ])('has $replicas replicas after the fix with $line', async ({ line, replicas }) => {
-    const { last } = await (await withThreeNodes()).wizard([...toReview, 'f'], line);
+    const { wizard, api } = await openLab();
+    const keys = [...toReview, 'e', 'esc', 'f'];
+    // The nodes go after Tab, which would otherwise choose fewer replicas itself.
+    const { last } = await wizard(({ verb }) => {
+      if (verb) for (const name of ['node-3', 'node-4']) api.remove('Node', name);
+      return keys.shift();
+    }, line);
     expect(last).toMatchObject({
       refusal: undefined,
       text: expect.stringContaining(`Replicas  ${replicas}`),

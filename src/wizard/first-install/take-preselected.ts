@@ -1,0 +1,40 @@
+import { areEqual } from '../../values/tree.ts';
+import type { Stop } from '../questions/walk.ts';
+import { currentValues, isScripted, type WizardState } from '../state.ts';
+import { indexOfValue, type Ui } from '../ui.ts';
+
+/**
+ * Answers a question that Tab skips as Enter would. That matters where the cursor does not start on
+ * the preset's answer, because that answer cannot work here.
+ */
+export async function takePreselected(state: WizardState, stop: Stop): Promise<WizardState> {
+  const { ui, context, skipsToReview, isAtReview } = state;
+  // A resumed review and piped answers keep the values that they had.
+  if (!skipsToReview || isAtReview || isScripted(state) || stop.isSettled?.(state)) return state;
+
+  const walking = { ...state, ui: pressingEnter(ui), skipsToReview: false };
+  if (!(await stop.isAsked(walking))) return state;
+  const answer = () => stop.ask(walking);
+  // Line mode would print the text again for every question.
+  const answered = await (context.terminal.draws ? ui.busy('Checking the plan', answer) : answer());
+
+  // An answer that changes no value would only lengthen the values file and the printed command.
+  if (!answered || areEqual(currentValues(answered).effective, currentValues(state).effective))
+    return state;
+  return { ...answered, ui, skipsToReview };
+}
+
+/** Accepts the first list unseen, and leaves any other screen, because that needs the user. */
+function pressingEnter(ui: Ui): Ui {
+  let hasAnswered = false;
+  return {
+    ...ui,
+    type: async () => ({ kind: 'back' }),
+    choose: async ({ options, selected, ticked }) => {
+      const value = ticked?.join() ?? options[indexOfValue(options, selected)]?.value;
+      if (hasAnswered || value === undefined) return { kind: 'back' };
+      hasAnswered = true;
+      return { kind: 'chosen', value };
+    },
+  };
+}

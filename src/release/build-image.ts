@@ -59,10 +59,23 @@ export function buildNotes(
       ? []
       : ['For nodes of another architecture, build with --platform linux/ARCH.']),
     'On kind, k3d or minikube, replace the push with one of these:',
-    `  ${cmd`kind load docker-image ${image}`}`,
-    `  ${cmd`k3d image import ${image}`}`,
-    `  ${cmd`minikube image load ${image}`}`,
+    ...anyLoadCommands(image),
   ];
+}
+
+const anyLoadCommands = (image: string): string[] => [
+  `  ${cmd`kind load docker-image ${image}`}`,
+  `  ${cmd`k3d image import ${image}`}`,
+  `  ${cmd`minikube image load ${image}`}`,
+];
+
+/** Lines on how to bring an image from this machine to the nodes, without a registry. */
+export function adviseLoad(target: CommandTarget, image: string): string[] {
+  if (sharesImages.test(target.context)) return [`Build ${image} in the cluster’s Docker engine.`];
+  const command = loadCommand(target, image);
+  return command
+    ? [`Load the image into the nodes: ${command}`]
+    : ['On kind, k3d or minikube, load the image into the nodes:', ...anyLoadCommands(image)];
 }
 
 /** Lines on why a node may lack {@link localImage} although the user has built it. */

@@ -36,6 +36,8 @@ export interface ContainerValues {
   /** With `hasParts`, the path leads to a repository, a tag and a digest instead of one text. */
   readonly image: { readonly path: Path; readonly hasParts: boolean };
   readonly resources: Path;
+  /** The path of the pull policy, if that policy has kept the node from pulling the image. */
+  readonly blockingPolicy?: Path | undefined;
 }
 
 /** Why a rollout fails, with evidence. */

@@ -1,22 +1,29 @@
 import { xervCrate } from '../base/xerv-crate.ts';
 import { buildCommands, buildNotes, isLocalCluster, localImage } from '../release/build-image.ts';
+import type { ContainerValues } from '../release/events.ts';
+import { policyAssignments } from '../release/rollout/causes/container-values.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { isImageName, splitImage } from '../values/image-name.ts';
-import { type WizardState, withAnswers } from './state.ts';
+import { toEdits } from './edits.ts';
+import { type WizardState, withAnswers, withEdits } from './state.ts';
 import type { Ui } from './ui.ts';
 
 /**
  * Shows how to build XERV's image and bring it to the nodes.
  * @param architecture the architecture of the nodes, if it is known
+ * @param values the values of the container that has failed
  * @returns the state with that image, or undefined if the user goes back
  */
 export async function buildImage(
   state: WizardState,
   architecture: string | undefined,
+  values?: ContainerValues,
 ): Promise<WizardState | undefined> {
   const target = state.cluster?.session.target;
   const image = target && (await guideBuild(state.ui, target, architecture));
-  return image ? withAnswers(state, { image }) : undefined;
+  if (!image) return undefined;
+  const policy = isLocalCluster(target) ? [] : policyAssignments(values);
+  return withEdits(withAnswers(state, { image }), toEdits(policy));
 }
 
 async function guideBuild(

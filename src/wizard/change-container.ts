@@ -4,6 +4,7 @@ import {
   hasXervResources,
   imageAssignments,
   memoryAssignment,
+  policyAssignments,
 } from '../release/rollout/causes/container-values.ts';
 import { isImageName } from '../values/image-name.ts';
 import { printPath } from '../values/path.ts';
@@ -14,10 +15,11 @@ import { type WizardState, withEdits } from './state.ts';
 
 /** Asks for another image for the container that has failed. */
 export async function changeImage(
-  state: WizardState,
+  start: WizardState,
   diagnosis: Diagnosis | undefined,
 ): Promise<WizardState | undefined> {
   const values = diagnosis?.[containerValues];
+  const state = withEdits(start, toEdits(policyAssignments(values)));
   if (!values || hasXervImage(values)) return askSetting(state, 'image');
   const reply = await state.ui.type({
     title: `Which image for ${printPath(values.image.path.slice(0, -1))}?`,

@@ -32,7 +32,8 @@ export const repairs: readonly Repair[] = [
     label: 'Build XERV’s image',
     hint: 'Shows the commands.',
     isFor: lacksDefaultImage,
-    ask: (state, diagnosis) => buildImage(state, diagnosis?.[nodeArchitecture]),
+    ask: (state, diagnosis) =>
+      buildImage(state, diagnosis?.[nodeArchitecture], diagnosis?.[containerValues]),
   },
   {
     value: 'image',

@@ -1,11 +1,13 @@
 import { hasFeature } from '../../base/xerv-features.ts';
 import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { claims } from '../../facts/reads/claims.ts';
 import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import { looksLikeProduction } from '../shared/production.ts';
 import type { Check, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
@@ -64,10 +66,11 @@ export const storageChecks: readonly Check[] = [
     category: 'storage',
     title: 'Persistent data has a volume',
     why: 'XERV locks its log, so a single-writer volume cannot serve several pods. With several replicas the chart uses scratch space instead, which is lost with the pod.',
-    fix: 'Run one replica, or share the volume: persistence.accessMode ReadWriteMany, with a class that supports it.',
+    fix: 'Run one replica, or share the volume: persistence.accessMode ReadWriteMany, with a class that supports it. An existing volume cannot change its mode. With the Raft backend, each replica has its own volume.',
     reads: 'persistence, replicaCount or the autoscaler’s maximum',
     applies: ({ values }) => values.dispatch.backend !== 'raft' && values.persistence.enabled,
-    run: ({ values }) => {
+    run: async (input, cluster) => {
+      const { values } = input;
       const { max } = replicaRange(values);
       const mode = values.persistence.accessMode;
       if (max <= 1) return pass('One replica has the volume.');
@@ -78,15 +81,7 @@ export const storageChecks: readonly Check[] = [
           evidence: [
             `persistence.enabled: true; persistence.accessMode: ${mode}; up to ${max} replicas`,
           ],
-          remedies: [
-            {
-              text: 'Set the values to match.',
-              changes: [{ path: ['persistence', 'enabled'], value: false }],
-            },
-            {
-              text: 'Or share the volume: persistence.accessMode ReadWriteMany, with a storageClass that supports it.',
-            },
-          ],
+          remedies: await waysToKeepData(input, cluster),
         },
       );
     },
@@ -187,4 +182,32 @@ function claimOfDeployment(objects: CheckInput['objects']): string {
     (volume) => textAt(volume, 'name') === 'data',
   );
   return textAt(data, 'persistentVolumeClaim', 'claimName');
+}
+
+/** The review shows only the first fix, so that fix keeps the volume that the user asked for. */
+async function waysToKeepData(input: CheckInput, cluster: ClusterReader): Promise<Remedy[]> {
+  const { values } = input;
+  const scalers = (['keda', 'autoscaling'] as const).filter((key) => values[key].enabled);
+  const hasVolume = (await cluster.hint(claims))?.some(
+    ({ accessModes }) => !accessModes.includes('ReadWriteMany'),
+  );
+  const sharing = orElse(
+    'share the volume: persistence.accessMode ReadWriteMany, with a storageClass that supports it.',
+  );
+  return [
+    {
+      text: `To use the volume, run one replica${scalers.length > 0 ? ' without the autoscaler' : ''}.`,
+      changes: [
+        ...scalers.map((key) => ({ path: [key, 'enabled'], value: false })),
+        { path: ['replicaCount'], value: 1 },
+      ],
+    },
+    // An existing volume cannot change its access mode.
+    ...(hasVolume ? [] : [sharing]),
+    orElse('use the Raft backend, which gives each replica a new volume of its own.'),
+    {
+      ...orElse('do without the volume.'),
+      changes: [{ path: ['persistence', 'enabled'], value: false }],
+    },
+  ];
 }

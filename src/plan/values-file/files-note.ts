@@ -99,7 +99,9 @@ export async function compareUserFiles(
       !(writtenValues && isFrom(writtenValues, draft, change.path)) &&
       (saved || isFrom(withoutFlags, draft, change.path)),
   );
-  const byFlags = changes.filter((change) => isNoted(filesNote, change));
+  const byFlags = changesOf(draft, valuesOf(draft, ['file'])).filter((change) =>
+    isNoted(filesNote, change),
+  );
   return {
     filesNote,
     forgotten,
@@ -141,7 +143,7 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
     return path && !isDecidedBy(withPresets, path);
   });
   // The presets of a first install do not count as changes: like the files, they belong to the command.
-  const newlyChanged = changesOf(draft).filter(
+  const newlyChanged = changesOf(draft, ofFiles).filter(
     (change) =>
       !isDecidedBy(draft.live && !isNoted(oldNote, change) ? ofFiles : withPresets, change.path),
   );
@@ -157,19 +159,19 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
 /**
  * Returns the values that the command changes. A default that is only spelled out does not count,
  * nor does a value that every command takes from the live objects.
+ * @param ofFiles the values of the user's files: a default that overrides one of them does count
  */
-export function changesOf({
-  live,
-  values,
-  chartDefaults,
-  effective,
-  overrides,
-}: Draft): Difference[] {
+export function changesOf(
+  { live, values, chartDefaults, effective, overrides }: Draft,
+  ofFiles: Tree = {},
+): Difference[] {
   const former = (live?.values ?? {}) as Tree;
   const before = coalesce(chartDefaults, former);
+  const differsFrom = (tree: Tree, path: Path) =>
+    !areEqual(getNode(tree, path), getNode(effective, path));
   return compareValues(former, values).filter(
     ({ path }) =>
-      !areEqual(getNode(before, path), getNode(effective, path)) &&
+      (differsFrom(before, path) || (hasNode(ofFiles, path) && differsFrom(ofFiles, path))) &&
       !hasNode(overrides.values, path),
   );
 }

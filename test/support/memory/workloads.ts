@@ -2,22 +2,28 @@ import { createHash } from 'node:crypto';
 import { Xerv } from '../../../scripts/control-plane/simulation/xerv.mjs';
 import type { MemoryApi, Stored } from './api.ts';
 
-const canPull = ({ image }: Stored) => !image.includes('unpullable');
+const canPull = ({ image, imagePullPolicy }: Stored) =>
+  !image.includes('unpullable') && imagePullPolicy !== 'Never';
 
-/** A pod is ready at once, unless its image is named `unpullable`. A trial pod succeeds. */
+const pullFailure = (policy: string) =>
+  policy === 'Never'
+    ? { reason: 'ErrImageNeverPull' }
+    : { reason: 'ErrImagePull', message: 'not found' };
+
+/** A pod is ready at once, unless its image is `unpullable` or never pulled. A trial pod succeeds. */
 export function statusOfPod({ containers, restartPolicy }: Stored): Stored {
   const isReady = containers.every(canPull);
   const started = restartPolicy === 'Never' ? { terminated: { exitCode: 0 } } : { running: {} };
   return {
     phase: isReady ? 'Running' : 'Pending',
     conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }],
-    containerStatuses: containers.map(({ name, image }: Stored) => ({
+    containerStatuses: containers.map(({ name, image, imagePullPolicy }: Stored) => ({
       name,
       image,
-      ready: canPull({ image }),
-      state: canPull({ image })
+      ready: canPull({ image, imagePullPolicy }),
+      state: canPull({ image, imagePullPolicy })
         ? started
-        : { waiting: { reason: 'ErrImagePull', message: 'not found' } },
+        : { waiting: pullFailure(imagePullPolicy) },
     })),
   };
 }

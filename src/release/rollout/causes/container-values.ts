@@ -12,6 +12,7 @@ import { getNode, isTree, type Path } from '../../../values/tree.ts';
 import { type Assignment, type ContainerValues, type Diagnosis, readyFix } from '../../events.ts';
 import { adviseOnInjected, isInjectedContainer } from '../injected.ts';
 import { containerField, valueOfField } from '../pod-fields.ts';
+import { containersOf } from '../pod-state.ts';
 import type { AdviceContext, CauseContext } from './possible-cause.ts';
 
 export const xervValues: ContainerValues = {
@@ -31,12 +32,26 @@ export function valuesOfContainer(
   name: string,
   { snapshot, failing }: CauseContext,
 ): ContainerValues | undefined {
-  const [image, resources] = ['image', 'resources'].map((key) =>
+  const [image, resources, policy] = ['image', 'resources', 'imagePullPolicy'].map((key) =>
     valueOfField(pod, containerField(pod, name, snapshot, key), snapshot, failing?.values),
   );
   if (!image || !resources) return undefined;
-  return { image: { path: image, hasParts: isTree(getNode(chartDefaults, image)) }, resources };
+  return {
+    image: { path: image, hasParts: isTree(getNode(chartDefaults, image)) },
+    resources,
+    ...(isNeverPulled(pod, name) && { blockingPolicy: policy }),
+  };
 }
+
+/** Whether the node lacks a container's image, and the pull policy Never keeps it from pulling. */
+export const isNeverPulled = (pod: Pod, container: string): boolean =>
+  containersOf(pod).some(
+    ({ name, state }) => name === container && state.waiting?.reason === 'ErrImageNeverPull',
+  );
+
+/** An image from a registry only helps together with a policy that lets the node pull it. */
+export const policyAssignments = (values: ContainerValues | undefined): Assignment[] =>
+  values?.blockingPolicy ? [[values.blockingPolicy, 'IfNotPresent']] : [];
 
 /** The advice for a container that no value makes. */
 export function adviseWithoutValues(
@@ -85,12 +100,14 @@ function typedSetKind(context: AdviceContext, key: Path[number] | undefined): Se
   return setKinds.findLast((kind) => typedFlag(context, kind).some((one) => names.test(one)));
 }
 
+const printAssignment = ([path, value]: Assignment): string => `${printPath(path)}=${value}`;
+
 /** The command that makes the failed change with these values. */
 export function upgradeWithValues(
   context: AdviceContext,
   assignments: readonly Assignment[],
 ): Command {
-  const sets = assignments.map(([path, value]) => `${printPath(path)}=${value}`);
+  const sets = assignments.map(printAssignment);
   const [key, step] = assignments[0]?.[0] ?? [];
   const typedKind = typedSetKind(context, key);
   const isOfTypedList = typedKind !== undefined && typeof step === 'number';
@@ -117,12 +134,15 @@ export function upgradeWithImage(
   values: ContainerValues,
   image: string,
 ): Command {
+  const policy = policyAssignments(values);
   // A typed `--set image.tag` would override `--image`.
   if (!hasXervImage(values) || (losesValues(context) && typedSetKind(context, 'image')))
-    return upgradeWithValues(context, imageAssignments(values, image));
+    return upgradeWithValues(context, [...imageAssignments(values, image), ...policy]);
+  const sets = policy.map(printAssignment);
+  const set = [...typedFlag(context, 'set'), ...sets];
   return losesValues(context)
-    ? repeatWith(context, { image: [image], 'xerv-version': [] })
-    : ownCommand(context.target, 'upgrade', '--image', image);
+    ? repeatWith(context, { image: [image], 'xerv-version': [], set })
+    : ownCommand(context.target, 'upgrade', '--image', image, ...flag('set', sets));
 }
 
 /** The command that makes the failed change with another value of a flag. */

@@ -5,7 +5,13 @@ import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import { defaultRepository, registryOf } from '../../../values/image-name.ts';
-import { adviseBuild, localImage, localImageNotes } from '../../build-image.ts';
+import {
+  adviseBuild,
+  adviseLoad,
+  isLocalCluster,
+  localImage,
+  localImageNotes,
+} from '../../build-image.ts';
 import {
   type ContainerValues,
   containerValues,
@@ -20,6 +26,7 @@ import { allContainersOf, containersOf } from '../pod-state.ts';
 import {
   adviseWithoutValues,
   hasXervImage,
+  isNeverPulled,
   upgradeWithFlag,
   upgradeWithImage,
   upgradeWithValues,
@@ -105,6 +112,16 @@ export const wrongArchitecture = (pod: Pod, container: string): ImageFailure => 
   },
 });
 
+const notOnNode = (pod: Pod, container: string, image: string): ImageFailure => ({
+  final: true,
+  message: () => `its node does not have the image ${image}, and the pull policy is Never`,
+  next: (context) =>
+    [
+      ...adviseLoad(context.target, image),
+      adviseImage('Or push it to a registry, and let the nodes pull it', pod, container, context),
+    ].join('\n'),
+});
+
 const architectureOf = ({ spec }: Pod, { snapshot }: CauseContext): string | undefined =>
   snapshot.architectures?.get(spec.nodeName ?? '');
 
@@ -187,7 +204,12 @@ function classify(
   const isDefault = name === defaultImage && hasXervImage(values);
   const build = (context: CauseContext) =>
     adviseBuild(context.target, architectureOf(pod, context), (built) =>
-      upgradeWithImage(context, xervValues, built),
+      // A local cluster gets the image without a pull, so its policy can stay.
+      upgradeWithImage(
+        context,
+        values && !isLocalCluster(context.target) ? values : xervValues,
+        built,
+      ),
     );
   const otherRegistry = (context: CauseContext) =>
     isDefault
@@ -256,6 +278,7 @@ function classify(
       message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
       next: build,
     };
+  if (isNeverPulled(pod, container)) return notOnNode(pod, container, name);
   const secrets = spec.imagePullSecrets.map(({ name }) => name);
   if (isRefused(said) && secrets.length > 0)
     return {
@@ -287,7 +310,7 @@ function classify(
       next: chooseImage,
     };
   return {
-    final: neverPulled.test(said) || unsigned.test(said),
+    final: unsigned.test(said),
     message: (image) => `its image ${image} cannot be pulled`,
     next: (context) =>
       context.isTrial

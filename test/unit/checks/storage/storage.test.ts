@@ -283,7 +283,7 @@ describe('fixes', () => {
       await statusesOf('XV-303', {
         values: fix((await runCheck('XV-303', { values: several }))[0], several),
       }),
-    ).toEqual([]);
+    ).toEqual(['pass']);
     expect((await runCheck('XV-304', rolling))[0]?.remedies?.[0]?.changes).toEqual([
       { path: ['updateStrategy'], value: undefined },
     ]);

@@ -22,7 +22,7 @@ export interface Choices {
   readonly resetValues: boolean;
   /** The answers by question id, written as for their flags. `valuesOf` leaves out the void ones. */
   readonly answers: Readonly<Record<string, string>>;
-  /** The ids of the answers that the fix of a check has given. */
+  /** The ids of the answers that the fix of a check has given, or Tab for a skipped question. */
   readonly fixed?: readonly string[] | undefined;
   /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;

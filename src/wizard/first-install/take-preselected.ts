@@ -1,6 +1,6 @@
 import { areEqual } from '../../values/tree.ts';
 import type { Stop } from '../questions/walk.ts';
-import { currentValues, isScripted, type WizardState } from '../state.ts';
+import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
 import { indexOfValue, type Ui } from '../ui.ts';
 
 /**
@@ -21,7 +21,11 @@ export async function takePreselected(state: WizardState, stop: Stop): Promise<W
   // An answer that changes no value would only lengthen the values file and the printed command.
   if (!answered || areEqual(currentValues(answered).effective, currentValues(state).effective))
     return state;
-  return { ...answered, ui, skipsToReview };
+
+  // The user has not seen these answers, so another backend drops them, as it drops those of a fix.
+  const { answers, fixed = [] } = answered.choices;
+  const unseen = Object.keys(answers).filter((id) => !(id in state.choices.answers));
+  return withChoices({ ...answered, ui, skipsToReview }, { fixed: [...fixed, ...unseen] });
 }
 
 /** Accepts the first list unseen, and leaves any other screen, because that needs the user. */

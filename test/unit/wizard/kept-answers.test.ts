@@ -32,17 +32,29 @@ describe('another backend', () => {
     expect(current.slice(-3)).toEqual([['Memory'], ['1'], []]);
   });
 
+  const toReview = [raftPreset, 'esc', 'tab'];
+
   test.each([
-    { from: 'a fix', keys: ['f'], cursor: '5' },
-    { from: 'the user after a fix', keys: ['f', 'e', 'Replicas', '3'], cursor: '3' },
-  ])('starts on $cursor in a session with replicas from $from', async ({ keys, cursor }) => {
-    const { wizard, api } = await openLab();
-    api.patch('Node', 'node-4', { spec: { unschedulable: true } });
-    await wizard([raftPreset, 'esc', 'tab', ...keys], here);
-    api.patch('Node', 'node-4', { spec: { unschedulable: false } });
-    const toRedis = ['e', 'Backend', 'Redis', `Keep ${raftPreset}`, 'Run one for me'];
-    expect((await wizard(toRedis, `${here} --resume`)).last?.cursor).toBe(cursor);
-  });
+    { from: 'Tab', before: [], keys: toReview, cursor: '5' },
+    { from: 'a fix', before: toReview, keys: ['enter', 'f'], cursor: '5' },
+    {
+      from: 'the user after a fix',
+      before: toReview,
+      keys: ['enter', 'f', 'e', 'Replicas', '3'],
+      cursor: '3',
+    },
+  ])(
+    'starts on $cursor in a session with replicas from $from',
+    async ({ before, keys, cursor }) => {
+      const { wizard, api } = await openLab();
+      await wizard(before, here);
+      api.patch('Node', 'node-4', { spec: { unschedulable: true } });
+      await wizard(keys, here);
+      api.patch('Node', 'node-4', { spec: { unschedulable: false } });
+      const toRedis = ['e', 'Backend', 'Redis', `Keep ${raftPreset}`, 'Run one for me'];
+      expect((await wizard(toRedis, `${here} --resume`)).last?.cursor).toBe(cursor);
+    },
+  );
 });
 
 test('consent to an API without a key does not carry over to another way in', async () => {

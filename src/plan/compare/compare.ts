@@ -1,9 +1,5 @@
-import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
-import { listOurSecrets } from '../../apply/secrets.ts';
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
-import { replicasBefore } from '../../apply/steps/hand-over-replicas.ts';
-import type { Step } from '../../apply/steps/step.ts';
-import { shownSteps } from '../../apply/steps/step.ts';
+import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import {
   backendOf,
@@ -12,49 +8,22 @@ import {
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import type { XervAccess } from '../../release/pods/request-xerv.ts';
-import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
-import type { PlannedObject, Preview } from '../../release/preview.ts';
-import { unfinishedChange } from '../../release/record/unfinished-change.ts';
-import type { Change, InstallChange, ReleaseReader, RollbackChange } from '../../release/types.ts';
-import { templateClaims } from '../../release/volumes/claim-sizes.ts';
-import { readReleaseClaims } from '../../release/volumes/claims.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
-import { isSmaller } from '../../values/quantity.ts';
+import type { Preview } from '../../release/preview.ts';
 import { chooseSteps } from '../choose-steps.ts';
-import type { ObjectDryRun } from '../dry-run/dry-run.ts';
 import { findLostMajority } from '../majority.ts';
-import { type PipelinePlan, planPipelines } from '../pipelines.ts';
-import { describeRestart } from '../restart-step.ts';
-import { compareApiKey } from './api-key.ts';
+import type { PipelinePlan } from '../pipelines.ts';
+import type { StepsInput } from '../steps-input.ts';
 import { planData } from './data.ts';
-import { asWorkload, estimateDisruption } from './disruption.ts';
-import { findTrials } from './find-trial.ts';
-import { findPasswordRestarts, type PasswordRestarts } from './new-password.ts';
-import { keepReplicas, type LiveObject, planObjects } from './objects.ts';
-import { planTrials } from './plan-trials.ts';
-import { parseLiveWorkload, readLiveObjects } from './read-live.ts';
-import { podsToStop, readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
+import { asWorkload } from './disruption.ts';
+import { type CompareAccess, type Effects, findEffects } from './effects.ts';
+import type { PasswordRestarts } from './new-password.ts';
+import type { LiveObject } from './objects.ts';
+import { type ClusterState, type CompareInput, readCluster } from './read-cluster.ts';
+import { parseLiveWorkload } from './read-live.ts';
+import type { WorkloadChange } from './stopping-pods.ts';
 import { findChangeSinceReview } from './unchanged-since.ts';
 
-export interface CompareInput {
-  readonly change: InstallChange | RollbackChange;
-  readonly dryRuns: readonly ObjectDryRun[];
-  readonly serverSide: boolean;
-  /** Whether the release's values change. */
-  readonly changesValues: boolean;
-  readonly isRetry?: boolean | undefined;
-}
-
-/**
- * Compares the new manifest with the live objects. Writes nothing.
- * @returns the preview, the steps and the live objects
- */
-export async function compareWithLive(
-  access: XervAccess & Pick<ReleaseReader, 'releases'> & { readonly historyLimit?: number },
-  { change, serverSide, ...input }: CompareInput,
-  signal?: AbortSignal,
-): Promise<{
+export interface Comparison {
   readonly preview: Preview;
   readonly steps: readonly Step[];
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
@@ -62,70 +31,51 @@ export async function compareWithLive(
   readonly restarts: PasswordRestarts['restarts'];
   /** Notices about untried images, new passwords and the API key. */
   readonly notices: readonly string[];
-}> {
-  const { api } = access;
-  const { action, target, claimsToKeep, running, recorded } = change;
-  const wanted = change.manifest.objects;
-  const runs = workloadsOf(running).length > 0;
-  const staysBehind = stayingBehind(change, wanted).map(keyOf);
-  const reading = Promise.all([
-    readReleaseClaims(api, target, runs ? running : wanted, signal),
-    listOurSecrets(api, target, signal),
-    runs ? listEndedTrialPods(api, target, signal) : [],
-  ]);
-  const liveObjects = await readLiveObjects(
-    api,
-    target.namespace,
-    [...recorded, ...wanted],
-    signal,
-  );
-  const withReplicas = keepReplicas(
-    { wanted, dryRuns: input.dryRuns, recorded, live: liveObjects },
-    replicasBefore(change),
-  );
-  const { dryRuns } = withReplicas;
-  const compared = { ...withReplicas, claimsToKeep, serverSide };
-  const objects = planObjects(compared);
-  const [workloads, [claims, secrets, endedTrials]] = await Promise.all([
-    readWorkloadChanges(api, target.namespace, compared, signal),
-    reading,
-  ]);
-  const sizes = new Map(templateClaims(wanted));
-  const smallClaims = (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
-    const wanted = sizes.get(name);
-    return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
-  });
-  const runsHelm =
-    input.changesValues || !isSame(change.live, objects) || isUnfinished(change.live, liveObjects);
-  const password = await findPasswordRestarts(api, change, workloads, runsHelm, signal);
-  const passwordRestarts = password.restarts;
-  const apiKey = compareApiKey(change, workloads);
-  const restarted = passwordRestarts.map(({ kind, name }) => `${kind}/${name}`);
-  const disruption = [
-    ...(runsHelm ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
-    ...passwordRestarts.map(describeRestart),
-  ];
-  const stops = podsToStop(workloads, smallClaims, runsHelm);
-  const mayStop = smallClaims.length > 0 || disruption.some(({ restarts }) => restarts > 0);
-  const hasUnknownPods = mayStop && workloads.some(({ pods }) => !pods);
-  const stopping = [...Object.values(stops), ...passwordRestarts.map(({ pods }) => pods)].flat();
-  const stoppingIfKnown = hasUnknownPods ? undefined : [...new Set(stopping)];
-  const xervPods = workloads
-    .flatMap((workload) => workload.pods ?? [])
-    .filter((pod) => !bundledServerOf(pod));
-  const [pipelines, { trials, untried }] = await Promise.all([
-    planPipelines(access, change, { stopping: stoppingIfKnown, running: xervPods }, signal),
-    planTrials(api, target, runsHelm ? findTrials(change, workloads, objects) : [], signal),
-  ]);
-  const { atRisk } = pipelines;
-  const raft = raftOf(wanted, workloads);
-  const ownSecrets = secrets.ok ? secrets.value.map(({ name }) => name) : [];
-  const superseded = runsHelm
-    ? await findSupersededSecrets(access.releases, change, ownSecrets, access.historyLimit)
-    : [];
-  const steps = chooseSteps({
+}
+
+/** Reads the cluster, compares the change with it, and chooses the steps. Writes nothing. */
+export async function compareWithLive(
+  access: CompareAccess,
+  input: CompareInput,
+  signal?: AbortSignal,
+): Promise<Comparison> {
+  const cluster = await readCluster(access.api, input, signal);
+  const effects = await findEffects(access, input, cluster, signal);
+  const steps = chooseSteps(toStepsInput(input, cluster, effects));
+
+  const { pipelines, untried, apiKey, password } = effects;
+  return {
+    preview: toPreview(input, cluster, effects, steps),
+    steps,
+    liveObjects: cluster.objects.live,
+    pipelines,
+    restarts: password.restarts,
+    notices: [...untried, ...apiKey.notices, ...password.notices],
+  };
+}
+
+function toStepsInput(
+  { change, serverSide, isRetry }: CompareInput,
+  { objects: { live, dryRuns }, workloads, ownSecrets, endedTrials }: ClusterState,
+  effects: Effects,
+): StepsInput {
+  const { target, recorded, manifest } = change;
+  const { objects, runsHelm, smallClaims, superseded, trials, pipelines, stoppingPods } = effects;
+  const stayingPods = workloads
+    .flatMap(({ pods = [] }) => pods)
+    .filter((pod) => !stoppingPods.includes(pod));
+
+  const precondition: StepsInput['precondition'] = async (deps) => {
+    const problems = await Promise.all([
+      findChangeSinceReview(deps.api, target.namespace, [...recorded, ...manifest.objects], live),
+      pipelines.precondition(deps),
+    ]);
+    return problems.find(Boolean);
+  };
+
+  return {
     change,
-    live: (object) => parseLiveWorkload(liveObjects.get(object)),
+    live: (object) => parseLiveWorkload(live.get(object)),
     objects,
     dryRuns,
     serverSide,
@@ -134,51 +84,51 @@ export async function compareWithLive(
     ownSecrets,
     superseded,
     runsHelm,
-    stops,
-    retriedPods: input.isRetry
-      ? workloads.flatMap(({ pods = [] }) => pods).filter((pod) => !stopping.includes(pod))
-      : [],
-    leftovers: stallingPods(workloads, stopping),
+    stops: effects.podsByReason,
+    retriedPods: isRetry ? stayingPods : [],
+    leftovers: stallingPods(workloads, stoppingPods),
     trials,
     endedTrials,
-    raft: raft?.after,
-    restarts: passwordRestarts,
-    precondition: async (deps) => {
-      const problems = await Promise.all([
-        findChangeSinceReview(deps.api, target.namespace, [...recorded, ...wanted], liveObjects),
-        pipelines.precondition(deps),
-      ]);
-      return problems.find(Boolean);
-    },
-  });
+    raft: raftOf(manifest.objects, workloads)?.after,
+    restarts: effects.password.restarts,
+    precondition,
+  };
+}
+
+function toPreview(
+  { change }: CompareInput,
+  { workloads, claims }: ClusterState,
+  { objects, disruption, pipelines, apiKey, untried }: Effects,
+  steps: readonly Step[],
+): Preview {
+  const { action, target, running, claimsToKeep } = change;
+  const wanted = change.manifest.objects;
+
+  const raft = raftOf(wanted, workloads);
   const lostMajority = raft && findLostMajority(target, raft.members, steps);
+  const staysBehind = stayingBehind(change, wanted).map(keyOf);
+  const data = planData({
+    wanted,
+    running,
+    workloads,
+    claims,
+    claimsToKeep,
+    addsMembersFirst: addsMembersFirst(steps),
+  });
+
   return {
-    liveObjects,
-    steps,
-    pipelines,
-    restarts: passwordRestarts,
-    notices: [...untried, ...apiKey.notices, ...password.notices],
-    preview: {
-      action,
-      target,
-      ...(lostMajority && { lostMajority }),
-      ...(apiKey.opensApi && { opensApi: true }),
-      ...(untried.length > 0 && { untried }),
-      ...(staysBehind.length > 0 && { staysBehind }),
-      objects,
-      data: planData({
-        wanted,
-        running,
-        workloads,
-        claims: claims.ok ? claims.value : undefined,
-        claimsToKeep,
-        addsMembersFirst: addsMembersFirst(steps),
-      }),
-      disruption,
-      ...(pipelines.change && { pipeline: pipelines.change }),
-      ...(atRisk && { forgotten: atRisk }),
-      steps: shownSteps(steps),
-    },
+    action,
+    target,
+    ...(lostMajority && { lostMajority }),
+    ...(apiKey.opensApi && { opensApi: true }),
+    ...(untried.length > 0 && { untried }),
+    ...(staysBehind.length > 0 && { staysBehind }),
+    objects,
+    data,
+    disruption,
+    ...(pipelines.change && { pipeline: pipelines.change }),
+    ...(pipelines.atRisk && { forgotten: pipelines.atRisk }),
+    steps: shownSteps(steps),
   };
 }
 
@@ -205,18 +155,4 @@ function raftOf(wanted: readonly ManifestObject[], workloads: readonly WorkloadC
   if (backendOf(wanted) !== 'raft' || !pods) return undefined;
   const replicas = asWorkload(before)?.spec.replicas ?? undefined;
   return { members: { name, replicas, pods }, after: asWorkload(after) };
-}
-
-/** Whether nothing changes. A failed release always needs a new revision. */
-function isSame(live: Change['live'], objects: readonly PlannedObject[]): boolean {
-  const same = objects.every(({ action }) => action === 'unchanged' || action === 'kept');
-  return live?.status === 'deployed' && same;
-}
-
-/** Whether an earlier change stopped halfway. Only a new revision ends it, even with equal values. */
-function isUnfinished(release: Change['live'], live: ReadonlyMap<string, LiveObject>): boolean {
-  const [main] = workloadsOf(release?.manifest.objects ?? []);
-  if (!release || !main) return false;
-  const running = parseLiveWorkload(live.get(`${main.kind}/${main.name}`));
-  return Object.keys(unfinishedChange(running, release.revision)).length > 0;
 }

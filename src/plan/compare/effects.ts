@@ -1,0 +1,131 @@
+import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { XervAccess } from '../../release/pods/request-xerv.ts';
+import type { PlannedObject, Preview } from '../../release/preview.ts';
+import { unfinishedChange } from '../../release/record/unfinished-change.ts';
+import type { Change, ReleaseReader } from '../../release/types.ts';
+import { templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import { type PipelinePlan, planPipelines } from '../pipelines.ts';
+import { describeRestart } from '../restart-step.ts';
+import type { StepsInput } from '../steps-input.ts';
+import { type ApiKeyChange, compareApiKey } from './api-key.ts';
+import { estimateDisruption } from './disruption.ts';
+import { findTrials } from './find-trial.ts';
+import { findPasswordRestarts, type PasswordRestarts } from './new-password.ts';
+import { type LiveObject, planObjects } from './objects.ts';
+import { type PlannedTrials, planTrials } from './plan-trials.ts';
+import type { ClusterState, CompareInput } from './read-cluster.ts';
+import { parseLiveWorkload } from './read-live.ts';
+import { podsToStop, type WorkloadChange } from './stopping-pods.ts';
+
+export type CompareAccess = XervAccess &
+  Pick<ReleaseReader, 'releases'> & { readonly historyLimit?: number };
+
+/** What a change does to the release's objects, pods, pipeline and Secrets. */
+export interface Effects
+  extends PodEffects,
+    PlannedTrials,
+    Pick<StepsInput, 'objects' | 'runsHelm' | 'smallClaims' | 'superseded'> {
+  readonly password: PasswordRestarts;
+  readonly apiKey: ApiKeyChange;
+  readonly pipelines: PipelinePlan;
+}
+
+interface PodEffects {
+  readonly disruption: Preview['disruption'];
+  readonly podsByReason: StepsInput['stops'];
+  /** Every pod that may stop, also for a new password. */
+  readonly stoppingPods: readonly Pod[];
+  /** Whether further pods may stop, which could not be read. */
+  readonly hasUnknownPods: boolean;
+}
+
+/** Compares a change with the cluster. It reads more only where an effect calls for that. */
+export async function findEffects(
+  access: CompareAccess,
+  { change, changesValues }: CompareInput,
+  cluster: ClusterState,
+  signal?: AbortSignal,
+): Promise<Effects> {
+  const { api, releases, historyLimit } = access;
+  const { workloads, ownSecrets } = cluster;
+
+  const objects = planObjects(cluster.objects);
+  const runsHelm =
+    changesValues ||
+    !isSame(change.live, objects) ||
+    isUnfinished(change.live, cluster.objects.live);
+  const smallClaims = findSmallClaims(change.manifest.objects, cluster);
+  const password = await findPasswordRestarts(api, change, workloads, runsHelm, signal);
+  const causes = { objects, runsHelm, smallClaims, password };
+
+  const pods = findPodEffects(change, workloads, causes);
+  const xervPods = {
+    running: workloads
+      .flatMap((workload) => workload.pods ?? [])
+      .filter((pod) => !bundledServerOf(pod)),
+    stopping: pods.hasUnknownPods ? undefined : pods.stoppingPods,
+  };
+  const [pipelines, trials] = await Promise.all([
+    planPipelines(access, change, xervPods, signal),
+    planTrials(api, change.target, runsHelm ? findTrials(change, workloads, objects) : [], signal),
+  ]);
+
+  const apiKey = compareApiKey(change, workloads);
+  const superseded = runsHelm
+    ? await findSupersededSecrets(releases, change, ownSecrets, historyLimit)
+    : [];
+  return { ...causes, ...pods, ...trials, pipelines, apiKey, superseded };
+}
+
+function findSmallClaims(
+  manifest: readonly ManifestObject[],
+  { claims = [] }: ClusterState,
+): Effects['smallClaims'] {
+  const sizes = new Map(templateClaims(manifest));
+  return claims.flatMap(({ name, size }) => {
+    const wanted = sizes.get(name);
+    return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
+  });
+}
+
+function findPodEffects(
+  { action }: CompareInput['change'],
+  workloads: readonly WorkloadChange[],
+  causes: Pick<Effects, 'objects' | 'runsHelm' | 'smallClaims' | 'password'>,
+): PodEffects {
+  const { objects, runsHelm, smallClaims, password } = causes;
+
+  const restartKeys = password.restarts.map(({ kind, name }) => `${kind}/${name}`);
+  const disruption = [
+    ...(runsHelm ? estimateDisruption(objects, workloads, action === 'rollback', restartKeys) : []),
+    ...password.restarts.map(describeRestart),
+  ];
+
+  const podsByReason = podsToStop(workloads, smallClaims, runsHelm);
+  const groups = [...Object.values(podsByReason), ...password.restarts.map(({ pods }) => pods)];
+  const isDisruptive = smallClaims.length > 0 || disruption.some(({ restarts }) => restarts > 0);
+  return {
+    disruption,
+    podsByReason,
+    stoppingPods: [...new Set(groups.flat())],
+    hasUnknownPods: isDisruptive && workloads.some(({ pods }) => !pods),
+  };
+}
+
+/** Whether nothing changes. A failed release always needs a new revision. */
+function isSame(live: Change['live'], objects: readonly PlannedObject[]): boolean {
+  const same = objects.every(({ action }) => action === 'unchanged' || action === 'kept');
+  return live?.status === 'deployed' && same;
+}
+
+/** Whether an earlier change stopped halfway. Only a new revision ends it, even with equal values. */
+function isUnfinished(release: Change['live'], live: ReadonlyMap<string, LiveObject>): boolean {
+  const [main] = workloadsOf(release?.manifest.objects ?? []);
+  if (!release || !main) return false;
+  const running = parseLiveWorkload(live.get(`${main.kind}/${main.name}`));
+  return Object.keys(unfinishedChange(running, release.revision)).length > 0;
+}

@@ -1,0 +1,73 @@
+import { listOurSecrets } from '../../apply/secrets.ts';
+import { replicasBefore } from '../../apply/steps/hand-over-replicas.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
+import type { InstallChange, RollbackChange } from '../../release/types.ts';
+import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
+import type { ObjectDryRun } from '../dry-run/dry-run.ts';
+import { keepReplicas, type ObjectsInput } from './objects.ts';
+import { readLiveObjects } from './read-live.ts';
+import { readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
+
+export interface CompareInput {
+  readonly change: InstallChange | RollbackChange;
+  readonly dryRuns: readonly ObjectDryRun[];
+  readonly serverSide: boolean;
+  /** Whether the release's values change. */
+  readonly changesValues: boolean;
+  readonly isRetry?: boolean | undefined;
+}
+
+/** What the cluster has of a release, beside the objects that the change wants. */
+export interface ClusterState {
+  readonly objects: ObjectsInput;
+  readonly workloads: readonly WorkloadChange[];
+  /** Undefined if the PVCs cannot be read. */
+  readonly claims: readonly ReleaseClaim[] | undefined;
+  /** The Secrets that we have created for the release. */
+  readonly ownSecrets: readonly string[];
+  readonly endedTrials: readonly Pod[];
+}
+
+/** Reads what every comparison needs. Only the pods have to wait for another answer. */
+export async function readCluster(
+  api: ReadApi,
+  input: CompareInput,
+  signal?: AbortSignal,
+): Promise<ClusterState> {
+  const { target, running, manifest } = input.change;
+  const hasWorkloads = workloadsOf(running).length > 0;
+
+  const [claims, secrets, endedTrials, { objects, workloads }] = await Promise.all([
+    readReleaseClaims(api, target, hasWorkloads ? running : manifest.objects, signal),
+    listOurSecrets(api, target, signal),
+    hasWorkloads ? listEndedTrialPods(api, target, signal) : [],
+    readObjectsAndPods(api, input, signal),
+  ]);
+
+  return {
+    objects,
+    workloads,
+    claims: claims.ok ? claims.value : undefined,
+    ownSecrets: secrets.ok ? secrets.value.map(({ name }) => name) : [],
+    endedTrials,
+  };
+}
+
+async function readObjectsAndPods(
+  api: ReadApi,
+  { change, dryRuns, serverSide }: CompareInput,
+  signal: AbortSignal | undefined,
+): Promise<Pick<ClusterState, 'objects' | 'workloads'>> {
+  const { target, recorded, claimsToKeep } = change;
+  const wanted = change.manifest.objects;
+
+  const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
+  const objects = keepReplicas(
+    { wanted, dryRuns, recorded, live, claimsToKeep, serverSide },
+    replicasBefore(change),
+  );
+  return { objects, workloads: await readWorkloadChanges(api, target.namespace, objects, signal) };
+}

@@ -42,18 +42,16 @@ import { planGeneratedSecrets } from './values/generated-secrets.ts';
 import { giveKedaAccess } from './values/keda-access.ts';
 import { type LiveValueOverrides, readLiveValueOverrides } from './values/live-values.ts';
 
-/** The values for this cluster before rendering, and the release that they would change. */
-export interface Draft {
-  readonly session: Session;
+/** The chart and the release that a draft starts from. */
+interface Basis {
   /** Reads each path once, and then repeats that answer. */
   readonly api: ReadApi;
-  readonly manualChanges?: ManualChoice | undefined;
-  readonly skips?: Skips | undefined;
   readonly chart: Chart;
   readonly chartName: string;
   readonly chartVersion: string;
   /** XERV's version if the values name none. */
   readonly appVersion: string;
+  readonly chartDefaults: Tree;
   readonly state: TargetState;
   readonly served: Capabilities;
   /** The current release; undefined if nothing is installed. */
@@ -61,10 +59,16 @@ export interface Draft {
   /** A record copied from another namespace, which the user agreed to replace: see `TargetState`. */
   readonly copy?: StoredRelease | undefined;
   readonly current: CurrentObjects;
+}
+
+/** The values for this cluster before rendering, and the release that they would change. */
+export interface Draft extends Basis {
+  readonly session: Session;
+  readonly manualChanges?: ManualChoice | undefined;
+  readonly skips?: Skips | undefined;
   readonly layers: Layers;
   /** The values for helm: all layers, without secrets. */
   readonly values: Tree;
-  readonly chartDefaults: Tree;
   /** The values with the chart's defaults, as the templates see them. */
   readonly effective: Tree;
   readonly secrets: readonly PlannedSecret[];
@@ -105,94 +109,129 @@ export async function makeDraft(
   session: Session,
   request: DraftRequest,
 ): Promise<Draft> {
-  const { signal, invocation } = context;
+  const { signal } = context;
   const { target } = session;
-  const { chart, startsFromLive } = request;
+  const { chart } = request;
+  const basis = await readBasis(context, session, request);
+  const { api, live, chartDefaults } = basis;
 
-  // Read the chart and the release.
+  const choices = stackChoices(request, basis);
+  const userLayers = adaptToRelease(choices.layers, request, basis);
+  const overrides = await readOverrides(userLayers, request, basis, signal);
+  const layersWithPasswords = withLiveLayerOnTop(userLayers, overrides.values, live);
+  const { layers, secrets, movedPasswords } = await moveSecrets(
+    layersWithPasswords,
+    target,
+    basis,
+    signal,
+  );
+
+  throwIfProblems(exitCodes.usage, [
+    ...choices.problems,
+    ...findMaskedValues(userLayers),
+    ...findUnusedPipeline(userLayers, chartDefaults),
+  ]);
+  if (chart.bundled) refuseInvalidValues(context, layers, live, basis.chartVersion);
+
+  const values = userValues(layers);
+  const effective = coalesce(chartDefaults, values);
+  const newSecrets = await planGeneratedSecrets(
+    api,
+    target,
+    withoutIgnoredAuth(effective, chartDefaults),
+    signal,
+    request.newApiKey,
+  );
+
+  return {
+    ...basis,
+    session: { ...session, target: { ...target, values: () => userValues(choices.layers) } },
+    manualChanges: request.manualChanges,
+    skips: request.skips,
+    layers,
+    values,
+    effective,
+    secrets: [...secrets, ...(request.secrets ?? []), ...newSecrets],
+    movedPasswords,
+    overrides,
+  };
+}
+
+async function readBasis(
+  { signal, invocation, flags }: CommandContext,
+  session: Session,
+  request: DraftRequest,
+): Promise<Basis> {
+  const { target } = session;
+  const { chart } = request;
   const [liveState, metadata] = await Promise.all([
     request.liveState ?? readLiveState(session, signal),
     describeChart(session.helm, chart, signal),
   ]);
   if (invocation.chart && invocation.chart.source !== 'bundled' && metadata.name !== 'xerv')
     throw new DeployError(exitCodes.usage, notXervChart(invocation.chart));
-  // A record that was copied from another namespace stops a change, unless `--confirm` names the release.
-  const isConfirmed = context.flags.text('confirm') === target.release;
+
+  // A record from another namespace stops a change, unless `--confirm` names the release.
+  const isConfirmed = flags.text('confirm') === target.release;
   const acceptsCopy = isConfirmed && liveState.state.copy?.chartName === metadata.name;
-  const copy = acceptsCopy ? liveState.state.copy : undefined;
   const state = acceptsCopy ? { ...liveState.state, problems: [] } : liveState.state;
   if (!request.withoutRecord) throwIfProblems(exitCodes.notReady, state.problems);
-  const live = liveRelease(state.history?.newest);
-  const current = await readCurrentObjects(session, liveState, signal);
+
   const isAbsent = state.namespace === 'absent';
-  const api = isAbsent ? withoutNamespace(liveState.api, target.namespace) : liveState.api;
-
-  // Stack the user's values. Only the bundled chart gets live overrides and KEDA's access, because we know its values.
-  const chartDefaults = metadata.defaults;
-  const { stacked, adapted } = stackOnRelease(request, chartDefaults, live, copy);
-  const given = userValues(adapted.filter(({ origin }) => origin.kind !== 'live'));
-  const overrides = chart.bundled
-    ? await readLiveValueOverrides(api, live, { given, startsFromLive }, signal)
-    : { values: {}, notices: [] };
-  const withOverrides = withLiveLayerOnTop(adapted, overrides.values, live);
-  // The values that helm gets no longer hold the passwords that move into Secrets.
-  notePasswords(userValues(withOverrides));
-  const withSecrets = await moveSecrets(api, target, withOverrides, state, signal);
-  const { layers, secrets } = chart.bundled
-    ? await giveKedaAccess(api, target, withSecrets, chartDefaults, signal)
-    : withSecrets;
-
-  // Validate and merge them.
-  throwIfProblems(exitCodes.usage, [
-    ...stacked.problems,
-    ...findMaskedValues(adapted),
-    ...findUnusedPipeline(adapted, chartDefaults),
-  ]);
-  if (chart.bundled) refuseInvalidValues(context, layers, live, metadata.version);
-  const values = userValues(layers);
-  const effective = coalesce(chartDefaults, values);
-  // An older chart ignores `auth`, so a key would protect nothing.
-  const used = 'auth' in chartDefaults ? effective : deleteNode(effective, ['auth']);
-  const generated = await planGeneratedSecrets(api, target, used, signal, request.newApiKey);
   return {
-    session: { ...session, target: { ...target, values: () => userValues(stacked.layers) } },
-    api,
-    manualChanges: request.manualChanges,
-    skips: request.skips,
+    api: isAbsent ? withoutNamespace(liveState.api, target.namespace) : liveState.api,
     chart,
     chartName: metadata.name,
     chartVersion: metadata.version,
     appVersion: metadata.appVersion,
+    chartDefaults: metadata.defaults,
     state,
     served: liveState.served,
-    live,
-    copy,
-    current,
-    layers,
-    values,
-    chartDefaults,
-    effective,
-    secrets: [...secrets, ...(request.secrets ?? []), ...generated],
-    movedPasswords: withSecrets.movedPasswords,
-    overrides,
+    live: liveRelease(state.history?.newest),
+    copy: acceptsCopy ? state.copy : undefined,
+    current: await readCurrentObjects(session, liveState, signal),
   };
 }
 
-/** @returns the user's choices `stacked` on the live values, and those layers `adapted` to this release and chart */
-function stackOnRelease(
-  { chart, input, manualValues = {}, startsFromLive }: DraftRequest,
-  chartDefaults: Tree,
-  live: Release | undefined,
-  copy: Release | undefined,
-) {
-  const base = live ?? copy;
-  const values = (base?.values ?? {}) as Tree;
-  const start = base && startsFromLive ? { revision: base.revision, values } : undefined;
-  const stacked = stackLayers(input.chosen, start);
-  let layers = withLiveLineEnds(stacked.layers, values, input.chosen.setFiles);
+/** Stacks the user's presets, files and flags, on the release's values if the request keeps those. */
+function stackChoices(
+  { input, startsFromLive }: DraftRequest,
+  { live, copy }: Basis,
+): ReturnType<typeof stackLayers> {
+  const release = startsFromLive ? (live ?? copy) : undefined;
+  const start = release && { revision: release.revision, values: valuesOf(release) };
+  return stackLayers(input.chosen, start);
+}
+
+/** Keeps the release's line ends and manual changes, and settles what each null means. */
+function adaptToRelease(
+  choices: Layers,
+  { input, manualValues = {}, startsFromLive }: DraftRequest,
+  { chart, chartDefaults, live, copy }: Basis,
+): Layers {
+  let layers = withLiveLineEnds(choices, valuesOf(live ?? copy), input.chosen.setFiles);
   layers = withLiveLayerOnTop(layers, manualValues, live);
   if (chart.bundled) layers = removeUnknownNulls(layers).layers;
-  return { stacked, adapted: withDroppingNulls(layers, chartDefaults, startsFromLive) };
+  return withDroppingNulls(layers, chartDefaults, startsFromLive);
+}
+
+const valuesOf = (release: Release | undefined): Tree => (release?.values ?? {}) as Tree;
+
+/** Reads the values that the live objects dictate. We know those only for the bundled chart. */
+async function readOverrides(
+  layers: Layers,
+  { startsFromLive }: DraftRequest,
+  { api, chart, live }: Basis,
+  signal: AbortSignal,
+): Promise<LiveValueOverrides> {
+  if (!chart.bundled) return { values: {}, notices: [] };
+  const given = userValues(layers.filter(({ origin }) => origin.kind !== 'live'));
+  return readLiveValueOverrides(api, live, { given, startsFromLive }, signal);
+}
+
+/** Removes `auth` for an older chart that ignores it, because a key would protect nothing there. */
+function withoutIgnoredAuth(values: Tree, chartDefaults: Tree): Tree {
+  return 'auth' in chartDefaults ? values : deleteNode(values, ['auth']);
 }
 
 /** @throws DeployError: 2, or 3 if the release has a newer chart, whose values are not the user's mistake */
@@ -225,24 +264,31 @@ function withLiveLayerOnTop(layers: Layers, values: Tree, live: Release | undefi
 
 /** Moves passwords and the pipeline to Secrets, whose names depend on those in the cluster. */
 async function moveSecrets(
-  api: ReadApi,
-  target: Session['target'],
   layers: Layers,
-  { history, unrecorded }: TargetState,
+  target: Session['target'],
+  { api, chart, chartDefaults, live, state }: Basis,
   signal: AbortSignal,
-) {
+): Promise<Pick<Draft, 'layers' | 'secrets' | 'movedPasswords'>> {
+  // The quote filter must see the passwords before they leave the values.
+  notePasswords(userValues(layers));
+
   // The first pass finds the Secrets. The second puts their real names into the layers.
-  const unnamed = extractSecrets(layers, (backend) => backend);
+  const firstPass = extractSecrets(layers, (backend) => backend);
   const running = {
-    values: liveRelease(history?.newest)?.values as Tree | undefined,
-    secrets: usedSecrets(unrecorded?.workloads ?? [], target.namespace).map(({ name }) => name),
+    values: live?.values as Tree | undefined,
+    secrets: usedSecrets(state.unrecorded?.workloads ?? [], target.namespace).map(
+      ({ name }) => name,
+    ),
   };
-  const secrets = await planSecrets(api, target, unnamed.pending, running, signal);
-  const named = extractSecrets(
+  const secrets = await planSecrets(api, target, firstPass.pending, running, signal);
+  const secondPass = extractSecrets(
     layers,
     (backend) => secrets.find(({ pending }) => pending.backend === backend)?.name ?? backend,
   );
-  return { layers: named.layers, movedPasswords: named.movedPasswords, secrets };
+
+  const result = { layers: secondPass.layers, movedPasswords: secondPass.movedPasswords, secrets };
+  if (!chart.bundled) return result;
+  return { ...result, ...(await giveKedaAccess(api, target, result, chartDefaults, signal)) };
 }
 
 /**
@@ -262,6 +308,7 @@ export async function describeChart(
       appVersion: bundledServerVersion,
       defaults: bundledDefaults,
     };
+
   const [metadata, defaults] = await Promise.all([
     helm.showChart(chart, { signal }),
     helm.showValues(chart, { signal }),
@@ -270,6 +317,7 @@ export async function describeChart(
     const parsed = parseDocument(defaults.value, "the chart's values.yaml");
     return { ...metadata.value, defaults: parsed.ok ? parsed.document.toTree() : {} };
   }
+
   const failed = [metadata, defaults].find((shown) => !shown.ok);
   const { message = '', detail, next } = failed && !failed.ok ? failed.failure : {};
   throw new DeployError(exitCodes.usage, {

@@ -17,7 +17,7 @@ import { comparePauses, compareSlips } from './real-nodes.mjs';
 
 /** @typedef {import('./measure.mjs').Contender} Contender */
 
-const noRealNodes = 'Skipped: this machine cannot have real nodes. See CONTRIBUTING.md.';
+const noRealNodes = 'Skipped: this machine cannot have real nodes. See docs/setup.md.';
 
 /** Each starts only the control planes that it needs. @type {Record<string, () => Promise<void>>} */
 const parts = {
@@ -194,7 +194,7 @@ async function measureSlips() {
   const { count, seconds, helmSeconds, helmSuccesses } = result;
   const ratio = seconds / helmSeconds;
   const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × \`helm upgrade --wait\`, which reports success for ${helmSuccesses} of them`;
-  const name = `\`upgrade\` names the wrong value, median of ${count} slips on real nodes`;
+  const name = `\`upgrade\` explains a mistake in the values, median of ${count} mistakes on real nodes`;
   addRow(name, measured, ratio <= 0.17, '0.17');
 }
 

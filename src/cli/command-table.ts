@@ -106,7 +106,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   rollback: {
     name: 'rollback',
     task: 'change',
-    summary: 'return to an earlier revision (default: the last one that ran)',
+    summary: 'return to the previous revision that ran, or to a given one',
     operand: '[REVISION]',
     groups: [
       'target',

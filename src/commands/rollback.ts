@@ -12,7 +12,7 @@ import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
 import { createReporter, reportAll } from '../review/report.ts';
 
-/** `rollback [REVISION]`: returns to an earlier revision, by default to the last one that ran. */
+/** `rollback [REVISION]`: returns to an earlier revision, by default to the previous one that ran. */
 export async function rollback(context: CommandContext): Promise<ExitCode> {
   const { invocation } = context;
   const problems: Problem[] = [...invocation.problems, ...misnamedConsent(context)];

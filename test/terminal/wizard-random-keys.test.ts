@@ -15,7 +15,7 @@ import { pipeline } from '../support/pipeline.ts';
 import { wholeNumber } from '../support/whole-number.ts';
 import { runWizard } from '../support/wizard.ts';
 
-/** CONTRIBUTING.md describes the variables. The defaults are fixed: a gate must not fail by chance. */
+/** docs/testing.md describes the variables. The defaults are fixed: a gate must not fail by chance. */
 const settings = {
   count: wholeNumber('WIZARDS', 4),
   firstSeed: wholeNumber('WIZARDS_SEED', 1),

@@ -55,6 +55,8 @@ export async function findEarlierWarnings(
 export function mayBeEarlier(finding: Finding, { objects, steps }: Preview): boolean {
   const { status, category, check } = finding;
   if (status !== 'warn' || category === 'release' || needsTypedName(finding, objects)) return false;
+  // This check compares with the running members, so it always describes the change.
+  if (check === 'XV-209') return false;
   const movesPods =
     steps.some(({ stops = [] }) => stops.length > 0) ||
     objects.some(({ changes }) => changes.some(({ path }) => path === 'spec.replicas'));

@@ -61,6 +61,7 @@ export function resolveFlagConflicts(
     const isGiven = value === undefined ? Boolean(one) : one === value;
     if (!isGiven || two === undefined || two === false || only?.holds(String(one)) === false)
       return [];
+
     const named = (name: string) => {
       const exact = name === flag && value !== undefined ? value : '';
       return fromEnvironment.has(name)
@@ -75,6 +76,7 @@ export function resolveFlagConflicts(
       });
       return [];
     }
+
     const typed = variable === flag ? other : flag;
     const notice = `${named(variable)} is not used: ${named(typed)} excludes it.`;
     given.delete(variable);

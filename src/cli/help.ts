@@ -110,6 +110,7 @@ function programHelp(columns: number, isShort: boolean): string {
     ),
     'Flags of a command: create-xerv-deploy COMMAND --help',
   ];
+
   if (isShort)
     return [...overview, 'Variables and exit codes: create-xerv-deploy --help', ''].join('\n');
   return [

@@ -59,6 +59,7 @@ export function findFlagsTakenByNpm(
       .filter(({ setting, value }) => words.length > 0 && environment[setting] === value)
       .map(({ flag, short }) => ({ flag, short, text: undefined })),
   ];
+
   // A later --yes wipes the trace of -n, but its value is left over.
   const mayLackNamespace =
     environment.npm_config_yes === 'true' &&
@@ -71,6 +72,7 @@ export function findFlagsTakenByNpm(
   ];
   const start = startOf(received, environment);
   if (!start || kept.length === 0) return undefined;
+
   // For `--context lab`, npm takes the flag and passes on only the value.
   const isPlain = words.length === 1 && kept.filter(({ text }) => !text).length === 1;
   const again = kept.flatMap(({ flag, short, text }) => {
@@ -80,6 +82,7 @@ export function findFlagsTakenByNpm(
       : received.flags.find(({ name }) => name === flag)?.placeholder;
     return short ? [`-${short}`, value ?? ''] : [`--${flag}=${value}`];
   });
+
   const names = certain.map(({ flag, short }) => (short ? `-${short}` : `--${flag}`));
   return {
     message:

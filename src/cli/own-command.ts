@@ -107,6 +107,7 @@ export function typedCommand(
     ...[...(typed?.flags ?? [])].filter(([given]) => kept.some((flag) => flag.name === given)),
     ...Object.entries(changes),
   ]);
+
   const known = flagsOf(groups).filter((flag) => !isTargetFlag(flag.name));
   const sets = setKinds.flatMap((kind) => flags.get(kind) ?? []).map(String);
   const sources = [target.values?.() ?? {}, ...sets];
@@ -115,6 +116,7 @@ export function typedCommand(
       .filter((flag) => flag.name === given)
       .flatMap((flag) => values.flatMap((value) => flagArguments(flag, value, sources))),
   );
+
   if (isSame && typed.chart) {
     // NAME and CHART give the line its meaning, so they stay, in the place of their flags.
     const { reference, source } = typed.chart;
@@ -122,6 +124,7 @@ export function typedCommand(
     const unnamed = { ...target, release: defaultRelease, flags: others };
     return ownCommand(unnamed, name, target.release, reference, ...args);
   }
+
   // `ownCommand` leaves the default name out, but a typed one overrides the header of a values file.
   const namesRelease = flags.has('values') && (flags.has('release') || typed?.flags.has('release'));
   if (namesRelease && target.release === defaultRelease) args.push('--release', target.release);

@@ -73,6 +73,7 @@ export function parseInvocation(
     parseArguments(args, environment, program, hasChart, isPreset);
   const { invocation: asTyped, isCutByNpm, guesses: typedGuesses } = parse(given);
   if (isCutByNpm || (asTyped.chart && asTyped.problems.length === 0)) return asTyped;
+
   // Correct common slips, such as a split --set or --json, and parse again to suggest the right command.
   const joined = joinSplitSets(given);
   const args = joined.filter((argument) => argument !== '--json');
@@ -83,6 +84,7 @@ export function parseInvocation(
   const { invocation } = parse(meant);
   const { groups } = commandTable[invocation.command];
   if (hasJson && !flagsOf(groups).some(({ name }) => name === 'output')) return asTyped;
+
   const messages = [
     ...(joined === given ? [] : ['Each --set takes one PATH=VALUE, without spaces.']),
     ...guesses.map(({ message }) => message),
@@ -114,6 +116,7 @@ function parseArguments(
   const known = { command, flags, seeHelp: `All flags: ${startedAs(program, command, '--help')}` };
   const typed = readOptions(options, known, problems, notices);
   if (isDryRun) typed.set('dry-run', [true]);
+
   const operands = readOperands(command, rest, hasChart);
   const { chart, release, unexpected } = operands;
   // A lone name may as well be the value of a flag that npm took.
@@ -141,6 +144,7 @@ function parseArguments(
   for (const [name, value] of helm.followed) values.set(name, value);
   const fromEnvironment = new Set([...values.keys()].filter((name) => !typed.has(name)));
   notices.push(...resolveFlagConflicts(values, fromEnvironment, problems), ...helm.notices);
+
   const flagValues = readFlagValues(values);
   if (command === 'check' && typed.get('dry-run')?.at(-1) === true && !flagValues.isOn('fix'))
     notices.push('Warning: --dry-run has no effect: check uses it only with --fix.');
@@ -151,6 +155,7 @@ function parseArguments(
   }
   // Only `typed` gets this flag, so that printed commands keep the live values: see `isReuseImplied`.
   if (chart && impliesReuse(command, values)) typed.set('reuse-values', [true]);
+
   const invocation = {
     command,
     commandGiven: words.length > 0,

@@ -89,6 +89,7 @@ function readOption(
     problems.push(describeUnknown(option, known));
     return undefined;
   }
+
   if (flag.kind === 'boolean') {
     const value = readBoolean(option.value);
     if (value !== undefined) return { name: flag.name, value };
@@ -98,6 +99,7 @@ function readOption(
     });
     return undefined;
   }
+
   if (option.value === undefined) {
     problems.push({ message: `--${flag.name} needs a value: --${flag.name} ${flag.placeholder}` });
     return undefined;

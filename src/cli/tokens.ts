@@ -46,6 +46,7 @@ function split(args: readonly string[], command: CommandName): Tokens {
       type: kind === 'boolean' ? 'boolean' : 'string',
       ...(short && isFree(short) && { short }),
     };
+
   // Node's parser takes any argument as a value, even the next flag. So it gets one flag at a time.
   const last = args.includes('--') ? args.indexOf('--') : args.length;
   const starts = args.flatMap((argument, index) =>
@@ -64,6 +65,7 @@ function split(args: readonly string[], command: CommandName): Tokens {
       tokens: true,
     }).tokens.map((token) => ({ ...token, index: start + token.index }));
   });
+
   const flags = tokens.filter((token) => token.kind === 'option');
   // The word after an unknown flag is probably its value, not a command or an operand.
   const unknown = flags.filter(

@@ -36,6 +36,7 @@ export async function checkOffline(
     ...commandTarget(context.invocation, saved.target),
     values: () => userValues(layers),
   };
+
   const [{ defaults }, version] = await Promise.all([
     describeChart(helm, chart, signal),
     helm.version({ signal }),
@@ -50,6 +51,7 @@ export async function checkOffline(
     ...(await renderedFor(cluster)),
     signal,
   });
+
   const effective = coalesce(defaults, given);
   const findings = await runChecks(
     checksFor(chart),
@@ -66,6 +68,7 @@ export async function checkOffline(
     },
     cluster,
   );
+
   warnOfIgnoredChoices(context, { chart, layers, values: given, findings });
   const { takenAt } = saved;
   return reportFindings(context, skipFindings(findings, skips), { target, takenAt });

@@ -32,10 +32,12 @@ export async function check(context: CommandContext): Promise<ExitCode> {
       problems.push({ message: `--${name} needs a cluster, but --facts runs without one.` });
   const request = await readRequest(context, problems);
   printWarnings(context, request.input);
+
   if (isOffline) {
     throwIfProblems(exitCodes.usage, problems);
     return checkOffline(context, request);
   }
+
   const session = await openSession(context, problems);
   try {
     warnOfOtherRelease(context, request.files, session.target);
@@ -46,6 +48,7 @@ export async function check(context: CommandContext): Promise<ExitCode> {
       // Given values can be judged even if helm's record is unreadable.
       withoutRecord: !startsFromLive,
     });
+
     const findings = await findAndFix(context, draft, request);
     warnOfIgnoredChoices(context, { ...request, values: draft.values, findings });
     return reportFindings(context, findings, {

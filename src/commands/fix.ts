@@ -46,14 +46,17 @@ export async function fixValues(
     );
     return undefined;
   }
+
   const values = applyChanges(draft.values, fixes);
   const problems: Problem[] = [...validateValues(values)];
   const { file, notices } = await planFixedFile(context, draft, input, fixes, problems);
   throwIfProblems(exitCodes.usage, problems);
+
   for (const change of diffTrees(draft.values, values))
     context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
   for (const notice of notices) context.showOnStderr(`${noticeText(notice)}\n`);
   if (!file) return undefined;
+
   if (file.path === '-') context.printYaml(file.text);
   else if (context.flags.isOn('dry-run')) {
     context.showOnStderr(
@@ -84,18 +87,21 @@ async function planFixedFile(
       fallbackPath: name,
       live: live && comparedReleaseOf(releases, live, context.signal),
     });
+
   const values = applyChanges(unfixed, fixes);
   if (namedPath(context) !== undefined) return plan(values);
   const { path } = await choosePath(context, target, name);
   const inFile = (await readWritten(context, path)).document?.toTree();
   const passwords = findNewPasswords(values, inFile);
   if (passwords.length === 0) return plan(values);
+
   // One file cannot take back a value of another file without also removing its default.
   const onlySets = fixes.every(({ value }) => value !== undefined);
   if (inFile && onlySets && !basename(path).startsWith('xerv-values')) {
     const own = applyChanges(inFile, fixes);
     if (findNewPasswords(own, inFile).length === 0) return plan(own);
   }
+
   const shown = shownPath(path, context.workingDirectory);
   const next = 'Make these changes in your files, or name a file with --values-out.';
   return {

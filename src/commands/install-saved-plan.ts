@@ -64,6 +64,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
       startsFromLive: false,
       valuesFilePolicy: saved.valuesFrom === undefined ? 'update-with-copy' : 'update',
     });
+
     const { liveObjects, findings } = plan;
     const [binding, program] = await Promise.all([
       bindPlan(planContext, plan),
@@ -73,6 +74,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
       ...findPlanDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),
     ]);
+
     warnOfIgnoredKeep(context, findings);
     return await confirmAndApply(planContext, plan);
   } finally {

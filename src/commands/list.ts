@@ -20,10 +20,12 @@ export async function list(context: CommandContext): Promise<ExitCode> {
     const isMeant = ({ name }: { readonly name: string }) => only === undefined || name === only;
     const releases = found.releases.filter(isMeant);
     const keptData = found.keptData.filter(isMeant);
+
     if (wantsJson(context)) {
       print(`${JSON.stringify({ context: target.context, releases, keptData, notices })}\n`);
       return exitCodes.done;
     }
+
     if (releases.length > 0) print(formatTable(heading, releases.map(toCells), context.palette));
     else {
       const scope = `${only ? ` named ${only}` : ''}${namespace ? ` in namespace ${namespace}` : ''}`;

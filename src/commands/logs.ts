@@ -28,15 +28,18 @@ export async function logs(context: CommandContext): Promise<ExitCode> {
   const problems = [...context.invocation.problems];
   const request = readRequest(flags, problems);
   const session = await openSession(context, problems);
+
   const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
   const stop = AbortSignal.any([signal, stdout.closed]);
   const onLine = (line: LogLine) => {
     context.print(`${stdout.isTerminal ? formatLog(line, palette) : formatRawLog(line)}\n`);
     return stdout.drained();
   };
+
   try {
     const release = await findPods(session, notify, signal);
     refuseUnknownContainer(release, request);
+
     const noteAuth = () => describeFailingAuth(release, request).forEach(notify);
     // A previous log gets no more lines.
     if (flags.isOn('follow') && !request.previous) {
@@ -45,6 +48,7 @@ export async function logs(context: CommandContext): Promise<ExitCode> {
       await followLogs(release, request, { kubectl, onLine, notify }, stop);
       return exitCodes.done;
     }
+
     const read = await streamLogs(release, request, onLine, stop);
     signal.throwIfAborted();
     if (stdout.closed.aborted) return exitCodes.done;

@@ -25,12 +25,14 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems];
   const request = await readRequest(context, problems);
   printWarnings(context, request.input);
+
   const session = await openSession(context, problems);
   try {
     const out = context.flags.text('out');
     if (out === undefined) warnOfOtherRelease(context, request.files, session.target);
     // A saved plan is applied without the file and its header.
     else await refuseOtherRelease(context, request.files, session);
+
     const startsFromLive = keepsLiveValues(context, request);
     const plan = await makePlan(context, session, {
       ...request,
@@ -38,9 +40,11 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
       valuesFilePolicy: 'none',
       findsNoEffect: true,
     });
+
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
     show(format(context, plan, startsFromLive));
+
     const { values } = plan.change;
     const { leftBehind = [] } = plan.change.notes;
     warnOfIgnoredChoices(context, { ...request, values, findings: plan.findings });
@@ -49,6 +53,7 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     const kept = merge?.warning ? [merge.warning] : [];
     for (const text of [...undone, ...kept, ...leftBehind, ...edits])
       context.showOnStderr(`Warning: ${text}\n`);
+
     const code = exitCodeOf(context, plan);
     if (out === undefined) return code;
     if (code === exitCodes.notReady)

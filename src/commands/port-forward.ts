@@ -18,6 +18,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
     const kubectl = createStreamKubectl(context, session.access, (line) => {
       if (!cannotListen.test(line)) notify(line);
     });
+
     show(`${palette.strong(`XERV: ${describeTarget(release.target)}`)}\n`);
     const onOpen = ({ url, pod, needsKey, access, request }: OpenPort) => {
       const lines = [
@@ -29,6 +30,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
       ];
       show(`${lines.join('\n')}\n`);
     };
+
     await forwardApi(
       release,
       port === undefined ? undefined : Number(port),

@@ -10,6 +10,7 @@ export async function presets(context: CommandContext): Promise<ExitCode> {
   throwIfProblems(exitCodes.usage, context.invocation.problems);
   const [name] = context.invocation.operands;
   const all = await readPresets(context.packageRoot);
+
   if (name === undefined) {
     if (wantsJson(context))
       context.print(
@@ -18,6 +19,7 @@ export async function presets(context: CommandContext): Promise<ExitCode> {
     else context.show(formatPresets(all, context.palette));
     return exitCodes.done;
   }
+
   const preset = await readPreset(context.packageRoot, name);
   if (!preset)
     throw new DeployError(
@@ -27,6 +29,7 @@ export async function presets(context: CommandContext): Promise<ExitCode> {
         all.map((known) => known.name),
       ),
     );
+
   if (wantsJson(context)) {
     const { title, summary, needs, warnings, values } = preset;
     context.print(`${JSON.stringify({ name, title, summary, needs, warnings, values })}\n`);

@@ -49,11 +49,13 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...targetProblems];
   const { chart, input, files, layers } = await readRequest(context, problems);
   throwIfProblems(exitCodes.usage, problems);
+
   const helm = openOfflineHelm(context);
   if (flags.text('pipeline') !== undefined) {
     const { defaults } = await describeChart(helm, chart, signal);
     throwIfProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
   }
+
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
   const kubeVersion = flags.text('kube-version');
@@ -65,6 +67,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     signal,
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
   });
+
   printWarnings(context, input);
   warnOfIgnoredChoices(context, { chart, layers, values });
   for (const { message, next } of chart.bundled ? findIgnoredValues(values) : [])
@@ -75,6 +78,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   };
   if (chart.bundled) warnOfMemory(context, { target, layers, given: values });
   warnOfOtherRelease(context, files, { namespace, release });
+
   await writeNamedFile(context, { namespace, release }, values, input);
   await showMissing(context, {
     target,
@@ -82,6 +86,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     objects: parseManifest(manifest),
     pending: secrets.pending,
   });
+
   for (const { path, kind } of findCredentials(values)) {
     const otherWay =
       kind === 'secret'
@@ -93,6 +98,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   }
   for (const warning of describeSuspected('The output', values))
     context.showOnStderr(`Warning: ${warning}\n`);
+
   const text = ValuesDocument.of(values).toString();
   context.printYaml(`${asComments(text)}${manifest}`);
   return exitCodes.done;

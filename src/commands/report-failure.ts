@@ -43,17 +43,20 @@ export function reportFailure(
     if (wantsOutcome({ flags }))
       print(outcomeLine({ outcome, message, state, problems, next: [] }));
   };
+
   if (error instanceof AskCancelled || (signalled !== undefined && isBeforeChange(error))) {
     showOnStderr(`Cancelled. ${writes.describe()}\n`);
     conclude('cancelled', 'Cancelled.', writes.describe());
     return signalled ?? exitCodes.cancelled;
   }
+
   if (error instanceof DeployError) {
     for (const line of formatProblems(error.problems, palette)) showOnStderr(`${line}\n`);
     if (writes.any()) showOnStderr(`${writes.describe()}\n`);
     conclude('failed', error.message, writes.describe(), error.problems);
     return error.exitCode;
   }
+
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const isBug = 'This is a bug in create-xerv-deploy';
   const state = 'the cluster may or may not have been changed.';

@@ -19,6 +19,7 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
   const revision = readRevision(invocation.operands[0], problems);
   const skips = readSkips(context, problems);
   const description = readDescription(context.flags);
+
   const session = await openSession(context, problems);
   try {
     const onWait = (message: string) => context.showOnStderr(`${message}\n`);
@@ -29,6 +30,7 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
       reporter.event({ type: 'target', target: session.target, action: 'rollback' });
       return await reportAll(context, reporter, nothingToDo);
     }
+
     const plan = await planWithPrompts(context, (manualChanges) => {
       const request = { revision, manualChanges, skips, description, onWait, liveState };
       // A plan after a question or a repair must read the release again.

@@ -60,6 +60,7 @@ export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Pro
   const generates = change.secrets.flatMap(({ name, exists, pending }) =>
     pending.isGenerated && !exists ? [name] : [],
   );
+
   return {
     target: { context, server, identity, ...(uid && { uid }), namespace, release },
     chart: {

@@ -21,6 +21,7 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
   const reporter = createReporter(context);
   try {
     await warnOfFolderRelease(context, session.target);
+
     const isDryRun = context.flags.isOn('dry-run');
     let absent: string | undefined;
     const events = await confirmUninstall(context, session, {
@@ -38,6 +39,7 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
           : askToChange(context, 'uninstall', session.target, { preview: review.effects });
       },
     });
+
     const reason = absent ?? (isDryRun ? 'Dry run.' : undefined);
     const ending = events ?? nothingChanged(context, reason ?? 'Not confirmed.', !reason);
     const code = await reportAll(context, reporter, ending);

@@ -23,6 +23,7 @@ export function createLineAsk({ stdin, write, signal }: LineAskOptions): Ask {
       reader.close();
     }
   };
+
   return {
     confirm: async (message) => /^y(es)?$/i.test(await askLine(`${message} (y/N) `)),
     choose: async (message, choices) => {

@@ -33,6 +33,7 @@ export function formatPreview(
   const { upgradeNotes = [], wayBack } = preview;
   const { strong, bad, faint } = palette;
   const shown = objects.filter(({ action }) => action !== 'unchanged');
+
   return [
     ...(lostMajority
       ? [...formatLines([{ text: lostMajority.message, sign: 'warning' }], palette), '']

@@ -27,6 +27,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const { pods, xerv, claims, ledger, diagnoses, notices, problems, next } = status;
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
+
   // The headline may be the problem itself; that nothing is installed, or that it runs elsewhere, is no error.
   const isAlreadyShown = (one: Problem) =>
     status.health === 'absent'
@@ -35,6 +36,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const advice = problems
     .filter(isAlreadyShown)
     .flatMap(({ why = '', next = '' }) => [why, next].filter((text) => text !== ''));
+
   const unused = ledger.filter(({ name }) => !claimNames.has(name));
   return [
     palette.strong(`XERV: ${describeTarget(status.target)}`),

@@ -74,6 +74,7 @@ function* twoRevisionSteps(
     members: applyEffect(raft, replicas),
     run: (attempt) => changePodsFirst(attempt, replicas),
   };
+
   yield* replacePodsSteps(input);
   yield {
     kind: 'watch',
@@ -84,6 +85,7 @@ function* twoRevisionSteps(
     members: { kind: 'wait' },
     run: (attempt) => watchPods(attempt, { isLast: false }),
   };
+
   yield* scaling;
   yield* finalHelmSteps(input, {
     name: `${helmCommand(change)} with all replicas`,
@@ -122,6 +124,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       writes: true,
       run: allowKeda,
     };
+
   yield* statefulSetSteps(input);
   if (replicaHandOvers.length > 0)
     yield {
@@ -131,6 +134,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       writes: true,
       run: handOverReplicas,
     };
+
   if (change.unrecorded && !input.serverSide && input.objects.some(losesFields))
     yield {
       // Removing fields can change the pod template, so this counts as a restart.
@@ -141,6 +145,7 @@ function* stepsJustBeforeHelm(input: RolloutInput): Iterable<Step> {
       stops: podNames(input.stops.outdated),
       run: (attempt) => applyTakenObjects(attempt, input.objects),
     };
+
   if (change.copy !== undefined)
     yield {
       kind: 'supporting',

@@ -63,6 +63,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       writes: true,
       run: createNamespace,
     };
+
   if (change.takesOver)
     yield {
       kind: 'supporting',
@@ -71,6 +72,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       writes: true,
       run: takeOverObjects,
     };
+
   if (change.claimsToKeep.length > 0)
     yield {
       kind: 'supporting',
@@ -79,6 +81,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       writes: true,
       run: keepClaims,
     };
+
   if (switchesToRecreate(input.objects))
     yield {
       kind: 'supporting',
@@ -87,9 +90,11 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       writes: true,
       run: allowRecreate,
     };
+
   yield* deleteLeftovers(input.leftovers);
   // An ended trial pod does no harm, so a command that changes nothing else leaves it alone.
   if (input.runsHelm) yield* deleteEndedTrials(input.endedTrials);
+
   yield* secretSteps(change.secrets.filter(({ exists }) => !exists));
   yield* change.secrets.filter(({ isReplaced }) => isReplaced).map(replaceApiKey);
 }

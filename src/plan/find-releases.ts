@@ -62,6 +62,7 @@ async function readListings(
   const doing = `list the releases in ${namespace ? `namespace ${namespace}` : 'all namespaces'}`;
   if (namespace || whole.failure.kind !== 'forbidden')
     throw readError(session, doing, whole.failure);
+
   const namespaces = await session.api.listMetadata('/api/v1/namespaces', signal);
   const names = namespaces.ok
     ? namespaces.value.map(({ name }) => name)
@@ -70,6 +71,7 @@ async function readListings(
   for (const read of reads)
     if (!read.ok && read.failure.kind !== 'forbidden')
       throw readError(session, doing, read.failure);
+
   const seen = names.filter((_, index) => reads[index]?.ok);
   if (seen.length === 0)
     throw readError(session, doing, whole.failure, {

@@ -22,6 +22,7 @@ export function toInstallChange(
   const { session, live, state, current } = draft;
   const { objects } = manifest;
   const description = [readDescription(flags), recordSkips(findings)].filter(Boolean).join('; ');
+
   return {
     action: live ? 'upgrade' : 'install',
     target: session.target,

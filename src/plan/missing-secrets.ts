@@ -75,12 +75,14 @@ function describeKnown(release: Unapplied, { name, keys }: UsedSecret): string |
   const { target, values } = release;
   const [key] = keys;
   if (key === undefined || keys.length > 1) return undefined;
+
   if (name === getNode(values, pipelineSecretPath)) {
     const file = findPipelineFile(release, name);
     const source = file ?? `${name}.yaml`;
     const how = file ? '' : ` Put its definition into ${source}.`;
     return `with the pipeline.${how} Restart the pods when it changes.\n  ${createFrom(source, target, { name, key })}`;
   }
+
   const server = serverNames.find(
     (serverName) => name === getNode(values, connectionPaths(serverName).existingSecret),
   );
@@ -88,10 +90,12 @@ function describeKnown(release: Unapplied, { name, keys }: UsedSecret): string |
     const { text, how } = secretCommand(target, { name, key });
     return `with the URL of ${servers[server].product}. ${how}\n  ${text}`;
   }
+
   const how = process.platform === 'win32' ? ' Put a long random text into FILE.' : '';
   const generate = `${how}\n  ${passwordCommand(target, { name, key })}`;
   if (name === apiKeySecretIn(values, target.release)?.name)
     return `with a random API key.${generate}\n  Once XERV runs, read the key: ${ownCommand(target, 'api-key')}`;
+
   const bundled = bundledServerIn(values);
   if (!bundled) return undefined;
   const passwordSecret =

@@ -45,6 +45,7 @@ export async function planPipelines(
   const { api } = access;
   const { target, secrets: planned } = change;
   const wanted = change.manifest.objects;
+
   const readingStash = readStash(api, target, signal);
   const [before, ownPipeline] = await Promise.all([
     readOwnPipeline(api, target.namespace, pipelineSourceOf(change.running), signal),
@@ -52,6 +53,7 @@ export async function planPipelines(
   ]);
   const input = { target, wanted, pods: stopping, own: ownPipeline };
   const [posted, stash] = await Promise.all([readPosted(access, input, signal), readingStash]);
+
   const answered = (stopping ?? [])
     .filter(({ metadata }) => !posted.unreachable.some(({ pod }) => pod === metadata.name))
     .map(processOf);
@@ -63,6 +65,7 @@ export async function planPipelines(
         : { pod: pod.metadata.name, pipeline, process: processOf(pod), definition },
     ),
   ];
+
   const staying = running.filter((pod) => !stopping?.includes(pod));
   const { held } = await readHeld(
     access,
@@ -78,12 +81,14 @@ export async function planPipelines(
     ...kept,
     ...newPods(wanted, kept, running.length, ownPipeline),
   ]);
+
   const atRisk = findAtRisk(posted, input);
   const isLeft = (candidate: AtRiskPipelines['pipelines'][number]) =>
     leftOut.some(({ pod, pipeline }) => pod === candidate.pod && pipeline === candidate.pipeline);
   const command = commandForValues(target);
   const keepCommand = typedCommand(target, { pipeline: ['FILE'], 'no-pipeline': [] }, command);
   const edited = change.action === 'rollback' ? [] : await describeEditedFile(target, ownPipeline);
+
   return {
     atRisk: atRisk && {
       ...atRisk,

@@ -71,6 +71,7 @@ export async function planUninstall(
     problems: state.problems,
   };
   if (state.problems.length > 0) return emptyPlan;
+
   if (state.unrecorded) {
     const pods = await readPods(api, target, state.unrecorded.workloads, signal);
     const atRisk = findAtRisk(await readPosted(deps, { target, pods }, signal), {
@@ -81,6 +82,7 @@ export async function planUninstall(
     const problem = await stillRunsProblem({ api, access, target }, state, atRisk, signal);
     return { ...emptyPlan, problems: [problem] };
   }
+
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
   const problems = releaseStateProblems({
@@ -93,6 +95,7 @@ export async function planUninstall(
   const damage = await findDamage(api, state.history, 'uninstall', signal);
   if (damage) problems.push(...unservedProblems(damage, target, 'uninstall'));
   if (problems.length > 0) return { ...emptyPlan, problems };
+
   const pods = await readPods(api, target, manifest, signal);
   const [claims, secrets, stash, posted, forbidden, trialPods, current] = await Promise.all([
     state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
@@ -103,6 +106,7 @@ export async function planUninstall(
     listTrialPods(api, target, signal),
     readRunning(api, target, state, signal),
   ]);
+
   const staying = stayingBehind(current, manifest).map(keyOf).join(', ');
   const atRisk = findAtRisk(posted, { target, wanted: [], pods });
   const stashed = stash.pipelines;
@@ -112,6 +116,7 @@ export async function planUninstall(
   const ownPipelines = await readOwnPipelines(api, target, { release, pods, secretNames }, signal);
   const doing = `read the PVCs of namespace ${target.namespace}`;
   const unread = claims.ok ? [] : [describeApiFailure(claims.failure, { doing, access })];
+
   const plan = {
     ...emptyPlan,
     release,
@@ -137,6 +142,7 @@ export async function planUninstall(
     ],
     problems: [...unread, ...forbidden],
   };
+
   if (plan.problems.length > 0 || hasSomethingToRemove(plan)) return plan;
   return withNothingInstalled(deps, plan, signal);
 }

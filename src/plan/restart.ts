@@ -47,6 +47,7 @@ export async function makeRestartPlan(
   const { manifest } = live;
   const outdated = await findOutdated(api, target, live, signal, workloads);
   const secrets = await planGeneratedSecrets(api, target, live.values as Tree, signal);
+
   // A bundled server loses its data, so it restarts only for a new password.
   const restarting = workloads.filter(
     (workload) =>
@@ -61,6 +62,7 @@ export async function makeRestartPlan(
       .filter(([, name]) => !secrets.some((secret) => secret.name === name))
       .map(([message]) => ({ message })),
   ]);
+
   const pods = restarting.flatMap((workload) => workload.pods);
   const action = 'restart';
   const pipelines = await planPipelines(
@@ -72,8 +74,10 @@ export async function makeRestartPlan(
     },
     signal,
   );
+
   const findings = skipFindings(await checkRestart(session, restarting, signal), skips);
   signal.throwIfAborted();
+
   const { atRisk } = pipelines;
   const { before, after } = pipelineSteps(target, pipelines);
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
@@ -96,6 +100,7 @@ export async function makeRestartPlan(
     watchStep(timeoutSeconds),
     ...after,
   ];
+
   const raft = restarting.find(({ kind }) => kind === 'StatefulSet');
   const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
@@ -150,6 +155,7 @@ async function readRelease(session: Session, signal: AbortSignal) {
     exitCodes.notReady,
     releaseStateProblems({ target, action: 'restart', chartName: 'xerv', history, now }),
   );
+
   const live = history.newest;
   const read = await readSnapshot(
     api,

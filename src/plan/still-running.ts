@@ -39,6 +39,7 @@ export async function stillRunsProblem(
           'Remove XERV where you apply it from, or delete its objects. The volumes stay:',
           ...(await removalCommands(reader, unrecorded?.workloads ?? [], signal)),
         ];
+
   return {
     message: describeUnrecorded(state, target),
     why: 'Without that record, uninstall cannot stop XERV. It would only delete what the pods still need.',

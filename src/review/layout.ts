@@ -62,6 +62,7 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
     ...secrets.map((name) => `Secret ${name}`),
     ...trialPods.map((name) => `Pod ${name}`),
   ];
+
   const deleted = deletesData ? ownClaims(plan) : [];
   const isErased = ({ volume }: ReleaseClaim) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete';
@@ -69,6 +70,7 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
   const erased = deleted.filter(isErased);
   const notErased = claims.filter((claim) => !erased.includes(claim));
   const fates = new Set(notErased.map(fateOf));
+
   return [
     ...(erased.length > 0
       ? [{ label: 'Deletes', text: `all data: ${describeVolumes(erased)}` }]

@@ -198,10 +198,12 @@ async function prepareRollback(
       failed: { valuesFile, live, kept },
     },
   );
+
   if (!rollback.change.steps.some(isFinalHelm)) return nothingChanged;
   throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings, false));
   const typed = typedNameFor(rollback.findings, plan.change.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);
+
   return {
     kind: 'ready',
     start: () => {

@@ -88,12 +88,14 @@ export function afterUndo(
     failed: `The change failed, and so did the ${undo.action}.`,
     cancelled: `The change failed, and the ${undo.action} was cancelled.`,
   }[result];
+
   const { message, state, next } = { ...event, ...event.brief };
   // The cause's advice assumes an installed release, so a removal needs its own advice.
   const advice =
     result === 'removed' ? ['Fix the cause, then run your install command again.', ...next] : next;
   // An undo that stopped before helm has no advice, but the failed change is still there.
   const steps = event.outcome !== 'done' && advice.length === 0 ? [seeState(target)] : advice;
+
   const summary = `${message.replace(/\.$/, '')}.`;
   return {
     exitCode: isCancelled ? exitCodes.cancelled : exitCodes.applyFailed,

@@ -140,6 +140,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
     before: childOf(before, step),
     after: childOf(after, step),
   });
+
   if (isTree(before.masked) && isTree(after.masked))
     return Object.keys({ ...before.masked, ...after.masked }).map(partAt);
   if (!isList(before.masked) || !isList(after.masked)) return [];
@@ -147,6 +148,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   if ([before.masked, after.masked].every(isShortList) && !areEqual(before.masked, after.masked))
     return [];
   if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
+
   // Entries that only move up or down are no change.
   const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
     isList(node) && isList(otherList)

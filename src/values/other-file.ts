@@ -124,6 +124,7 @@ function recognizeManifest(documents: readonly unknown[], file: string): OtherFi
     if (!chart.safeParse(documents[0]).success) return undefined;
     return { what: 'describes a chart.', next: 'The values are in the values.yaml beside it.' };
   }
+
   const shown = `${kinds.slice(0, 3).join(', ')}${kinds.length > 3 ? ', …' : ''}`;
   const what = `holds Kubernetes objects (${shown}), not values.`;
   const [holder, ...moreHolders] = objects.flatMap(
@@ -133,6 +134,7 @@ function recognizeManifest(documents: readonly unknown[], file: string): OtherFi
     return moreHolders.length === 0
       ? holder
       : { what, next: "Copy XERV's values into a file of their own." };
+
   for (const { metadata } of objects) {
     const release = metadata?.annotations?.['meta.helm.sh/release-name'];
     const namespace = metadata?.annotations?.['meta.helm.sh/release-namespace'];

@@ -19,6 +19,7 @@ export function parsePipeline(text: string, file: string): Pipeline {
   const shown = file === '-' ? 'standard input' : file;
   const refusal = (problem: Problem) =>
     new DeployError(exitCodes.usage, { ...problem, where: '--pipeline' });
+
   // A UTF-16 file can grow when it becomes UTF-8.
   if (Buffer.byteLength(text) > pipelineLimit.maximumBytes)
     throw refusal({
@@ -26,6 +27,7 @@ export function parsePipeline(text: string, file: string): Pipeline {
       why: pipelineLimit.whyLimited,
       next: 'Make it smaller.',
     });
+
   const lineCounter = new LineCounter();
   // The search for repeated keys takes quadratic time.
   const documents = parseAllDocuments(text, {
@@ -47,6 +49,7 @@ export function parsePipeline(text: string, file: string): Pipeline {
       why: xervFeatures.severalPipelines.missing,
       next: 'Keep one, and install a release for each other pipeline.',
     });
+
   const node = documents[0]?.get('name', true);
   const name = isScalar(node) ? String(node.value ?? '').trim() : '';
   if (name === '')

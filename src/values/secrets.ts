@@ -118,6 +118,7 @@ function extractUrl(before: ExtractedSecrets, backend: ServerName, name: string)
     return typeof url === 'string' && hasPassword(url);
   });
   if (layersWithPassword.length === 0) return before;
+
   const cleaned = before.layers.map(
     (layer): Layer =>
       layersWithPassword.includes(layer)
@@ -132,6 +133,7 @@ function extractUrl(before: ExtractedSecrets, backend: ServerName, name: string)
     ...toReport.map(({ origin }) => ({ backend, origin })),
   ];
   if (effective === undefined) return { ...before, layers: cleaned, movedPasswords };
+
   const key = urlKey;
   // A later address turns the bundled server off, so the added layer must turn it on again.
   const keepBundled = isBundled(userValues(before.layers), backend) && {

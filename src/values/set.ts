@@ -95,6 +95,7 @@ function applySet(
       .filter((path) => !isTree(getNode(values, path)));
     return { values: mergeTrees(base, values), layer: { origin, values, typed } };
   }
+
   const readText = {
     set: readTyped,
     'set-string': String,
@@ -109,6 +110,7 @@ function applySet(
     checkPath(tree, path);
     return setNode(tree, path, value);
   }, base);
+
   const typed = assignments.map(({ path }) => path);
   // A layer replaces a list as a whole, so the new layer needs the complete list.
   const layerPaths = typed.map(upToList);

@@ -65,6 +65,7 @@ export function describeTemplate(
 ): OtherFile {
   const more = placeholders.length > 3 ? ` and ${placeholders.length - 3} more` : '';
   const what = `is a template that nobody has filled in: it holds ${placeholders.slice(0, 3).join(', ')}${more}.`;
+
   // Windows has envsubst and sed only in Git Bash.
   const hasTools = process.platform !== 'win32' || detectShell(environment, 'win32') === 'posix';
   const names = placeholders.map((placeholder) => /^\$\{?(\w+)\}?$/.exec(placeholder)?.[1]);
@@ -83,6 +84,7 @@ export function describeTemplate(
       ]),
     };
   }
+
   if (file.endsWith('.gotmpl')) return { what, next: fromHelmfile };
   // A condition or loop needs the tool itself.
   if (
@@ -93,6 +95,7 @@ export function describeTemplate(
     return { what, next: 'Fill it in with the tool that it was written for, and use the result.' };
   if (!hasTools)
     return { what, next: 'Replace each placeholder with its value, and run this again.' };
+
   // The longest placeholder goes first, because $TAG would also match the start of $TAG_2.
   const sorted = placeholders.toSorted((a, b) => b.length - a.length);
   return { what, print: cmd`sed ${sorted.flatMap(replacement)} ${file}` };

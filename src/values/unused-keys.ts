@@ -40,6 +40,7 @@ export function findUnusedKeys(
   const idle = findUnknownPaths(values).filter(
     (path) => !anchors.includes(String(path[0])) && isIdle(values, path),
   );
+
   const messages = anchors.flatMap((key) => {
     const meant = !anchorKey.test(key) && suggestPath([], key);
     return meant
@@ -50,11 +51,13 @@ export function findUnusedKeys(
     messages.push(
       `${name} has unused values of other charts, which are left out: ${idle.map(printPath).join(', ')}.`,
     );
+
   const switches = alwaysOn.filter((path) => typeof getNode(values, path) === 'boolean');
   for (const [section] of switches.filter((path) => !getNode(values, path)))
     messages.push(
       `${section} has no switch, so it stays on despite enabled: false in ${name}. To do without its defaults, write ${section}: null.`,
     );
+
   return {
     paths: [...anchors.map((key) => [key]), ...idle, ...switches],
     notices: messages.map((message) => ({ message, where: name })),

@@ -133,6 +133,7 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
   const problem = (what: string, next = ''): Problem[] => [
     { message: `${where} ${what}.`, ...(next && { next }), where },
   ];
+
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((key) => describeUnknownKey(path, key, values));

@@ -100,6 +100,7 @@ export function addAsFlags(
         next: 'Leave one of them out.',
       });
   }
+
   // An empty variable in the place of NAME must not send the line to the default release.
   if (chart && !typed.has('release') && changesCluster(command))
     problems.push({

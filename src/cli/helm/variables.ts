@@ -51,16 +51,19 @@ export function readHelmVariables(
       return text ? [[flag, flag === 'as-group' ? text.split(',') : [text]] as const] : [];
     }),
   );
+
   const unused = connects ? connection.filter((name) => !/^(?:false)?$/.test(textOf(name))) : [];
   const notices = unused.map((name) => `Warning: ${name} is not used: only the kubeconfig counts.`);
   const isNamed = given.has('context') || given.has('kubeconfig');
   const server = !isNamed && unused.includes('HELM_KUBEAPISERVER') && textOf('HELM_KUBEAPISERVER');
   if (chart) return { followed: new Map(set), notices, problems: server ? [otherServer] : [] };
+
   // `resolveAccess` judges HELM_KUBECONTEXT, since that needs the kubeconfig.
   for (const flag of ['as', 'as-group'] as const) {
     const flags = set.get(flag)?.map((value) => `--${flag} ${value}`);
     if (flags) notices.push(notUsed(variables[flag], flags.join(' ')));
   }
+
   const [namespace] = set.get('namespace') ?? [];
   const isOther = namespace !== undefined && namespace !== defaultNamespace;
   if (namespace && command === 'list' && !given.has('all-namespaces'))

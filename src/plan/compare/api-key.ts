@@ -36,6 +36,7 @@ export function compareApiKey(
     ...running.map(({ object }) => object.spec.template),
     ...workloads.flatMap(({ pods = [] }) => pods),
   ].flatMap((pod) => apiKeySourceOf(pod?.spec) ?? []);
+
   const losesKey = !wanted && current.length > 0;
   const isTakeOver = running.length > 0 && recorded.length === 0;
   const leftRoutes = findLeftRoutes(change, manifest.objects);
@@ -49,6 +50,7 @@ export function compareApiKey(
       opensApi: losesKey && findExposures(manifest.objects).length + leftRoutes.length > 0,
       notices: [...(losesKey ? [describeTurnOff(change)] : []), ...routeNotices],
     };
+
   const generated = change.secrets.find(({ pending }) => pending.backend === 'api-key');
   const isInUse = current.some(({ name, key }) => name === wanted.name && key === wanted.key);
   const [former] = current;

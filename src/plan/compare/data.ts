@@ -34,6 +34,7 @@ export function planData(input: DataInput): PlannedData[] {
   const used = wantedSizes(wanted);
   const usedBefore = wantedSizes(running);
   const known = claims ?? claimsOfRelease(running);
+
   const existing = known.map((entry): PlannedData => {
     const { name: claim, size, owner } = entry;
     const planned = (fate: PlannedData['fate'], message: string) => ({
@@ -54,6 +55,7 @@ export function planData(input: DataInput): PlannedData[] {
       );
     return planned('kept', 'no longer used; stays with its data');
   });
+
   const existingNames = new Set(known.map(({ name }) => name));
   const [, formerSize] = (addsMembersFirst && templateClaims(running)[0]) || [];
   const created = [...used].flatMap(([claim, wantedSize]): PlannedData[] => {
@@ -63,6 +65,7 @@ export function planData(input: DataInput): PlannedData[] {
       ? []
       : [{ claim, size, fate: 'created', message: 'new and empty' }];
   });
+
   const order: readonly PlannedData['fate'][] = ['deleted', 'kept', 'used', 'untouched', 'created'];
   return [...existing, ...created].sort((a, b) => order.indexOf(a.fate) - order.indexOf(b.fate));
 }

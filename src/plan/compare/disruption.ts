@@ -134,6 +134,7 @@ export function describeRolling(
     atOnce,
     message,
   });
+
   if (object.startsWith('StatefulSet/')) {
     if (isOnDelete({ spec }))
       return restart(
@@ -149,11 +150,13 @@ export function describeRolling(
       `${qualifier}${podsWithVerb(touched, 'restart')}${inTurns(touched, atOnce)}`,
     );
   }
+
   const server = bundledServerOf({ metadata });
   if (server)
     return restart(count, count, `${servers[server].product} restarts and loses its data`);
   if (spec.strategy?.type === 'Recreate')
     return restart(count, count, `${podsWithVerb(count, 'restart')}: XERV is down meanwhile`);
+
   const down = Math.min(count, unavailablePods(spec, spec.replicas ?? count));
   return restart(
     count,

@@ -42,6 +42,7 @@ export async function findManualChanges(
   ]);
   for (const object of live.values())
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
+
   const kept = keepReplicas({ wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {

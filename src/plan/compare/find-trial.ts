@@ -41,6 +41,7 @@ export function findTrials(
 ): DueTrial[] {
   // A rollback is urgent, and returns to images that have run.
   if (change.action === 'rollback') return [];
+
   const wanted = change.manifest.objects;
   const written = wanted.filter((object) => isWritten(object, objects));
   return allWorkloadsOf(wanted).flatMap(({ kind, name, object }): DueTrial[] => {
@@ -50,6 +51,7 @@ export function findTrials(
     const exposed = workload && own.length === 0 ? exposedByOthers(workload, workloads) : own;
     const [first] = exposed;
     if (!template || !first) return [];
+
     const { spec } = template;
     const isNew = (read: (spec: PodSpec) => unknown): boolean =>
       read(spec) !== undefined &&
@@ -59,6 +61,7 @@ export function findTrials(
     const hasNewPipeline =
       isNew(sourceOfPod) && !written.some((one) => makesSecret(one, sourceOfPod(spec)?.secret));
     if (newImages.length === 0 && !hasNewPipeline) return [];
+
     const trial = {
       template,
       selectedLabels: findSelectedLabels(object, [...wanted, ...change.running]),

@@ -46,6 +46,7 @@ export async function findPasswordRestarts(
   const { target, manifest, live, secrets } = change;
   const shared = sharedSecrets(change);
   if (shared.length === 0 || !live) return { restarts: [], notices: [] };
+
   const workloads = allWorkloadsOf(manifest.objects)
     .toReversed()
     .flatMap(({ kind, name }) => {
@@ -60,6 +61,7 @@ export async function findPasswordRestarts(
         ? [{ kind, name, live, pods, staying, hasUnknownPods }]
         : [];
     });
+
   const running = workloads.flatMap(({ pods }) => pods);
   const inputs = await compareInputs(api, target.namespace, running, live.inputDigests, signal);
   const startsPods =
@@ -71,6 +73,7 @@ export async function findPasswordRestarts(
     const isDue = isNew || isRotated || startsPods || (has('changed') && has('current'));
     return stale[0] && isDue ? [{ stale, notices: describe(stale[0].name) }] : [];
   });
+
   const stale = found.flatMap((secret) => secret.stale);
   return {
     restarts: workloads.filter(
@@ -88,6 +91,7 @@ function sharedSecrets({ target, manifest, secrets }: ComparedChange): SharedSec
   const isApiKey = ({ name, key }: ComparedInput) => name === apiKey?.name && key === apiKey.key;
   const generated = (backend: string) =>
     secrets.find(({ pending }) => pending.isGenerated && pending.backend === backend);
+
   const shared: SharedSecret[] = [];
   if (server) {
     const names = secretsIn([workloads.at(-1)]);
@@ -103,6 +107,7 @@ function sharedSecrets({ target, manifest, secrets }: ComparedChange): SharedSec
       ],
     });
   }
+
   if (apiKey) {
     const isNew = generated('api-key') !== undefined;
     shared.push({

@@ -75,6 +75,7 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
   if (live?.state === 'absent') return { object, action: 'created', changes: [] };
   if (live?.state !== 'present')
     return { object, action: 'unknown', changes: [], because: live?.why ?? 'not checked' };
+
   const changes = compareObjects(live.object, objectAfter(object, input) ?? {});
   const planned = {
     object,
@@ -91,6 +92,7 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
       action: 'replaced',
       because: 'an immutable field would change: it has to be replaced (XV-903)',
     };
+
   const because = 'an estimate: the API server did not dry-run it';
   if (!input.recorded.some((candidate) => keyOf(candidate) === object))
     return { ...planned, action: 'unknown', because };

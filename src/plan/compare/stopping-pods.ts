@@ -47,12 +47,14 @@ export function readWorkloadChanges(
   const workloads = new Map(
     everyWorkload.map((workload) => [`${workload.kind}/${workload.name}`, workload]),
   );
+
   return Promise.all(
     [...workloads].map(async ([object, workload]): Promise<WorkloadChange> => {
       const live = input.live.get(object);
       const before = live?.state === 'present' ? live.object : undefined;
       const stored = objectAfter(object, input);
       const after = stored && withinMaximum(stored, input.wanted);
+
       const read = await readWorkloadPods(api, namespace, workload, signal);
       const pods = read?.running ?? (live?.state === 'absent' ? [] : undefined);
       const withTemplate = async (pod: Pod) =>
@@ -60,6 +62,7 @@ export function readWorkloadChanges(
       const templates = new Map(await Promise.all((pods ?? []).map(withTemplate)));
       const templateOf = (pod: Pod) =>
         z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
+
       const change = { object, before, after, pods, templateOf, leftovers: read?.leftovers ?? [] };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [] };
       const wanted = comparable(getNode(after, templatePath));

@@ -41,6 +41,7 @@ export async function dryRunGrowth(
   );
   const growing = found.flat();
   if (growing.length === 0) return [];
+
   const [answers, exceeded] = await Promise.all([
     Promise.all(
       growing.map(async ({ claim, size }) => {
@@ -66,12 +67,14 @@ async function exceededQuotas(
 ): Promise<GrowthResult[]> {
   const quotas = await api.list(paths.quotas(namespace), resourceQuota, signal);
   if (!quotas.ok) return [];
+
   const wanted = new Map<string, number>();
   for (const { extraBytes, storageClass } of growing)
     for (const prefix of ['', `${storageClass}.storageclass.storage.k8s.io/`]) {
       const resource = `${prefix}requests.storage`;
       wanted.set(resource, (wanted.get(resource) ?? 0) + extraBytes);
     }
+
   return quotas.value.flatMap(({ metadata, status: { hard, used } }) =>
     [...wanted].flatMap(([resource, extraBytes]): GrowthResult[] => {
       const limit = hard[resource];

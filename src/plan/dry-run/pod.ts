@@ -35,6 +35,7 @@ export function podOfTemplate(
   const path = podTemplates[kind];
   const template = path && getNode(object, path);
   if (!isTree(template) || !isTree(template.spec)) return undefined;
+
   const metadata = isTree(template.metadata) ? template.metadata : {};
   const { name } = object.metadata;
   const claims = getNode(object, ['spec', 'volumeClaimTemplates']);
@@ -46,6 +47,7 @@ export function podOfTemplate(
       return [{ name: claimed, persistentVolumeClaim: { claimName: claimName(claimed, name, 0) } }];
     }),
   ];
+
   const spec = withoutAccount(template.spec, missing);
   return {
     owner: `${kind}/${name}`,

@@ -59,6 +59,7 @@ export async function planHandOver(
   });
   const driver = readReleaseDriver(env);
   const record = await fateOfRecord(session, history, keepsAnnotations, driver, signal);
+
   const orphans = held.filter((one) => unapplied.includes(one)).map((one) => nameOf(one, target));
   const warnings: string[] = [];
   if (owner.mayHaveGone)
@@ -73,6 +74,7 @@ export async function planHandOver(
     warnings.push(
       `helm’s record is ${live.status}. If that helm still runs, wait for it: it would own the fields again.`,
     );
+
   const plan: HandOverPlan = {
     target,
     owner,

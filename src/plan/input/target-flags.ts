@@ -25,6 +25,7 @@ export function readTargetFlags(flags: FlagValues, invocation?: Invocation): Tar
   const namespace = flags.text('namespace') ?? defaultNamespace;
   const release = flags.text('release') ?? defaultRelease;
   const problems = findBadNames({ namespace, release }, invocation);
+
   const duration = (flag: string, fallback?: string) => {
     const text = flags.text(flag) ?? fallback;
     if (text === undefined) return undefined;
@@ -38,12 +39,14 @@ export function readTargetFlags(flags: FlagValues, invocation?: Invocation): Tar
   };
   const requestTimeoutMilliseconds = duration('request-timeout', defaultRequestTimeout) ?? 0;
   const timeout = duration('timeout');
+
   const historyMax = flags.text('history-max');
   if (historyMax !== undefined && !/^\d{1,9}$/.test(historyMax))
     problems.push({
       message: `--history-max cannot be "${historyMax}"`,
       next: 'Give the number of revisions to keep, or 0 for all.',
     });
+
   return {
     namespace,
     release,

@@ -88,6 +88,7 @@ async function readFiles(context: CommandContext, problems: Problem[]) {
   if (paths.filter((path) => path === '-').length > 1)
     problems.push({ message: 'Standard input can be read only once.', where: '--values -' });
   if (paths.length === 0) return [];
+
   const bundled = context.flags.text('chart') === undefined;
   const read = await Promise.all(
     paths.map(async (path) => {
@@ -98,6 +99,7 @@ async function readFiles(context: CommandContext, problems: Problem[]) {
       }
       const text = await collect(() => readTextFile(path, { stdin: context.stdin }), problems);
       if (text === undefined) return undefined;
+
       const name = path === '-' ? 'standard input' : path;
       const parsed = parseValuesFile(text, name, bundled, shellFor(context, path));
       if (parsed.ok)

@@ -68,6 +68,7 @@ export function findPlanDrift(
   const problems: Problem[] = [];
   const drifted = (message: string, why?: string) =>
     problems.push({ message, ...(why === undefined ? {} : { why }) });
+
   const isOtherChart = planned.chart.digest !== binding.chart.digest;
   if (isOtherChart)
     drifted(
@@ -84,6 +85,7 @@ export function findPlanDrift(
   const isOtherVersion = planned.kubernetes !== binding.kubernetes;
   if (isOtherVersion)
     drifted(`The cluster ran Kubernetes ${planned.kubernetes}, now it runs ${binding.kubernetes}.`);
+
   // A killed run of this plan may have created the namespace. The checks have judged it as it is now.
   const isCreated = planned.namespace === 'absent' && binding.namespace === 'present';
   if (planned.namespace !== binding.namespace && !isCreated)
@@ -91,6 +93,7 @@ export function findPlanDrift(
       `Namespace ${planned.target.namespace} was ${planned.namespace}, now it is ${binding.namespace}.`,
     );
   problems.push(...releaseDrift(planned, binding));
+
   if (planned.manifest !== binding.manifest && !isOtherChart && !isOtherVersion)
     drifted(
       'The chart renders different objects than when the plan was made.',
@@ -100,6 +103,7 @@ export function findPlanDrift(
   // A new password or key restarts pods and locks callers out. Plans of older charts do not list them.
   for (const name of isOtherChart ? [] : (binding.generates ?? []))
     if (!planned.generates?.includes(name)) drifted(`Secret/${name} existed; it is gone now.`);
+
   const last = problems.at(-1);
   if (!last) return [];
   return [...problems.slice(0, -1), { ...last, next: newPlanAdvice(target) }];

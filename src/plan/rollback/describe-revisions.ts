@@ -58,6 +58,7 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
   if (restored !== undefined) return `back to revision ${restored}`;
   if (revision === 1) return 'the first install';
   if (!before) return `unknown without the record of revision ${revision - 1}`;
+
   const chart = { reference: 'xerv', bundled: true };
   const chartDefaults = record.chartValues as Tree;
   const effective = coalesce(chartDefaults, record.values as Tree);
@@ -71,6 +72,7 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
   };
   const newSettings = settingsIn(record);
   const oldSettings = settingsIn(before);
+
   const isNewVersion = versionOf(record) !== versionOf(before);
   // A new version implies a new image, so the image is named only if its repository changes, too.
   const hidesImage =
@@ -79,6 +81,7 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
     values,
     texts: { ...texts, ...(hidesImage && { image: undefined }) },
   });
+
   const changes = [
     ...(isNewVersion ? [`XERV ${versionOf(record)}`] : []),
     ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),

@@ -30,6 +30,7 @@ export async function readRollbackRevision(
       message: `Release ${name} is at revision ${revision} already.`,
       next: describeEarlier(history),
     });
+
   const read = await releases.revision({ namespace, name, revision }, signal);
   if (!read.ok) {
     const doing = `read revision ${revision} of release ${name}`;
@@ -40,6 +41,7 @@ export async function readRollbackRevision(
       message: `helm keeps no revision ${revision} of release ${name}.`,
       next: describeEarlier(history),
     });
+
   const origin = copiedFrom(read.value);
   if (origin !== undefined)
     throw refuse({

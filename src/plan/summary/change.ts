@@ -29,6 +29,7 @@ export async function describeChange(
 ): Promise<ChangeSummary> {
   const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
+
   const before = liveSide({ chartDefaults }, live);
   const after = { effective, objects: manifest.objects };
   const oldSettings = await settingsWithRoutes(draft, before, signal);
@@ -37,12 +38,14 @@ export async function describeChange(
   const [oldQueue, newQueue] = await Promise.all(
     [oldSettings, newSettings].map(({ values }) => readQueue(values, source)),
   );
+
   const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
   const { version, rows } = compareImages(before, after, objects);
   const isRetag = action !== 'rollback' && rows.some((row) => isRetagged(row.before, row.after));
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
   const storesData = hasVolumes || newSettings.values.dispatch.backend !== 'memory';
+
   return {
     undoNotes:
       version && hasVolumes && isNewer(version.after, version.before)

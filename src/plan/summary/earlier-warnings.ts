@@ -28,6 +28,7 @@ export async function findEarlierWarnings(
   const warnings = findings.filter((finding) => mayBeEarlier(finding, preview));
   // If helm could not apply the live revision, its manifest does not describe the running pods.
   if (live?.status !== 'deployed' || warnings.length === 0) return [];
+
   const before = liveSide(draft, live);
   const { findings: earlier } = await checkDraft(
     context,
@@ -39,6 +40,7 @@ export async function findEarlierWarnings(
       checks: catalogue.filter(({ id }) => warnings.some(({ check }) => check === id)),
     },
   );
+
   const isNewVersion = versionIn(before.objects) !== versionIn(wanted.objects);
   const isSame = (finding: Finding, earlierFinding: Finding) =>
     finding.check === earlierFinding.check &&

@@ -65,6 +65,7 @@ export async function compareUserFiles(
   const given = saved
     ? (saved.filesNote?.files ?? [])
     : portable.flatMap((path) => (path === undefined || isOnlyWritten ? [] : path));
+
   const oldNote = draft.live?.filesNote;
   // The written file holds the values of all other files, unless it was one of them.
   const hasAllValues = isOnlyWritten && !oldNote?.files.some(isWrittenName);
@@ -72,6 +73,7 @@ export async function compareUserFiles(
     ? [...given, ...Array<string>(saved.filesNote?.unnamed ?? 0).fill('-')]
     : typed.map((path, index) => portable[index] ?? portablePath(path));
   const lacking = oldNote && !hasAllValues ? findLacking(oldNote, all) : undefined;
+
   const changes = changesOf(draft);
   const ofFiles = changes.filter((change) => !isNoted(oldNote, change));
   const forgotten =
@@ -82,11 +84,13 @@ export async function compareUserFiles(
       : undefined;
   if (given.length === 0)
     return { ...(await changeWithoutFiles(context, draft)), forgotten, merge };
+
   const unnamed = Math.max(all.length - given.length, (startsFromLive && oldNote?.unnamed) || 0);
   const filesNote = saved?.filesNote ?? {
     ...noteWithFiles(draft, given, startsFromLive),
     ...(unnamed > 0 && { unnamed }),
   };
+
   const givesNotedFile = oldNote?.files.some((noted) =>
     given.some((path) => isSameFile(noted, path)),
   );
@@ -99,6 +103,7 @@ export async function compareUserFiles(
       !(writtenValues && isFrom(writtenValues, draft, change.path)) &&
       (saved || isFrom(withoutFlags, draft, change.path)),
   );
+
   const byFlags = changesOf(draft, valuesOf(draft, ['file'])).filter((change) =>
     isNoted(filesNote, change),
   );

@@ -37,6 +37,7 @@ export async function planKeptValues(
   if (plan.namespaceEnds || keptClaims(plan).withData.length === 0)
     return { pipelineFile: await findPipelineFile(context, plan) };
   if (!release) return findKeptValues(context, target);
+
   if (userFiles.length > 0) {
     const changed = release.filesNote?.changed ?? [];
     const lacking = listPaths(changed.map((name) => ({ path: parsePath(name) ?? [name] })));
@@ -52,6 +53,7 @@ export async function planKeptValues(
       ...(lacking && { unsaved: `The values are not saved, and your files lack ${lacking}.` }),
     };
   }
+
   const [usual, spare] = await readCandidateFiles(context, target);
   if (!usual || !spare)
     return { unsaved: 'The values are not saved, because --values-out names no file.' };
@@ -60,6 +62,7 @@ export async function planKeptValues(
   // The printed command gives --pipeline, which replaces the name of the deleted Secret.
   if (isCurrent)
     return { valuesFile: usual.shown, pipelineFile: await findPipelineFile(context, plan) };
+
   const values = removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
   const fits = (file: typeof usual) =>
     !file.hasOtherOwner && areEqual(file.document?.toTree(), values);
@@ -67,6 +70,7 @@ export async function planKeptValues(
   const file = !spare.isOwn && (!usual.exists || (usual.isOwn && fits(usual))) ? usual : spare;
   const { path, shown, document } = file;
   if (fits(file)) return { valuesFile: shown };
+
   if (findNewPasswords(values, document?.toTree()).length > 0) {
     const outdated = [usual, spare].flatMap((candidate) =>
       candidate.isOwn && candidate.document && !fits(candidate)
@@ -81,6 +85,7 @@ export async function planKeptValues(
     return {
       unsaved: `The values cannot be saved to ${shown}. ${problem.why} An install on the kept data needs them. Uninstall from another folder, or print them first: ${ownCommand(target, 'get', 'values')}`,
     };
+
   const header = headerFor(target, shown, checksumsOf(values, release.revision));
   const text = document
     ? withHeader(document.with(values).toString(), header)

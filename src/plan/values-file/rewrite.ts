@@ -84,10 +84,12 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     areEqual(live?.values, wanted) && (isTopmostFile || parseHeader(old) !== undefined);
   if (keepsFileValues && changesNoValue)
     return { text: old, values, replaced: [], keepsOld: false };
+
   const changed = compareValues(inFile, values);
   const replaced = findDrift(inFile, before, checksums).edits.filter(({ path }) =>
     changed.some((difference) => overlap(difference.path, path)),
   );
+
   const body = keepsFileValues ? old : document.with(values).toString();
   // Without a release, the checksums record the new values at once.
   // Otherwise a second attempt would take them for the user's edits.
@@ -95,6 +97,7 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     ? updateChecksums(checksums, inFile, live.values, live.revision)
     : updateChecksums(checksums, values, isTopmostFile ? before : wanted);
   const text = updateHeader(body, headerFor(change.target, change.shown, updated));
+
   // Without a release, the file is the only record of the old values.
   // A rollback also takes out the edits that a change has applied.
   const lost =

@@ -52,6 +52,7 @@ export async function choosePath(
 ): Promise<{ readonly path: string; readonly notice?: Note }> {
   const named = namedPath(context, fallback);
   if (named !== undefined) return { path: named };
+
   const usual = pathOf(context);
   const { context: cluster, identity = '', namespace, release } = target;
   const place = `${namespace}-${release}`;
@@ -60,6 +61,7 @@ export async function choosePath(
   const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
   // Versions up to 0.2.0 named the file after the namespace alone.
   const names = [name, `${name}-${id}`, place].map(fileNameWith);
+
   const files = await Promise.all(
     [usual, ...names.map((fileName) => pathOf(context, fileName))].map(async (path) => {
       const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
@@ -69,6 +71,7 @@ export async function choosePath(
   const ownFile = files.find(({ owner, mismatch }) => owner && !mismatch);
   const usualMismatch = files[0]?.mismatch;
   if (ownFile || !usualMismatch) return { path: ownFile?.path ?? usual };
+
   const path = files.find(({ owner }) => !owner)?.path ?? usual;
   const shown = shownPath(path, context.workingDirectory);
   const fullText = `${usualMismatch} This release’s values go to ${shown}.`;

@@ -40,6 +40,7 @@ export async function giveKedaAccess(
   const urlSecret = read('dispatch', server, 'existingSecret');
   const { path, address } = triggers[server];
   if (read(...path, 'enabled') === false) return drafted;
+
   const kedaSecret = read(...path, 'authentication', 'existingSecret');
   if (isBundled(values, server)) {
     // The live values may still point KEDA at the previous server.
@@ -52,6 +53,7 @@ export async function giveKedaAccess(
     const cleared: Layer = { origin: { kind: 'secret', secret: kedaSecret }, values: {}, replaces };
     return { ...drafted, layers: [...drafted.layers, cleared] };
   }
+
   const isSetByUser =
     read(...path, address) !== '' ||
     getNode(values, [...path, 'authentication', 'authenticationRef', 'name']) !== undefined ||
@@ -87,6 +89,7 @@ export async function giveKedaAccess(
     layers: [...drafted.layers, referenceTo(name, path, Object.keys(parameters), metadata)],
     secrets,
   });
+
   if (planned || hasAllParameters(urlSecretData)) return withReferenceTo(urlSecret);
   if (
     typeof kedaSecret === 'string' &&

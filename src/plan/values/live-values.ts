@@ -78,6 +78,7 @@ export function liveValueOverrides(
     values = setNode(values, path, value);
     notices.push(notice);
   };
+
   const policy = live?.spec.podManagementPolicy ?? 'OrderedReady';
   // Parallel is the chart's default.
   if (live && kind === 'StatefulSet' && policy !== 'Parallel')
@@ -87,6 +88,7 @@ export function liveValueOverrides(
       `StatefulSet ${name} keeps podManagementPolicy ${policy}. If you set another value, the StatefulSet is replaced while its pods keep running.`,
     );
   if (!startsFromLive) return { values, notices };
+
   const storedSize = templateClaims(manifest.objects)[0]?.[1];
   const { replicas, size: notedSize } = unfinishedChange(live, revision);
   // Larger volumes alone do not mean an unfinished change, because a rollback leaves them. The

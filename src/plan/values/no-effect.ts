@@ -27,6 +27,7 @@ export async function findNoEffect(
 ): Promise<readonly string[]> {
   const before = (draft.live?.values ?? draft.chartDefaults) as Tree;
   const candidates = findCandidates(draft.layers, diffTrees(before, draft.values));
+
   const plannedObjects = objects as unknown as TreeNode;
   const hasNoEffect = async ({ change: { path, ...change } }: Candidate) => {
     const values =
@@ -41,6 +42,7 @@ export async function findNoEffect(
       return false;
     }
   };
+
   const toTest = candidates
     .filter(
       ({ change }) =>

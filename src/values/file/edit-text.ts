@@ -198,6 +198,7 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
       ? mergedBy(pair).every((merged) => isTree(merged) && Object.keys(merged).every(isWanted))
       : isWanted(pair.key),
   );
+
   const inherited: Tree = Object.assign({}, ...kept.filter(isMerge).flatMap(mergedBy).reverse());
   const ownPairs = new Map(
     kept.filter((pair) => !isMerge(pair)).map((pair) => [String(pair.key), pair]),
@@ -205,6 +206,7 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
   const changes = [...ownPairs].flatMap(([key, { value, srcToken }]) =>
     editValue(source, { node: value, parent: map, tokens: srcToken?.sep }, wanted[key] ?? null),
   );
+
   const missing = Object.entries(wanted).filter(
     ([key, value]) => !ownPairs.has(key) && !areEqual(getNode(inherited, [key]), value),
   );
@@ -215,6 +217,7 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
     const below = nextLine(text, endOf(map));
     return [...changes, [below, below, indent(source, formatYaml(added, style), startOf(map))]];
   }
+
   if (map.flow) return [...changes, ...removeInFlow(source, map, kept)];
   const removed = map.items.filter((pair) => !kept.includes(pair));
   return [...changes, ...removed.map((pair) => removeInBlock(source, pair, kept))];

@@ -82,6 +82,7 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
       prettyErrors: false,
       logLevel: 'error',
     });
+
   try {
     const parsed = parse(content, lines);
     const syntaxErrors = findMistakes(parsed);
@@ -92,8 +93,10 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
       syntaxErrors.length > 0 && invisible.length > 0 ? findMistakes(parse(spaced)) : syntaxErrors;
     const unreadable = [...invisible, ...otherErrors];
     if (unreadable.length > 0) return { ok: false, problems: unreadable.map(located) };
+
     const { mistakes, warnings } = inspect(parsed);
     if (mistakes.length > 0) return { ok: false, problems: mistakes.map(located) };
+
     const document = new ValuesDocument(content, (parsed.toJS({ maxAliasCount }) ?? {}) as Tree);
     // This call throws if a value contains itself or is nested too deeply for helm.
     JSON.stringify(document.toTree());

@@ -39,6 +39,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     readSurroundings(deps.api, withLeftRoutes(change, objects), change),
     progress.marking,
   ]);
+
   if (replacement) return yield* concludeReplaced(attempt, replacement);
   const problems = objectProblems(states, target);
   if (problems.length > 0)
@@ -48,8 +49,10 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
       problems,
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
+
   const record = writableRecord(attempt);
   if (record) await deps.releases.noteInputs(record, outdated.digests);
+
   const { editedPipeline = [], leftBehind = [] } = change.notes;
   const isOutdated =
     outdated.isOutdated || editedPipeline.length > 0 || change.valuesFile?.hasEdits;
@@ -60,6 +63,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     // The wizard drops repeated entries, so YAML must stay in one piece.
     ...leftBehind,
   ];
+
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
   const callers = describeCallers(
     withLeftRoutes(change, liveObjectsOf(states)),
@@ -68,9 +72,11 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   );
   const formerCallers = describeCallers(change.live?.manifest.objects ?? [], [], surroundings);
   const newCallers = areEqual(formerCallers, callers) ? [] : callers;
+
   const shortfall = await awaitAutoscaler(attempt);
   if (shortfall)
     yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
+
   return yield* concludeDone({
     message: [
       ...(deps.writes.any() ? describeResult(change) : upToDate),

@@ -34,6 +34,7 @@ export async function deleteUnusedSecrets(
   const stored = reads.some((read) => read.ok && read.value)
     ? await readManifests(releases, target, firstRevision)
     : undefined;
+
   const fates = await Promise.all(
     reads.map(async (read): Promise<Fate> => {
       if (!read.ok) return 'left';
@@ -43,6 +44,7 @@ export async function deleteUnusedSecrets(
       if (stored.manifests.some((manifest) => manifest.includes(metadata.name))) return 'used';
       const reservations = reservationsOf(metadata, stored.newest);
       if (reservations.some((key) => !ignoredReservations.includes(key))) return 'reserved';
+
       // The resourceVersion makes the server refuse if a command has reserved the Secret since the read.
       const { name, resourceVersion = '' } = metadata;
       const deleted = await api.delete(pathOf(name), { resourceVersion });
@@ -50,6 +52,7 @@ export async function deleteUnusedSecrets(
       return deleted.failure.kind === 'conflict' ? 'reserved' : 'left';
     }),
   );
+
   const namesWith = (fate: Fate) => names.filter((_, index) => fates[index] === fate);
   return {
     removed: namesWith('removed'),

@@ -33,6 +33,7 @@ function describeAction(change: Attempt['change']): readonly string[] {
 
 function describeUpgrade(change: InstallChange): readonly string[] {
   if (change.notes.onlyStoresValues) return ['The values are stored, and XERV runs as before.'];
+
   const version = describeVersion(change);
   const rows = (change.notes.summary ?? []).filter(
     ({ id }) => !version || (id !== 'version' && id !== 'image'),
@@ -44,6 +45,7 @@ function describeUpgrade(change: InstallChange): readonly string[] {
         id === 'volumes' && change.notes.keptVolumes?.length ? 'new volumes' : label.toLowerCase(),
       ),
   );
+
   const sentences = [
     version,
     ...rows.map(describeRow),
@@ -54,6 +56,7 @@ function describeUpgrade(change: InstallChange): readonly string[] {
   if (change.secrets.some(({ isReplaced }) => isReplaced))
     return [...changes, 'Replaced the API key.'];
   if (changes.length > 0) return changes;
+
   const { live, workingRevision } = change;
   return live && (live.status === 'failed' || (workingRevision ?? live.revision) !== live.revision)
     ? [`Finished the change of revision ${live.revision}.`]

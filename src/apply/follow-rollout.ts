@@ -49,6 +49,7 @@ export async function* watchPods(
     },
     signal,
   );
+
   const isComplete = watched.kind === 'ready' && isLast;
   // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
   const answers = isComplete ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
@@ -62,11 +63,13 @@ export async function* watchPods(
   // The probe may have failed because someone replaced the revision while it ran.
   if (probe && probe.kind !== 'writable') await checkRevision();
   const result = isComplete && probe ? yield* failIfUnwritable(watched, probe, signal) : watched;
+
   if (replacement) return concluded(yield* concludeReplaced(attempt, replacement));
   if (result.kind !== 'ready') {
     const mark = watched.kind === 'ready' ? 'unwritable' : 'failed';
     return concluded(yield* concludeUnready(attempt, result, mark));
   }
+
   if (isLast) progress.marking = markRevision(attempt, 'ran');
   progress.rollout = result.state;
   progress.pods = result.pods;
@@ -83,6 +86,7 @@ async function* concludeUnready(
   const { deps, change } = attempt;
   const { target } = change;
   const status = `See the state: ${ownCommand(target, 'status')}`;
+
   switch (result.kind) {
     case 'stopped':
       return yield* concludeCancelled({

@@ -120,6 +120,7 @@ export async function* handOverRelease(
       conflict,
       writes.describe(),
     );
+
   const next = [`Finish it: ${ownCommand(target, 'hand-over')}`];
   const cancel = () => concludeCancelled({ message: 'Cancelled.', state: writes.describe(), next });
   for (const { step: name, run } of handOverSteps(plan)) {
@@ -136,6 +137,7 @@ export async function* handOverRelease(
       });
     yield step(name, 'done');
   }
+
   return yield* concludeDone({
     message: `Handed release ${target.release} over to ${owner.name}.`,
     state: ['No pod stopped.', ...plan.gaps].join('\n'),

@@ -107,6 +107,7 @@ export async function* repairRecord(
     if (await isHelmRunning(deps, target, history, signal)) return undefined;
   }
   if (signal.aborted) return undefined;
+
   // helm reads two records: it compares with the deployed revision, and removes objects of the newest.
   const revisions = new Set([newest, history.deployedRevision ?? newest]);
   const kinds = new Set(damage.unserved.map(kindKey));
@@ -114,6 +115,7 @@ export async function* repairRecord(
   for (const revision of revisions) {
     const isLocked = damage.isLocked && revision === newest;
     if (!isLocked && kinds.size === 0) continue;
+
     const backup = `${name}-record-v${revision}-${randomBytes(3).toString('hex')}`;
     const changed = await deps.releases.change(
       { name, namespace, revision },

@@ -49,6 +49,7 @@ export function contentCommand(
 ): SecretCommand {
   const create = (type: string, ...flags: string[]) =>
     kubectlCommand(target, 'create', 'secret', type, name, ...flags);
+
   if (uses.includes('registry'))
     return {
       text: create('docker-registry', `--from-file=.dockerconfigjson=${name}.json`),
@@ -64,6 +65,7 @@ export function contentCommand(
       text: create('generic', `--from-env-file=${name}.env`),
       how: `Put its values into ${name}.env, as lines of KEY=VALUE. ${notInGit}`,
     };
+
   // kubectl reads typed values as variables, whose names are stricter than keys.
   const areVariables = keys.every((key) => /^[A-Za-z_][\w.-]*$/.test(key));
   if (uses.includes('files') || !areVariables || platform === 'win32')
@@ -71,6 +73,7 @@ export function contentCommand(
       text: create('generic', `--from-file=${name}/`),
       how: `Put its files into the folder ${name}${keys.length > 0 ? `: ${keys.join(', ')}` : ''}. ${notInGit}`,
     };
+
   const ask = `for K in ${keys.join(' ')}; do read -rsp "$K: " V; echo >&2; echo "$K=\${V:?}"; done`;
   return {
     text: feed(`S=$(${ask}) && echo "$S"`, create('generic', '--from-env-file=/dev/stdin')),

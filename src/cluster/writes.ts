@@ -100,12 +100,14 @@ export function noteHelmWrites(
       const startedAt = Date.now();
       const result = await run(options);
       if (result.ok) return result;
+
       // helm first writes its record, with the time of this machine.
       const read = await releases.history({ namespace, name });
       const isUntouched = read.ok && !(Date.parse(read.value?.newest.updated ?? '') >= startedAt);
       if (isUntouched || isLostRace(result.failure)) retract();
       return result;
     };
+
   return {
     ...helm,
     upgradeInstall: tracking(helm.upgradeInstall),

@@ -59,15 +59,18 @@ export async function writeFileAtomically(
   if (path === nullDevice) return { action: 'created', path };
   const content = findHiddenContent(path);
   if (content) throw new DeployError(exitCodes.failure, content);
+
   try {
     const target = await followLink(path);
     if (await isSpecial(target)) {
       await writeFile(target, text);
       return { action: 'created', path };
     }
+
     const before = await readIfExists(target);
     const bytes = before && options.keepsEncoding ? encodeLike(before, text) : Buffer.from(text);
     if (before?.equals(bytes)) return { action: 'unchanged', path };
+
     const temporary = join(
       dirname(target),
       `.${basename(target)}.${randomBytes(6).toString('hex')}.tmp`,
@@ -88,6 +91,7 @@ export async function writeFileAtomically(
     } finally {
       done();
     }
+
     await flushDirectory(dirname(target));
     const action = before === undefined ? 'created' : 'replaced';
     return { action, path, ...(backup === undefined ? {} : { backup }) };

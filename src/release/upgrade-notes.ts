@@ -62,6 +62,7 @@ export function notesBetween(
     if (!before || !after) return false;
     return isNewer(after, before) && isNewer(version, before) && !isNewer(version, after);
   };
+
   // The values must match before and after: what this change itself turns on or off is not news.
   const isFor = ({ when = {} }: CarriedNote): boolean =>
     [older, newer].every(({ values }) =>
@@ -75,9 +76,11 @@ export function notesBetween(
     [older, newer].every(({ values }) =>
       [getNode(values, whenSet.split('.'))].flat().some(Boolean),
     );
+
   const found = notes
     .filter((note) => comes(note) && isFor(note) && isSet(note) && isCompleted(note, newer))
     .map(({ of, version, note }) => ({ of, version, note }));
+
   const [before, after] = versions.server;
   const isUndescribed =
     before && after && isNewer(after, before) && !found.some(({ of }) => of === 'server');

@@ -99,11 +99,13 @@ async function deployAgain(
   );
   if (!running.every((pods) => pods !== undefined))
     return stepFailed({ message: 'The pods could not be read to deploy the pipelines again.' });
+
   const pods = running.flat().filter(isPodReady);
   const lost = await findLost(deps.api, namespace, saved);
   const undeployed = await redeploy(deps, namespace, lost, pods);
   const left = undeployed.map((pipeline) => pipeline.saved);
   const failures = undeployed.flatMap(({ failure }) => failure ?? []);
+
   // Pipelines without a free pod go to files instead of the Secret, since a retry would not help.
   const { files } = await writeFiles(deps.cleanup, left);
   const waiting = undeployed.flatMap((pipeline) =>
@@ -112,6 +114,7 @@ async function deployAgain(
   const processes = [...answered, ...saved.map(({ process }) => process)];
   const isStashGone = !isStashed || (await replaceInStash(deps.api, target, processes, waiting));
   const isAsPlanned = isStashGone && waiting.length === 0 && left.length <= leftOut.length;
+
   progress.savedPipelines = { saved: left, isStashed: isStashed && waiting.length > 0 };
   progress.xervAnswers = await askXerv(deps, namespace, pods);
   if (failures.length === 0) return isAsPlanned ? undefined : unfinished;
@@ -130,12 +133,14 @@ export async function withSavedPipelines(
   if (event.type !== 'outcome' || !progress.savedPipelines) return event;
   const { target, atRisk } = change;
   const { saved, isStashed } = progress.savedPipelines;
+
   // After a failed rollout, old pods may still have their pipelines. After Ctrl+C, those pods are about to stop.
   const left =
     event.outcome === 'failed' && isStashed
       ? await findLost(deps.api, target.namespace, saved)
       : saved;
   const { files, problem } = await writeFiles(deps.cleanup, left);
+
   const [firstFile] = files.values();
   const why =
     event.outcome === 'done'
@@ -152,6 +157,7 @@ export async function withSavedPipelines(
         ]
       : []),
   ];
+
   const shown = (atRisk?.pipelines ?? []).map((reviewed) => {
     const [, file = reviewed.file] =
       [...files].findLast(
@@ -159,6 +165,7 @@ export async function withSavedPipelines(
       ) ?? [];
     return { ...reviewed, file };
   });
+
   const brief = event.brief?.next && { ...event.brief, next: [...event.brief.next, ...advice] };
   return { ...event, saved: shown, next: [...event.next, ...advice], ...(brief && { brief }) };
 }

@@ -61,9 +61,11 @@ export async function* scaleMembers(
   const planned = change.manifest.objects;
   const set = workloadsOf(planned).find(({ kind }) => kind === 'StatefulSet');
   if (!set) return undefined;
+
   const path = `${paths.statefulSets(target.namespace)}/${set.name}`;
   const read = await optional(deps.api.get(path, workload));
   if (!read.ok) return stepFailure(attempt, read.failure, `read StatefulSet ${set.name}`);
+
   const after = set.object.spec.replicas ?? 1;
   const note = changeNote({ replicas: after }, progress.halfwayRevision ?? live?.revision);
   const before = read.value?.spec.replicas ?? after;
@@ -74,6 +76,7 @@ export async function* scaleMembers(
     if (!changed.ok) return stepFailure(attempt, changed.failure, `change StatefulSet ${set.name}`);
     await disownFields(deps.api, path);
   }
+
   for (const replicas of memberCounts(before, after)) {
     const members = Array.from({ length: replicas }, (_, ordinal) => `${set.name}-${ordinal}`);
     const staying = after < before ? members : [];
@@ -140,10 +143,12 @@ async function* awaitMembers(
     signal,
   );
   if (result.kind === 'ready' || result.kind === 'stopped') return undefined;
+
   const ready =
     result.kind === 'unwatchable' ? [] : result.state.pods.filter(({ state }) => state === 'ready');
   if (ready.filter(({ name }) => staying.includes(name)).length * 2 > staying.length)
     return undefined;
+
   const [diagnosis] = result.kind === 'unwatchable' ? [] : result.diagnoses;
   const retryAdvice = advise(
     'Then run the same command again: it continues with the existing members. See the state',

@@ -95,6 +95,7 @@ export function harmlessStartOf({ template }: Trial, name: string): object | und
 export function makeTrialPod(release: string, trial: Trial, form: TrialForm) {
   const { metadata, spec } = trial.template;
   const nodeName = form.isFaithful ? undefined : trial.nodeName;
+
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -166,6 +167,7 @@ function makeContainers(
     }));
   const [version, ...others] = containers;
   if (!hasNewPipeline || !main || !version) return { containers };
+
   const validator = {
     ...copyOf(main, form),
     name: validatorOf(trial),
@@ -175,6 +177,7 @@ function makeContainers(
     ],
   };
   if (!form.hasOwnResources) return { containers: [version, validator, ...others] };
+
   // One after the other, the two need XERV's resources only once. An init container may have no probes.
   const first = {
     ...copyOf(main, { ...form, isFaithful: false }),

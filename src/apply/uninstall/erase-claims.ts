@@ -57,6 +57,7 @@ async function findNewClaims(
       claimNames(metadata.name, name, spec.replicas ?? 1),
     ),
   );
+
   const late: ReleaseClaim[] = [];
   const kept: Deletion[] = [];
   for (const claim of claims.ok ? claims.value : []) {
@@ -64,6 +65,7 @@ async function findNewClaims(
     const earlier = deletions.get(name);
     const isNew = earlier ? earlier.claim.uid !== uid : owner === 'stateful-set';
     if (!isNew) continue;
+
     const usedBy = (statefulSets.ok ? statefulSets.value : []).find(({ metadata, spec }) =>
       (spec.volumeClaimTemplates ?? []).some(
         (template) => ordinalOf(name, template.metadata.name, metadata.name) !== undefined,

@@ -52,6 +52,7 @@ export async function* uninstallWithHelm(
   const { failure } = result;
   // Someone else has removed the release, so the uninstall continues with its leftovers.
   if (failure.kind === 'not-found') return undefined;
+
   const read = await deps.releases.history({ namespace, name: release });
   const state = read.ok
     ? describeState(read.value, target)
@@ -60,6 +61,7 @@ export async function* uninstallWithHelm(
     `See the state: ${ownCommand(target, 'status')}`,
     ...(read.ok ? recoveryCommands(read.value, target) : []),
   ];
+
   if (failure.kind === 'cancelled')
     return yield* concludeCancelled({
       message: 'Cancelled while helm was removing the release; no PVC was deleted.',

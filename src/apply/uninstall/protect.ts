@@ -38,6 +38,7 @@ export async function protectClaims(
 ): Promise<Problem | undefined> {
   if (!release) return undefined;
   const { api, access, sleep } = deps;
+
   const unprotected = claims.filter(({ deletedByHelm }) => deletedByHelm).map(({ name }) => name);
   if (unprotected.length > 0) {
     const kept = await keepOnUninstall(deps, release, unprotected);
@@ -53,6 +54,7 @@ export async function protectClaims(
         ),
       };
   }
+
   const attached = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
   if (attached.length === 0) return undefined;
   // The PVCs are detached even with `--delete-data`: they must go last, and never in an interrupted uninstall.

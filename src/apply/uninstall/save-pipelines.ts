@@ -29,6 +29,7 @@ export async function* savePipelines(
   if (read.problem) return { files: [], problem: read.problem };
   const posted = await writeFiles(deps.cleanup, [...stashed, ...read.fetched]);
   if (posted.problem) return { files: [], problem: posted.problem };
+
   const files: string[] = [];
   for (const { name, definition } of ownPipelines) {
     if (usersFile && (await hasDefinition(usersFile, definition))) {
@@ -36,6 +37,7 @@ export async function* savePipelines(
       yield { type: 'kept', object: `pipeline ${name}`, why: `already saved to ${usersFile}` };
       continue;
     }
+
     const defaultFile = fileOf({ pod: target.release, pipeline: `${name}-pipeline` });
     const written =
       definition === undefined
@@ -47,6 +49,7 @@ export async function* savePipelines(
       yield { type: 'kept', object: `pipeline ${name}`, why: `saved to ${written.file}` };
     }
   }
+
   for (const [{ pipeline, pod }, file] of posted.files) {
     if (files.includes(file)) continue;
     files.push(file);

@@ -63,6 +63,7 @@ export async function* uninstallRelease(
       conflict,
       'Nothing was removed.',
     );
+
   const { files, problem } = yield* prepare(deps, plan, choices);
   const refused = problem ?? (await protectClaims(deps, plan, choices));
   if (refused)
@@ -73,6 +74,7 @@ export async function* uninstallRelease(
     });
   const valuesFile = yield* saveValues(deps, choices);
   yield* deleteTrialPods(deps, target.namespace, plan.trialPods ?? []);
+
   let lingering: readonly ObjectState[] = [];
   if (plan.release && !signal.aborted) {
     yield removalStep(plan, 'started');
@@ -82,6 +84,7 @@ export async function* uninstallRelease(
     yield removalStep(plan, lingering.length === 0 ? 'done' : 'unfinished');
   }
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
+
   const stopped = yield* waitForPodsToStop(deps, plan, choices.timeoutSeconds, signal);
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
   if (stopped.kind !== 'gone')
@@ -91,15 +94,18 @@ export async function* uninstallRelease(
       problems: [describeStuckPods(stopped, target)],
       next: [finishCommand(plan, choices)],
     });
+
   const deletions = choices.deleteData
     ? await eraseClaims(deps, plan, choices.timeoutSeconds, signal)
     : [];
   yield* reportDeletions(deletions);
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices, deletions);
+
   yield* removeSecrets(deps, plan, choices);
   yield* reportKept(plan, choices);
   const incomplete = yield* checkLeftovers(deps, plan, choices, deletions, lingering);
   if (incomplete) return incomplete;
+
   return yield* concludeDone({
     message: describeRemoval(plan, choices),
     state: finalState(plan, choices),
@@ -131,6 +137,7 @@ async function* checkLeftovers(
       problems: remaining.flatMap(({ problem }) => problem ?? []),
       next: [finishCommand(plan, choices)],
     });
+
   const stuck = await readObjectStates(
     deps.api,
     target,
@@ -143,6 +150,7 @@ async function* checkLeftovers(
       state: finalState(plan, choices),
       problems,
     });
+
   const unread = stuck.filter(({ state }) => state === 'unknown');
   if (unread.length > 0)
     yield notice(

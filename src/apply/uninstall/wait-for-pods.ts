@@ -38,6 +38,7 @@ export async function* waitForPodsToStop(
     labels,
     ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
   ];
+
   const startedAt = now();
   let reportedKey = '';
   let pods: readonly Pod[] = [];
@@ -46,6 +47,7 @@ export async function* waitForPodsToStop(
     if (signal.aborted) return { kind: 'stuck', pods };
     if (!read.ok && !isTransient(read.failure))
       return { kind: 'unknown', message: read.failure.message };
+
     const elapsed = (now() - startedAt) / 1000;
     if (read.ok) {
       pods = read.value.filter((listedPod) => !isLeftover(listedPod));
@@ -63,6 +65,7 @@ export async function* waitForPodsToStop(
       reportedKey = key;
       if (pods.length === 0) return { kind: 'gone' };
     }
+
     const grace = Math.max(
       ...pods.map(({ spec }) => spec.terminationGracePeriodSeconds ?? defaultGraceSeconds),
       0,

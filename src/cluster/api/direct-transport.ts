@@ -52,6 +52,7 @@ export function createDirectTransport(options: DirectOptions): Transport {
       ? streamRaw(options, args, request)
       : runRaw(options, args, request, input);
   };
+
   const send = async (request: ApiRequest): Promise<TransportResult> => {
     if (request.headers) {
       const message = 'kubectl cannot send a header';
@@ -68,6 +69,7 @@ export function createDirectTransport(options: DirectOptions): Transport {
         return request.contentType ? dryRunApply(options, request) : patch(request);
     }
   };
+
   const patch = async (request: ApiRequest): Promise<TransportResult> => {
     for (let attempt = 1; ; attempt += 1) {
       const read = await run(['get', '--raw', request.path], request);
@@ -79,6 +81,7 @@ export function createDirectTransport(options: DirectOptions): Transport {
       if (!conflict || attempt === patchAttempts) return written;
     }
   };
+
   const inTurn = takeTurns();
   return { send: (request) => inTurn(() => send(request)), close: async () => {} };
 }
@@ -159,6 +162,7 @@ async function runRaw(
     asksForLogin &&= log.isLoggingIn();
   }, request.timeoutMilliseconds);
   output?.once('readable', () => clearInterval(timer));
+
   const log = createKubectlLog((line) => {
     asksForLogin = true;
     onStderrLine(line);
@@ -176,6 +180,7 @@ async function runRaw(
     },
   });
   clearInterval(timer);
+
   if (result.exitCode === 0) return withWarnings(answered(200, result.stdout), warnings);
   if (late.signal.aborted)
     return noAnswer('timeout', `no answer within ${request.timeoutMilliseconds / 1000} s`);
@@ -183,6 +188,7 @@ async function runRaw(
   if (result.timedOut) return noAnswer('unauthorized', loginTimeoutMessage);
   if (result.startFailure)
     return noAnswer('other', `kubectl could not be started: ${result.startFailure.message}`);
+
   const refusal = log.refusal(methods[args[0]]);
   const failure = refusal
     ? answered(refusal.status, refusal.body)

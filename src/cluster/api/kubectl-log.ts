@@ -20,6 +20,7 @@ export function createKubectlLog(onLoginLine: (line: string) => void) {
   let error: string[] = [];
   let isLoggingIn = true;
   let isInValue = false;
+
   return {
     add(line: string): void {
       if (klogLine.test(line)) {
@@ -38,13 +39,16 @@ export function createKubectlLog(onLoginLine: (line: string) => void) {
       } else if (error.length > 0 || isKubectlError(line)) error.push(line);
       else entries.at(-1)?.push(line);
     },
+
     isLoggingIn: (): boolean => isLoggingIn,
+
     /** What the credential plugin and kubectl say about a failure. */
     message: (): string =>
       [...login, ...error]
         .join('\n')
         .trim()
         .replace(/^error: /, ''),
+
     /** The server's last answer to this method, if it is an error. */
     refusal(method: string): Pick<ApiAnswer, 'status' | 'body'> | undefined {
       const responses = entries.map(([first = '']) => statusLine.exec(first));

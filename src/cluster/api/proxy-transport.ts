@@ -30,12 +30,14 @@ const maxConcurrent = 64;
 export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): Transport {
   const agent = new Agent({ keepAlive: true, maxSockets: maxConcurrent });
   let loggedIn = false;
+
   return {
     send: (request) =>
       new Promise((resolve) => {
         if (request.signal?.aborted) return resolve(noAnswer('cancelled', cancelledMessage));
         const startedAt = Date.now();
         const call = openRequest(request, agent, proxy.socketPath, pathPrefix);
+
         const settle = (result: TransportResult): void => {
           clearTimeout(timer);
           request.signal?.removeEventListener('abort', onAbort);
@@ -45,6 +47,7 @@ export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): T
           settle(result);
           call.destroy();
         };
+
         const onAbort = (): void => stop(noAnswer('cancelled', cancelledMessage));
         const asksForLogin = (): boolean => !loggedIn && proxy.spokeAt() >= startedAt;
         const onTimeout = (): void => {
@@ -54,6 +57,7 @@ export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): T
         };
         let timer = setTimeout(onTimeout, request.timeoutMilliseconds);
         request.signal?.addEventListener('abort', onAbort, { once: true });
+
         call.once('response', (response) => {
           if (request.streams && response.statusCode === 200) return settle(streamed(response));
           void collect(response)
@@ -71,6 +75,7 @@ export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): T
         );
         call.end(request.body);
       }),
+
     close: async () => {
       agent.destroy();
       await proxy.close(loggedIn);
@@ -88,6 +93,7 @@ function openRequest(
   const contentType =
     request.contentType ??
     (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json; charset=utf-8');
+
   return httpRequest({
     socketPath,
     // Any number of streams may be open at once, so each gets a connection outside the pool.

@@ -89,6 +89,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
     '--reject-paths=^/+api/+v1/+namespaces/+[^/]+/+pods/+[^/]+/+(exec|attach)',
     ...kubectlAccessArguments(options.access),
   ];
+
   const logStart = options.debug?.start(command);
   // Not through exec.ts, which waits for the end of its children.
   const child = execa('/bin/sh', ['-c', proxyScript, 'xerv-kubectl-proxy', directory, ...command], {
@@ -97,6 +98,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
     stdin: 'pipe',
     buffer: false,
   });
+
   let ended = false;
   let closing = false;
   let spokeAt = 0;
@@ -111,6 +113,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
     if (child.pid === undefined) stderr.write(`${originalMessage}\n`);
     ended = true;
   });
+
   const ready = waitForStart(child.stdout, end, stderr.lastOutput);
   // A forgotten close() must not keep our process alive. The proxy ends with it.
   void ready.then((failure) => {
@@ -118,6 +121,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
     child.unref();
     for (const stream of child.stdio) (stream as { unref?: () => void } | null)?.unref?.();
   });
+
   return {
     socketPath,
     ready,

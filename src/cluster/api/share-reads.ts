@@ -13,6 +13,7 @@ export function shareReads(api: ReadApi): ReadApi {
     cache.set(key, answer);
     return answer as Promise<ApiResult<T>>;
   };
+
   return {
     ...api,
     // Cache the raw answer: each reader parses it with its own schema.
@@ -20,12 +21,14 @@ export function shareReads(api: ReadApi): ReadApi {
       const answer = await once(`get ${path}`, () => api.get(path, z.unknown(), signal));
       return answer.ok ? parseValue(answer.value, schema, `the answer to GET ${path}`) : answer;
     },
+
     list: async (path, item, signal) => {
       const answer = await once(`list ${path}`, () => api.list(path, z.unknown(), signal));
       return answer.ok
         ? parseValue(answer.value, z.array(item), `the answer to GET ${path}`)
         : answer;
     },
+
     page: async (path, item, options, signal) => {
       const { limit, token } = options;
       const key = `page ${path} ${limit} ${token ?? ''}`;
@@ -34,11 +37,13 @@ export function shareReads(api: ReadApi): ReadApi {
       const items = parseValue(answer.value.items, z.array(item), `the answer to GET ${path}`);
       return items.ok ? { ok: true, value: { ...answer.value, items: items.value } } : items;
     },
+
     review: async (kind, spec, schema, signal) => {
       const key = `${kind} ${JSON.stringify(spec)}`;
       const answer = await once(key, () => api.review(kind, spec, z.unknown(), signal));
       return answer.ok ? parseValue(answer.value, schema, `the answer to a ${kind}`) : answer;
     },
+
     listMetadata: (path, signal) => once(`metadata ${path}`, () => api.listMetadata(path, signal)),
   };
 }

@@ -186,6 +186,7 @@ export function explainConnection(
   for (const { pattern, message, next, entries = [] } of hints) {
     const match = pattern.exec(why);
     if (!match) continue;
+
     const names = match.slice(1).filter(Boolean);
     const server = access?.server ?? '';
     const context = access?.context ?? target?.context ?? '';
@@ -198,6 +199,7 @@ export function explainConnection(
         ? kubectlCommand({ ...target, namespace: '' }, 'get', 'namespaces')
         : cmd`kubectl get namespaces`,
     };
+
     return {
       message: message(place, names),
       why,

@@ -57,15 +57,18 @@ export function describeApiFailure(failure: ApiFailure, about: FailureContext): 
       field ? `${field}: ${message}` : message,
     ),
   ].join('\n');
+
   // A reason comes from the API server, which may quote the failed connection of a webhook.
   const hint = failure.reason === undefined ? explainConnection(why, about) : undefined;
   if (hint && !isAnswered.has(failure.kind)) return hint;
+
   // The message for a missing permission, below, names the action instead.
   const refusal = refusalOf(failure);
   if (refusal && refusal.reason !== 'forbidden') {
     const { message, next } = explainRefusal(refusal);
     return { message: `Could not ${doing}. ${message}`, why, next };
   }
+
   switch (failure.kind) {
     case 'unreachable':
       return {

@@ -58,6 +58,7 @@ export async function listReleases(
   ]);
   if (!found.ok) return found;
   const { own, foreign } = found.value;
+
   const used = new Set([...own.values()].map((one) => one.namespace));
   // A viewer of the cluster may have more rights in single namespaces.
   const lists =
@@ -70,6 +71,7 @@ export async function listReleases(
       .filter(({ status }) => status !== 'uninstalled')
       .map((record) => [keyOf(record.namespace, record.name), record]),
   );
+
   // A record has no workload beside it after a failed install, or if Flux keeps it. Only it names the chart.
   const unclear = [...records].filter(([key]) => !own.has(key) && !foreign.has(key));
   const reads = await inParallel(unclear, parallelReads, async ([, record]) => {
@@ -82,6 +84,7 @@ export async function listReleases(
     records.set(key, record);
     return read;
   });
+
   const releases = [...own].map(([key, one]) => toRow(one, records.get(key)));
   const unreadRecords = [...lists, ...reads].flatMap((one) => (one.ok ? [] : [one.failure]));
   return { ok: true, value: { releases, unreadRecords } };
@@ -118,12 +121,14 @@ async function findWorkloads(
   ]);
   if (!named.ok) return named;
   if (!others.ok) return others;
+
   const charts = new Set(others.value.filter(isOfXervChart).map((one) => one.labels?.[chartLabel]));
   const renamed =
     charts.size > 0
       ? await read(`${otherName},${chartLabel} in (${[...charts].join()})`)
       : undefined;
   if (renamed?.ok === false) return renamed;
+
   const own = new Map<string, Found>();
   for (const workload of [...named.value, ...(renamed?.value ?? [])]) {
     const { namespace } = workload.metadata;
@@ -132,6 +137,7 @@ async function findWorkloads(
     const key = keyOf(namespace, name);
     own.set(key, { namespace, name, workloads: [...(own.get(key)?.workloads ?? []), workload] });
   }
+
   const foreign = others.value
     .filter((one) => !isOfXervChart(one))
     .map(({ namespace, labels }) => keyOf(namespace, labels?.[releaseLabel]));

@@ -16,6 +16,7 @@ export function contextProblems(
   const paths = files.map(({ path }) => path).join(', ');
   const names = [...config.contexts.keys()].sort();
   const list = `It has: ${names.join(', ')}.\nLooked in ${paths}.`;
+
   if (names.length === 0)
     return [
       {
@@ -32,6 +33,7 @@ export function contextProblems(
         next: `Name one with --context, or set current-context in ${files[0]?.path}.`,
       },
     ];
+
   const chosen = config.contexts.get(context);
   if (!chosen) {
     const close = suggest(context, names);
@@ -48,6 +50,7 @@ export function contextProblems(
       },
     ];
   }
+
   const contextEntry = locateEntry(files, context, 'context');
   const serverEntry = locateEntry(files, context, 'cluster') ?? contextEntry;
   // kubectl would silently use localhost:8080.

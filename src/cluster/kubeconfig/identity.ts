@@ -42,6 +42,7 @@ export async function readIdentity(
       api.get(`${paths.configMaps(one)}/kube-root-ca.crt`, configMap, signal),
     ),
   ]);
+
   const failure = system.ok ? undefined : asUnauthorized(system.failure, access);
   if (failure && failure.kind !== 'forbidden' && failure.kind !== 'not-found')
     throw await connectionError(
@@ -53,6 +54,7 @@ export async function readIdentity(
       },
       access,
     );
+
   const uid = system.ok ? system.value.metadata.uid : undefined;
   const [certificate] = certificates.flatMap((read) =>
     read.ok ? (read.value.data['ca.crt'] ?? []) : [],

@@ -74,6 +74,7 @@ export async function resolveAccess(
       next: 'Move or link it to a path without that character.',
       where: '--kubeconfig',
     });
+
   const files = findKubeconfigFiles(request, location);
   if (files.content === 'refused') problems.push(describeContent('KUBECONFIG'));
   const read = files.paths.map(readKubeconfigFile);
@@ -85,6 +86,7 @@ export async function resolveAccess(
     if (!request.context || request.context === inClusterName) return inCluster(request, location);
     refuse(exitCodes.notReady, noKubeconfig(request, location));
   }
+
   const config = mergeKubeconfigs(configs);
   const context = request.context || config.currentContext;
   const forHelm = location.env.HELM_KUBECONTEXT ?? '';
@@ -95,6 +97,7 @@ export async function resolveAccess(
       ...(isAmbiguous ? [ambiguous(context, forHelm)] : []),
     );
   if (problems.length > 0) throw new DeployError(exitCodes.usage, problems);
+
   const chosen = config.contexts.get(context);
   const unused =
     forHelm && forHelm !== context && !request.context
@@ -104,6 +107,7 @@ export async function resolveAccess(
   const notice = [files.content && contentWarning('KUBECONFIG'), unused, elsewhere]
     .filter(Boolean)
     .join('\n');
+
   return {
     ...(notice && { notice }),
     access: {

@@ -80,6 +80,7 @@ function templateDifferences(
   const before = live.spec.volumeClaimTemplates ?? [];
   const after = wanted.spec.volumeClaimTemplates ?? [];
   const names = [...new Set([...before, ...after].map(({ metadata }) => metadata.name))];
+
   return names.flatMap((name) => {
     const one = before.find(({ metadata }) => metadata.name === name);
     const other = after.find(({ metadata }) => metadata.name === name);
@@ -93,6 +94,7 @@ function templateDifferences(
           wanted: other ? 'present' : 'absent',
         },
       ];
+
     return templateFields.flatMap(({ path, read, isSame }) => {
       const value = read(one);
       const next = read(other);

@@ -94,6 +94,7 @@ function valueInPod(pod: ChartObject, field: Path, values: Tree | undefined): Pa
   const backend = String(server ?? getNode(variable, ['value']));
   const role = roleOf(pod);
   const volumes = itemsOf(pod, 'spec', 'volumes');
+
   const [, list, index, ...rest] = field;
   if ((list !== 'containers' && list !== 'initContainers') || typeof index !== 'number') {
     const rows = {
@@ -103,6 +104,7 @@ function valueInPod(pod: ChartObject, field: Path, values: Tree | undefined): Pa
     };
     return lookUp(rows, pod, field, values, backend);
   }
+
   const container = getNode(pod, ['spec', list, index]);
   if (container === undefined) return undefined;
   const ownRows = (one: TreeNode): Rows | undefined => {
@@ -118,6 +120,7 @@ function valueInPod(pod: ChartObject, field: Path, values: Tree | undefined): Pa
       ? { ...containerRows[name], ...image }
       : undefined;
   };
+
   const value = list === 'containers' ? 'extraContainers' : list;
   const theirs = itemsOf(pod, 'spec', list).filter((one) => !ownRows(one));
   const given = values ? itemsOf(values, value) : theirs;
@@ -127,6 +130,7 @@ function valueInPod(pod: ChartObject, field: Path, values: Tree | undefined): Pa
   const isSame = (one: TreeNode) => getNode(one, ['name']) === getNode(container, ['name']);
   const found = isTemplate ? position : given.findIndex(isSame);
   if (role === 'xerv' && found !== -1) return [value, found, ...rest];
+
   // Without the values, the pod still shows that it has a pipeline.
   const hook = !values && rest[1] === 'postStart' && named(volumes, 'pipeline');
   const known = hook ? { pipeline: { existingSecret: true } } : values;
@@ -143,6 +147,7 @@ function lookUp(
   const patterns = Object.entries(rows)
     .map(([key, value]) => ({ steps: parsePath(key) ?? [], value }))
     .sort((a, b) => b.steps.length - a.steps.length || wildcards(a.steps) - wildcards(b.steps));
+
   let address = field;
   const at = field[0] === 'spec' ? 1 : 0;
   const [list, key = ''] = mergedLists[String(field[at])] ?? [];
@@ -156,10 +161,12 @@ function lookUp(
     // If the values lack the item, a webhook has added it. If they are unknown, so is its index.
     else return values || id === undefined ? undefined : [list];
   }
+
   const row = patterns.find(({ steps }) =>
     steps.every((step, i) => matches(step, address[i], i === steps.length - 1)),
   );
   if (!row) return undefined;
+
   const captured = address.filter((_, i) => isWildcard(row.steps[i]));
   const choices = row.value.split('|');
   const chosen = choices.find((one) => isSet(values, fill(one, captured, backend)));

@@ -170,6 +170,7 @@ export async function streamLines(
   { env, debug, signal, onLine, onStderr }: StreamOptions,
 ): Promise<boolean> {
   if (signal.aborted) return false;
+
   const cancel = new AbortController();
   const options = {
     ...ownProcess,
@@ -183,6 +184,7 @@ export async function streamLines(
     process.platform === 'win32'
       ? execa(file, args, options)
       : execa('/bin/sh', ['-c', endWithParent, 'xerv-kubectl', file, ...args], options);
+
   const end = (): void => {
     endTreeOnWindows(child);
     cancel.abort();
@@ -194,6 +196,7 @@ export async function streamLines(
     signal.removeEventListener('abort', end);
     forget();
   });
+
   child.stderr.setEncoding('utf8').on('data', onStderr);
   if (child.pid !== undefined) for await (const line of child) await onLine(line);
   const result = await child;

@@ -50,10 +50,12 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
         ...(signal && { signal }),
       },
     );
+
     if (exitCode === 0) return { ran: true, exitCode, stdout };
     // kubectl itself fails with exit code 1, too.
     const [, code] = /^command terminated with exit code (\d+)$/m.exec(stderr) ?? [];
     if (code !== undefined) return { ran: true, exitCode: Number(code), stdout };
+
     if (refused.test(stderr))
       return { ran: false, why: 'you may not run commands in its pods', isForbidden: true };
     if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };

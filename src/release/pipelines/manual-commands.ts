@@ -20,6 +20,7 @@ export function manualCommands(
   const { name } = pod.metadata;
   const file = fileOf({ pod: name, pipeline });
   const path = `${xervPath(target.namespace, podAddressOf(pod))}${pipelinePath(pipeline)}`;
+
   const [main] = workloadsOf(wanted);
   const next = { ...pod, spec: main?.object.spec.template?.spec ?? pod.spec };
   // Only a StatefulSet's pods keep their names.
@@ -28,12 +29,14 @@ export function manualCommands(
     name === `${main.name}-${ordinalOfPod(pod)}` &&
     ordinalOfPod(pod) < (main.object.spec.replicas ?? Infinity);
   const service = `services/${main?.name ?? target.release}`;
+
   const raw = (verb: string, ...args: string[]) =>
     kubectlCommand({ ...target, namespace: '' }, verb, '--raw', ...args);
   const curl = (where: string, ...args: string[]) =>
     kubectlCommand(target, 'exec', '-i', where, '-c', xervContainer, '--', 'curl', '-fsS', ...args);
   // `--raw` cannot send an API key, and curl in the pod needs none. The change may turn it on or off.
   const isRaw = ({ spec }: typeof pod) => way === 'proxy' && !requiresApiKey(spec);
+
   const read = isRaw(pod) ? raw('get', path) : curl(name, localUrl(pod, pipelinePath(pipeline)));
   const address = stays ? podAddressOf(next) : `${service}:http`;
   const deploy = isRaw(next)
@@ -41,6 +44,7 @@ export function manualCommands(
     : `${curl(stays ? name : service, '--data-binary', '@-', localUrl(next, '/pipelines'))} < ${file}`;
   // Pasted after the restart, a plain `>` would empty the only copy.
   const save = `${read} > ${file}.new && mv ${file}.new ${file}`;
+
   return {
     pod: name,
     pipeline,

@@ -39,6 +39,7 @@ export async function followLogs(
     else if (!shownNotices.has(notice) && !outer.aborted) notify(notice);
     shownNotices.add(notice);
   };
+
   const follow = async (pod: Pod, signal: AbortSignal) => {
     const { name, uid } = pod.metadata;
     const last = lastTimes.get(uid);
@@ -52,6 +53,7 @@ export async function followLogs(
       if (line.time) lastTimes.set(uid, line.time);
       return onLine(line);
     };
+
     const failure = await kubectl(
       ['logs', name, '--follow', '--timestamps', ...where, ...start],
       pass,
@@ -77,6 +79,7 @@ export async function followLogs(
     if (!read.ok) report('the pods', read.failure);
     pods = read.ok ? read.value : [];
   }
+
   for (const { stop } of streams.values()) stop.abort();
   await Promise.all([...streams.values()].map(({ done }) => done));
   if (refusal) throw readError(release, 'read the logs', refusal);

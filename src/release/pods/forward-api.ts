@@ -84,6 +84,7 @@ export async function forwardApi(
       message: `No XERV pod of release ${target.release} is ready.`,
       next: `See why: ${ownCommand(target, 'status')}`,
     });
+
   let port = requested ?? usualPort;
   let wasOpen = false;
   while (pod) {
@@ -97,6 +98,7 @@ export async function forwardApi(
       isOpen = true;
       onOpen(describePort(target, chosen, `http://${address}:${port}`));
     };
+
     const args = [
       'port-forward',
       `pod/${name}`,
@@ -108,6 +110,7 @@ export async function forwardApi(
       kubectl(args, onLine, until),
     );
     if (signal.aborted) return;
+
     wasOpen ||= isOpen;
     if (failure && cannotListen.test(failure.message)) {
       if (wasOpen || requested !== undefined || port === anyPort)
@@ -118,6 +121,7 @@ export async function forwardApi(
     }
     if (failure && (!wasOpen || failure.kind === 'forbidden'))
       throw readError(release, `forward a port to ${name}`, failure);
+
     if (isOpen) notify(`Lost the connection to ${name}. Waiting for a ready pod.`);
     pod = await waitForPod(release, name, signal);
   }

@@ -85,6 +85,7 @@ export async function streamLogs(
     ...(sinceSeconds !== undefined && { sinceSeconds: String(sinceSeconds) }),
     ...(tail !== undefined && { tailLines: String(tail) }),
   });
+
   const done = new AbortController();
   const signal = AbortSignal.any([outer, done.signal]);
   const problems: Problem[] = [];
@@ -99,12 +100,14 @@ export async function streamLogs(
       return undefined;
     };
   };
+
   const started = pods.filter((pod) => hasLog(pod, request));
   try {
     await mergeByTime(started.map(open), onLine, signal);
   } finally {
     done.abort();
   }
+
   return {
     notices: [
       ...pods

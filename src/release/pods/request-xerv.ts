@@ -136,11 +136,13 @@ async function curlInPod(
     },
     signal,
   );
+
   const { ran } = curled;
   if (!ran) return { ran, reply: { ok: false, why: curled.why } };
   const { exitCode, stdout } = curled;
   if (exitCode !== 0)
     return { ran, reply: { ok: false, why: `curl in the pod ended with exit code ${exitCode}` } };
+
   const body = stdout.slice(0, -3);
   const code = Number(stdout.slice(-3));
   return {

@@ -28,6 +28,7 @@ export function explainFault(
   if (reply.kind === 'error') return explainError(base, reply);
   const { status, location } = reply;
   const check = `Check the route’s settings: ${ownCommand(target, 'check', '--reuse-values')}`;
+
   // The key's proxy lets the health path pass, so it asks for the key only under another path.
   if (identify(reply) === 'xerv-not-found' || identify(reply) === 'key')
     return {
@@ -38,6 +39,7 @@ export function explainFault(
           ? 'Remove the rewrite of the route: XERV needs paths that begin with /api/v1.'
           : `Let the route strip ${base.pathname} with a rewrite, or give XERV a host name of its own.`,
     };
+
   const isGatewayError = status >= 502 && status <= 504;
   // By default Traefik drops a route whose Service has no pod, and then answers 404.
   if (!hasReadyPod && (status === 404 || isGatewayError))
@@ -65,6 +67,7 @@ export function explainFault(
       message: 'The address answers 500, as a gateway does if its route has an invalid backend.',
       next: `Make sure that the route names XERV’s Service and its port.\n${check}`,
     };
+
   // A query may hold a token.
   const answer = location
     ? `redirects to ${location.origin}${location.pathname}`
@@ -87,12 +90,14 @@ function explainError(
     message: `The certificate ${what}.`,
     next,
   });
+
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return {
       cause: 'name',
       message: `The name ${hostname} does not resolve on this machine.`,
       next: 'Create a DNS record that points to the load balancer. A new record can take minutes.',
     };
+
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return certificate(`is not for ${hostname}`, 'Give the route a certificate for this host.');
   if (code === 'CERT_HAS_EXPIRED')
@@ -107,6 +112,7 @@ function explainError(
     );
   if (code.includes('CERT'))
     return certificate(`is not valid (${oneLine(message)})`, 'Give the route a valid certificate.');
+
   return {
     cause: 'connection',
     message: `This machine gets no connection to ${host}: ${code === 'EPROTO' ? 'TLS fails on that port' : oneLine(message)}.`,

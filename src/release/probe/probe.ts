@@ -45,6 +45,7 @@ export async function probeAddresses(
     requiresApiKey = false,
     hasReadyPod = false,
   } = outside ?? {};
+
   const testable = urls.filter((url) => !url.includes('*') && URL.canParse(url));
   const notes = [
     ...urls
@@ -53,6 +54,7 @@ export async function probeAddresses(
     ...withoutAddress.map((route) => `${route} has no known address, so it was not tested.`),
   ];
   if (urls.length + notes.length === 0) notes.push('XERV has no outside address to test.');
+
   const test = async (url: string): Promise<ProbeResult> => {
     const limit = withTimeLimit(probeSeconds, signal);
     const ask = (path: string) => get(new URL(`${url}/api/v1/${path}`), limit);
@@ -60,6 +62,7 @@ export async function probeAddresses(
     const result = judge({ url, health, status, requiresApiKey, hasReadyPod }, target);
     return { url, ...result, ...(result.next && { next: fitAdvice(result.next) }) };
   };
+
   const results = await inParallel(testable, parallelAddresses, async (url) => {
     const result = await test(url);
     const { protocol, port } = new URL(url);
@@ -85,6 +88,7 @@ const refused = 'this request was refused (status 403). Other callers may get in
 function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'> {
   const { url, health, status, requiresApiKey, hasReadyPod } = replies;
   const answers = { xerv: 'answers', isFault: false } as const;
+
   const atStatus = identify(status);
   if (atStatus === 'xerv' && requiresApiKey)
     return {
@@ -101,6 +105,7 @@ function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'
       message: 'XERV answers, and the API is open: anyone gets in from here.',
       next: advise('Require an API key', ownCommand(target, 'upgrade', '--require-api-key')),
     };
+
   const atHealth = identify(health);
   const unknown = { xerv: 'unknown', isFault: false } as const;
   if (atHealth === 'login')
@@ -125,6 +130,7 @@ function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'
     const fault = explainFault(new URL(url), health, target, hasReadyPod);
     return { xerv: 'unreachable', access: 'unknown', ...fault, isFault: true };
   }
+
   if (atStatus === 'key')
     return { ...answers, access: 'key', message: 'XERV answers, and requires the API key.' };
   if (atStatus === 'login')

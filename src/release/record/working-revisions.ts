@@ -109,6 +109,7 @@ async function findServing(
   const pods = old.length > 0 ? old : all;
   const ready = pods.find(isPodReady);
   if (!ready) return undefined;
+
   const { namespace, name } = history.newest;
   const applied = history.revisions.filter(({ status }) =>
     /^(?:deployed|superseded)$/.test(status),
@@ -124,12 +125,14 @@ async function findServing(
       return { release, template, failed, size: JSON.stringify(template ?? {}).length };
     },
   );
+
   // A pod also follows a template that only lacks one of its settings, so the fullest one wins.
   const ranked = candidates.toSorted((a, b) => b.size - a.size || a.failed - b.failed);
   const releaseOf = (pod: Pod) =>
     ranked.find(({ template }) => followsTemplate(originOf(pod, workload), template))?.release;
   const release = releaseOf(ready);
   if (!release) return undefined;
+
   return {
     revision: release.revision,
     isWhole:

@@ -109,6 +109,7 @@ async function readWorkload(
     kind === 'StatefulSet' ? paths.statefulSets(namespace) : paths.deployments(namespace);
   const query = labelQuery(object.spec.selector?.matchLabels ?? {});
   const templates = (object.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
+
   const nothing: ApiResult<never[]> = { ok: true, value: [] };
   const [live, pods, sets, claims] = await Promise.all([
     optional(api.get(`${collection}/${name}`, workload, signal)),
@@ -124,10 +125,12 @@ async function readWorkload(
   if (!pods.ok) return pods;
   if (!sets.ok) return sets;
   if (!claims.ok) return claims;
+
   const owned = ownedBy(live.value, sets.value, pods.value);
   // A pod may run a revision whose values we have not read, or that helm has no record of.
   for (const { spec } of [live.value ?? object, ...pods.value]) notePasswords(spec);
   const replicas = wantedReplicas(live.value ?? object);
+
   return {
     ok: true,
     value: {
@@ -269,6 +272,7 @@ async function readLogs(
         status.restartCount > 0 || status.state.terminated || status === awaitedInitContainer(one),
     )
     .slice(0, detailLimit);
+
   const read = await Promise.all(
     ended.map(async ({ one, status }) => {
       const readLog = async (previous: boolean) => {
@@ -277,6 +281,7 @@ async function readLogs(
         const text = await api.text(path, signal);
         return text.ok && !text.value.startsWith(removedContainer) ? text.value : undefined;
       };
+
       // After the next crash, the kubelet removes the container that this status names.
       const isPrevious = !status.state.terminated && status.restartCount > 0;
       const text = (await readLog(isPrevious)) ?? (await readLog(!isPrevious)) ?? '';

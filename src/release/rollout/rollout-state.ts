@@ -33,6 +33,7 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
   const waitingFor = snapshot.workloads.flatMap((workload) => pendingWork(workload, now));
   // The rollout waits for a bundled server, too, but the numbers are about XERV.
   const counted = xervWorkloads(snapshot);
+
   return {
     ready: sum(counted, (workload) => currentPods(workload).filter(isPodReady).length),
     wanted: sum(counted, ({ replicas }) => replicas),
@@ -83,6 +84,7 @@ function pendingWork(workload: WorkloadSnapshot, now: number): string[] {
   if (!live) return [`${kind} ${name} to exist`];
   if (!isObserved(live)) return [`the controller to pick up ${kind} ${name}`];
   if (live.spec.paused) return [`Deployment ${name} to be resumed (it is paused)`];
+
   const wanted = workload.replicas;
   const status = live.status;
   const missing: string[] = [];
@@ -97,12 +99,14 @@ function pendingWork(workload: WorkloadSnapshot, now: number): string[] {
     missing.push(`${updated} of ${wanted} pods of ${name} to be replaced`);
   else if (unavailable > 0)
     missing.push(`${unavailable} of ${wanted} pods of ${name} to stay ready long enough`);
+
   const surplus = (status?.replicas ?? 0) - wanted;
   // The controller counts an old ready pod as ready, and its unready successor as surplus.
   const successors =
     unready <= 0 && surplus > 0 && nameUnready({ ...workload, pods: currentPods(workload) });
   if (successors) missing.push(`${successors} to be ready`);
   else if (surplus > 0) missing.push(`${counted(surplus, 'surplus pod')} of ${name} to stop`);
+
   const stopping = workload.pods.filter((pod) => isStillStopping(pod, now)).length;
   if (missing.length === 0 && stopping > 0) missing.push(`${counted(stopping, 'old pod')} to stop`);
   return missing;

@@ -131,6 +131,7 @@ export async function* watchRollout(
     waitForNodes: createNodeWait(api, options.timeoutSeconds),
     timeContainers: timeContainers(options.mustStayUp ?? (() => false)),
   };
+
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
@@ -141,6 +142,7 @@ export async function* watchRollout(
     events: [],
     hasAwaitedFirstNode: false,
   };
+
   for (let pause = firstPause; !signal.aborted; pause = Math.min(maxPause, pause * pauseGrowth)) {
     const read = await readSnapshot(api, options.target.namespace, options.shape, signal);
     const result: Watching | WatchResult = read.ok

@@ -39,17 +39,20 @@ export async function findOutdated(
     ? undefined
     : await readSnapshot(api, target.namespace, releaseShape(manifest.objects), signal);
   const workloads = known ?? (read?.ok ? read.value.workloads : []);
+
   const pods = workloads.flatMap((one) => one.pods);
   const inputs = await compareInputs(api, target.namespace, pods, inputDigests, signal);
   const stale = inputs.filter(({ state }) => state !== 'current' && state !== 'unreadable');
   const affected = workloads.filter((one) => stale.some(({ pod }) => one.pods.includes(pod)));
   const missing = stale.filter(({ state }) => state === 'missing');
+
   // After a restart, pods would wait for a missing object. Only generated Secrets are recreated.
   const isApiKey = (name: string) => name === apiKeySecretName(target.release);
   const isRegenerated = ({ name }: ComparedInput) =>
     isApiKey(name) ||
     workloads.some(({ server }) => server && name === passwordSecretName(target.release, server));
   const restartHelps = stale.length > 0 && missing.every(isRegenerated);
+
   const describe = (input: ComparedInput) =>
     input.state === 'missing' && restartHelps
       ? [
@@ -60,6 +63,7 @@ export async function findOutdated(
     ...new Set(inputs.flatMap(describe)),
     ...(restartHelps ? [restartAdvice(target)] : []),
   ];
+
   return {
     isOutdated: stale.length > 0,
     notices: lines.length > 0 ? [lines.join('\n')] : [],

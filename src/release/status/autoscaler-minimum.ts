@@ -51,6 +51,7 @@ export async function findShortfall(
   const object = objects.find(({ kind }) => kind in plurals);
   const stored = z.safeParse(autoscaler, object).data;
   if (!object || !stored || wanted >= minimumOf(stored)) return undefined;
+
   const { apiVersion, kind, metadata } = object;
   const resource = { plural: plurals[kind] ?? '', namespaced: true };
   const path = resourcePath(apiVersion, resource, target.namespace, metadata.name);
@@ -58,6 +59,7 @@ export async function findShortfall(
   const live = read.ok ? read.value : stored;
   const minimum = minimumOf(live);
   if (wanted >= minimum || isIdle(live)) return undefined;
+
   const isKeda = kind === 'ScaledObject';
   const who = isKeda ? 'KEDA' : 'the HorizontalPodAutoscaler';
   const has = `XERV has ${counted(wanted, 'pod')}`;
@@ -65,6 +67,7 @@ export async function findShortfall(
   const fault = faultOf(live, !isKeda && wanted === 0);
   if (!isUnseen && !fault && now - specificationTime(live) < reactionSeconds * 1000)
     return { state: 'scaling', minimum, message: `${has} so far: ${who} raises it to ${minimum}.` };
+
   const why = isUnseen
     ? 'KEDA has not picked up its ScaledObject: is its operator running?'
     : fault;

@@ -113,11 +113,13 @@ async function explainIssuance(
     list(`acme.${certManager}`, 'orders'),
     list(`acme.${certManager}`, 'challenges'),
   ]);
+
   const [request] = ownedBy(certificate, requests);
   const [order] = ownedBy(request, orders);
   const challenge = ownedBy(order, challenges).find(
     ({ status }) => status?.state !== 'valid' && status?.reason,
   );
+
   const reports = [
     ['Challenge', challenge, challenge?.status?.reason],
     ['Order', order, order?.status?.reason],

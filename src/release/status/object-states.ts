@@ -89,6 +89,7 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
   const missing = named('missing');
   const unserved = named('not-served');
   const gone = states.filter(({ state }) => state === 'not-served').map(({ object }) => object);
+
   return [
     ...(missing.length > 0
       ? [

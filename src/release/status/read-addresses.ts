@@ -108,6 +108,7 @@ async function readIngress(reader: Reader, exposure: Exposure): Promise<Address>
     api.get(pathOf(object.apiVersion, namespace, 'ingresses', name), ingress, signal),
     listIngressClasses(api, signal),
   ]);
+
   const controller = findClass(classes.ok ? classes.value : [], ingressClassOf(object))?.controller;
   const [balancer] = live.ok ? (live.value.status?.loadBalancer?.ingress ?? []) : [];
   const urls = urlsOf(
@@ -117,6 +118,7 @@ async function readIngress(reader: Reader, exposure: Exposure): Promise<Address>
   );
   const known = { ...urls, mayBeServedByIstio: isIstioController(controller) };
   if (!live.ok) return { ...unread(`Ingress ${name}`, live.failure), ...known };
+
   const { metadata, spec, status } = live.value;
   // An entry without a name gets the controller's default certificate, and AWS reads no Secret.
   const secretNames = isServedByAlb(object, controller)

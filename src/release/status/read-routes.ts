@@ -88,6 +88,7 @@ async function readParent(
   const path = pathOf(object.apiVersion, parent.namespace ?? namespace, 'gateways', parent.name);
   const read = await api.get(path, gateway, signal);
   if (!read.ok) return unread(subject, read.failure);
+
   const { addresses = [], conditions = [], listeners = [] } = read.value.status ?? {};
   const mounts = mountsOf(exposure, apiService);
   const atListeners = listenersFor(toGateway(read.value), {
@@ -105,6 +106,7 @@ async function readParent(
       ...urlsOf(mounts, () => [entrance], addresses[0]?.value),
     };
   });
+
   const blocked =
     addresses.length > 0
       ? blockingCondition(subject, conditions)

@@ -37,17 +37,20 @@ export function judgeRevision(
   const recorded = describeState(revisions, target);
   const undoAdvice = back === undefined ? [] : [rollBackTo(target, back)];
   const isDeployed = newest.status === 'deployed';
+
   // A killed job leaves no mark, and by now no older pod may serve.
   if (state === 'unknown' && isDeployed && health === 'failing' && back !== undefined) {
     const notice = [`Revision ${newest.revision} is not known to have run.`, ...undoAdvice];
     return { rollout, isFailing: true, summary: recorded, notices: [notice.join('\n')] };
   }
+
   if (state !== 'failed' || !isDeployed) {
     const serves = serving === undefined ? '' : ` Revision ${serving} still serves.`;
     return { rollout, isFailing: false, summary: `${recorded}${serves}`, notices: [] };
   }
   if (isUnfinished || serving !== undefined)
     return { rollout, isFailing: true, summary: describeFailure(revisions), notices: undoAdvice };
+
   // The pods are ready, so someone may have fixed the cause by hand.
   const why = revisions.unwritableRevisions.includes(newest.revision)
     ? ': XERV could not write its data'

@@ -43,6 +43,7 @@ async function readWithoutRecord(
       signal,
     ),
   ]);
+
   const objects = current.running;
   const known = { ...empty, version: versionIn(objects), backend: backendOf(objects) };
   if (!read.ok) {
@@ -50,6 +51,7 @@ async function readWithoutRecord(
     const problems = [describeApiFailure(read.failure, { doing, access })];
     return { ...known, summary: 'The state of its pods is unknown.', problems };
   }
+
   const now = deps.now();
   const allPods = read.value.workloads.flatMap(({ pods }) => pods);
   const [snapshot, xerv, addresses, inputs, surroundings] = await Promise.all([
@@ -59,6 +61,7 @@ async function readWithoutRecord(
     compareInputs(api, namespace, allPods, undefined, signal),
     readSurroundings(api, objects, current, signal),
   ]);
+
   const rollout = rolloutState(snapshot, now);
   const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const judged = judgeHealth({ status: 'deployed', updated: '' }, snapshot, possibleCauses, now);
@@ -70,6 +73,7 @@ async function readWithoutRecord(
   // A viewer can never read Secrets, so a note about that would always be there.
   const readable = inputs.filter(({ state }) => state !== 'unreadable');
   const outdated = [...new Set(readable.flatMap(describeInput))];
+
   // `hasPipelines` leaves out the command that adds a pipeline, which needs the record.
   const running = describeRunning(target, {
     objects,

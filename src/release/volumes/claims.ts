@@ -101,6 +101,7 @@ function ownerOfClaim(
   const objects = manifest ?? [];
   if (foreignClaimNames(objects).includes(metadata.name))
     return { owner: 'user', origin: 'named by you in the values' };
+
   const labelled = Object.entries(identityLabels(release, manifest)).every(
     ([key, value]) => metadata.labels[key] === value,
   );
@@ -109,6 +110,7 @@ function ownerOfClaim(
   const madeByChart = helmRelease === undefined ? isChartClaim(metadata) : helmRelease === release;
   if (madeByChart && (inManifest || labelled))
     return { owner: 'chart', origin: 'made by the chart' };
+
   const isOfTemplate = workloadsOf(objects).some(({ name, object }) =>
     (object.spec.volumeClaimTemplates ?? []).some(
       (template) => ordinalOf(metadata.name, template.metadata.name, name) !== undefined,
@@ -117,6 +119,7 @@ function ownerOfClaim(
   if (labelled && (isOfTemplate || statefulSetClaim.test(metadata.name)))
     return { owner: 'stateful-set', origin: 'made by the StatefulSet' };
   if (labelled) return { owner: 'user', origin: 'made by someone else' };
+
   // A StatefulSet also uses a PVC of the right name that someone else created before. That of another
   // release counts only if a pod mounts it.
   const belongsToOther = metadata.labels['app.kubernetes.io/instance'] !== undefined;

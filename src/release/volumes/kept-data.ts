@@ -30,11 +30,13 @@ export async function listKeptData(
   const claims = await api.list(path, persistentVolumeClaim, signal);
   if (!claims.ok) return claims;
   if (claims.value.length === 0) return { ok: true, value: [] };
+
   const workloads = await listWorkloads(scope, (one) => api.listMetadata(one + query, signal));
   if (!workloads.ok) return workloads;
   const running = workloads.value.map(keyOf);
   const keys = [...new Set(claims.value.map(({ metadata }) => keyOf(metadata)))].sort();
   const idle = keys.filter((key) => !running.includes(key));
+
   const found = await inParallel(idle, parallelReads, async (key): Promise<KeptData[]> => {
     const [namespace = '', name = ''] = key.split('/');
     const volumes = findReleaseClaims({
@@ -47,6 +49,7 @@ export async function listKeptData(
       .filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none')
       .map(({ name, size, storageClass }) => ({ name, size, storageClass }));
     if (volumes.length === 0) return [];
+
     // A release can lack its workload, as in the middle of a change.
     const history = await releases.history({ namespace, name }, signal);
     return history.ok && isInstalled(history.value) ? [] : [{ namespace, name, volumes }];
@@ -78,6 +81,7 @@ export function answersToMount(
   const fullName = String(
     read('fullnameOverride') || (release.includes(chart) ? release : `${release}-${chart}`),
   );
+
   const named = (pattern: RegExp) =>
     volumes.filter(({ name }) => pattern.exec(name)?.[1]?.slice(0, 40) === fullName.slice(0, 40));
   const members = named(/^data-(.+)-\d+$/);
@@ -85,6 +89,7 @@ export function answersToMount(
   const [single] = named(/^(.+)-data$/);
   const isRaft = read('dispatch.backend') === 'raft';
   if (isRaft ? member : single && read('persistence.enabled')) return {};
+
   const unscaled = Boolean(read('autoscaling.enabled') || read('keda.enabled')) && {
     autoscaling: 'none',
   };

@@ -31,6 +31,7 @@ export async function readLostVolumes(
   const mounted = workloads.flatMap(({ pods }) =>
     pods.filter(lacksVolumeNode).flatMap(claimsOfPod),
   );
+
   const read = await Promise.all(
     [...new Set(mounted)].map(async (name): Promise<LostVolume[]> => {
       // Not from the snapshot: a restored PVC may lack the labels.
@@ -46,9 +47,11 @@ export async function readLostVolumes(
         signal,
       );
       if (!volume.ok) return [];
+
       const places = volumeTopologies(volume.value);
       const terms = termsOf(volume.value);
       if (terms.length === 0 || places.zones.length + places.hosts.length === 0) return [];
+
       const nodes = await Promise.all(
         terms.map((matchExpressions) => {
           const query = byLabels(selectorText({ matchLabels: {}, matchExpressions }));

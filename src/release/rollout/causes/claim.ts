@@ -59,6 +59,7 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
   const { releasedVolumes = [], staticClaims = [] } = context.snapshot;
   const released = releasedVolumes.find((one) => one.claim === claim.metadata.name);
   if (released) return releasedVolume(released, releasedVolumes, context);
+
   const events = eventsOf(
     context.snapshot,
     claim.metadata,
@@ -69,6 +70,7 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
   const classes = context.snapshot.storageClasses;
   if (className && classes && !classes.includes(className))
     return missingClass(claim, className, events.map(quoteEvent), context);
+
   if (!newest) return undefined;
   const said = newest.message ?? '';
   // This event also appears while a healthy provisioner works.
@@ -78,6 +80,7 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
       message: 'its provisioner has not created one yet',
       evidence: [quoteEvent(newest)],
     };
+
   const missing = /storageclass(?:\.storage\.k8s\.io)? "([^"]*)" not found/i.exec(said);
   if (missing) return missingClass(claim, missing[1] ?? '', [quoteEvent(newest)], context);
   if (/no storage class is set/i.test(said))
@@ -164,6 +167,7 @@ function changeClassSteps(claim: PersistentVolumeClaim, context: CauseContext): 
         status.phase === 'Pending' && spec.storageClassName === claim.spec.storageClassName,
     )
     .map(({ metadata }) => metadata.name);
+
   const [only, ...others] = snapshot.storageClasses ?? [];
   const className = only !== undefined && others.length === 0 ? only : 'CLASS';
   const replace = (path: Path, statefulSet?: string) => [
@@ -176,6 +180,7 @@ function changeClassSteps(claim: PersistentVolumeClaim, context: CauseContext): 
     if (pending.includes(claimName('data', name, 0)) && snapshot.claims.every(isUnbound))
       return replace(['storage', 'class'], name);
   }
+
   // Other PVCs may hold data, which only an uninstall is sure to keep.
   return [
     advise('1. remove XERV and keep its data', ownCommand(target, 'uninstall', '--keep-data')),

@@ -37,6 +37,7 @@ export function findControllerCauses(
   if (!isObserved(live)) return [];
   const controller = podControllerOf(workload);
   if (!controller || !lacksPods(workload)) return [];
+
   // Events stay for an hour: skip those of earlier revisions.
   const since = specificationTime(live);
   const events = eventsOf(context.snapshot, controller.metadata, /^FailedCreate$/).filter(
@@ -48,6 +49,7 @@ export function findControllerCauses(
   const newest = events.at(-1);
   const said = newest?.message ?? failure?.message;
   if (!said) return [];
+
   const refusal = readRefusal(said);
   const { message, next, command } = refusal
     ? explainRefusal(refusal, context.target)
@@ -56,6 +58,7 @@ export function findControllerCauses(
         next: 'See what the server reports:',
         command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
+
   const newPods = workload.pods.filter((pod) => isCurrentPod(workload, pod));
   return [
     {

@@ -43,6 +43,7 @@ export function findRepeatedEnds(
   const [newest] = recent;
   // One shutdown of a node can end all pods once.
   if (!newest || ready.length >= replicas || recent.length <= replicas) return [];
+
   const ranOut = lacksResource.test(`${endReason(newest)} ${newest.status.message}`);
   return [
     {

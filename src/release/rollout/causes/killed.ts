@@ -32,10 +32,12 @@ export function explainKill(
     /^(?:Killing|FailedPostStartHook)$/,
   ).findLast(({ reason, message }) => reason !== 'Killing' || failedProbe.test(message ?? ''));
   if (!event) return undefined;
+
   // The kubelet drops events that repeat often. So an old one still counts, unless the program has failed since.
   const { startedAt, exitCode = 0 } = state.terminated ?? lastState.terminated ?? {};
   if (eventTime(event) < Date.parse(startedAt ?? '') && !killCodes.includes(exitCode))
     return undefined;
+
   const restarts = restartCount > 0 ? ` (${countRestarts(restartCount)})` : '';
   const [, probe] = failedProbe.exec(event.message ?? '') ?? [];
   const isInjected = isInjectedContainer(pod, name, snapshot);
@@ -45,6 +47,7 @@ export function explainKill(
       fields: [containerField(pod, name, snapshot, 'lifecycle', 'postStart')],
       next: isInjected ? advisePreviousLog(name, context) : 'The hook must exit with 0.',
     };
+
   const found = {
     why: `is killed because its ${probe} probe fails${restarts}`,
     fields: [containerField(pod, name, snapshot, `${probe}Probe`)],

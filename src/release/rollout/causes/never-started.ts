@@ -39,6 +39,7 @@ export function neverStartedCause(
 ): PossibleCause | undefined {
   const error = startErrorOf(status);
   if (!error) return undefined;
+
   // The cause stands at the end of the message, which the evidence may cut.
   const said = (error.message ?? '').trim();
   const { why, isFinal, fields, missing, ...advice } = {
@@ -46,9 +47,11 @@ export function neverStartedCause(
     ...(isInjectedContainer(pod, status.name, context.snapshot) && injectedAdvice),
   };
   const container = containerField(pod, status.name, context.snapshot);
+
   // The node counts a failed start as a restart, and waits as after a crash.
   const afterCrash = status.restartCount >= finalRestarts ? 'now' : 'crash';
   const lasting = /^Create/.test(error.reason ?? '') ? 'config' : afterCrash;
+
   return {
     key: `${pod.metadata.uid}/${status.name}/config`,
     group: `config ${status.name} ${why}`,
@@ -83,6 +86,7 @@ function explain(said: string, pod: Pod, name: string, context: CauseContext): E
       snapshot,
       keys.map((key) => field(key)),
     );
+
   const [, byRunc, program = byRunc] = missingProgram.exec(said) ?? [];
   if (program)
     return {
@@ -100,6 +104,7 @@ function explain(said: string, pod: Pod, name: string, context: CauseContext): E
     };
   const missing = explainMissingObject(said, context);
   if (missing) return { ...missing, fields: quoted('env', 'envFrom') };
+
   const [, step] = failedSteps.find(([words]) => words.test(said)) ?? [];
   return {
     why: `${step ?? 'its node cannot create it'}${lastClause(said)}`,

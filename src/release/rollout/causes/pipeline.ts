@@ -35,15 +35,18 @@ export function pipelineCause(
   const ended = (status.state.terminated ?? status.lastState.terminated)?.message ?? '';
   const start = ended.indexOf(marker);
   if (status.ready || start === -1) return undefined;
+
   const answer = readAnswer(ended.slice(start + marker.length));
   const said = oneLine(answer.text);
   const data = findDataMount(pod, context);
   const isUnwritable =
     answer.text.startsWith('E601') &&
     (data?.isReadOnly || answer.text.includes('Permission denied'));
+
   // The new run may have loaded the pipeline, and only be slow to get ready.
   const mayRecover = status.state.running && status.restartCount <= finalRestarts;
   const whileRetrying = mayRecover ? 'never' : 'crash';
+
   const nextStep = () => {
     if (answer.isRejection)
       return advise(
@@ -52,6 +55,7 @@ export function pipelineCause(
       );
     return `See XERV's log: ${kubectlCommand(target, 'logs', name, '-c', status.name, '--previous')}`;
   };
+
   return {
     key: `${uid}/${status.name}/pipeline`,
     group: `pipeline ${said}`,

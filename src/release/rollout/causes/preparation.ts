@@ -41,6 +41,7 @@ export function findPreparationFailures(pod: Pod, snapshot: Pick<Snapshot, 'even
 export function findPreparationCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   const failures = findPreparationFailures(pod, context.snapshot);
   if (failures.length === 0) return [];
+
   const { name, uid } = pod.metadata;
   const said = failures.map(({ message }) => (message ?? '').trim());
   const ofMissing = explainMissingObject(said.join('\n'), context);
@@ -48,11 +49,13 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
   const { why, fields, isFinal, missing, ...advice } = lacksSandbox
     ? explainSandbox(said.at(-1) ?? '', pod, context)
     : { ...explainVolume(said, pod, context), ...ofMissing };
+
   const failure = {
     cause: lacksSandbox ? 'no-sandbox' : 'unmounted-volume',
     settles: said.every(mayPass) ? 'never' : 'preparation',
   } as const;
   const { cause, settles } = missing ? ({ cause: 'config', settles: 'config' } as const) : failure;
+
   return [
     {
       key: `${uid}/preparation`,
@@ -122,6 +125,7 @@ function explainHeldVolume(
   );
   const [holder] = holders;
   if (!workload || !holder) return undefined;
+
   const isLeaving = ({ metadata }: Pod) =>
     metadata.deletionTimestamp ||
     workload.replicaSets.some(
@@ -130,6 +134,7 @@ function explainHeldVolume(
         metadata.ownerReferences.some(({ uid }) => uid === set.metadata.uid),
     );
   if (holders.some(isLeaving)) return undefined;
+
   // The controller stops an old pod only once a new one is ready.
   const isFinal = holders.some((other) => !isCurrentPod(workload, other));
   const why = `${holder.metadata.name} holds its volume on another node${isFinal ? ', and stops only when a new pod is ready' : ''}`;
@@ -139,6 +144,7 @@ function explainHeldVolume(
       isFinal,
       next: 'Several replicas can share only a volume with the access mode ReadWriteMany.',
     };
+
   // The API server refuses Recreate beside the settings of a rolling update.
   const rolling = ['updateStrategy', 'rollingUpdate'];
   const assignments: Assignment[] = [[['updateStrategy', 'type'], 'Recreate']];

@@ -58,11 +58,13 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
   if (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) return [];
   if (context.snapshot.releasedVolumes?.some(({ claim }) => claimsOfPod(pod).includes(claim)))
     return [];
+
   const answers = eventsOf(context.snapshot, pod.metadata).filter(isFromAutoscaler);
   const isScalingUp = scaleUpReasons.test(answers.at(-1)?.reason ?? '');
   // After a failed scale-up, the autoscaler may try another zone or node group.
   const hasTried = answers.some(showsScaleUp);
   const gracePeriod = hasTried ? 'newNode' : 'unschedulable';
+
   const { name, uid } = pod.metadata;
   const lost = context.snapshot.lostVolumes?.find(({ claim }) => claimsOfPod(pod).includes(claim));
   const {
@@ -73,6 +75,7 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, pod, context) }
     : findObstacle(said, pod, context);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
+
   return [
     {
       key: `${uid}/${gracePeriod}`,
@@ -186,6 +189,7 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
       why: 'the cluster has no nodes',
       next: 'Add a node, or see why your cluster’s autoscaler adds none.',
     };
+
   if (lacksVolumeNode(pod)) {
     const volumes = snapshot.claims
       .filter(({ metadata }) => claimsOfPod(pod).includes(metadata.name))
@@ -200,6 +204,7 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
       why: 'no free PersistentVolume fits its PVC',
       next: `Create a PersistentVolume of its class, or free one that is Released. See them all: ${kubectlCommand({ ...target, namespace: '' }, 'get', 'pv')}`,
     };
+
   const late = lateObstacles.find(({ words }) => words.test(said));
   if (late) return late;
   if (hadTaints.test(said)) {
@@ -207,6 +212,7 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
     return next ? { why: 'free nodes have taints that it does not tolerate', next } : missingLabels;
   }
   if (lacksLabels.test(said)) return missingLabels;
+
   return {
     next: `See what the scheduler reports: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`,
   };

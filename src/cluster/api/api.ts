@@ -39,6 +39,8 @@ type Sent =
   | { ok: true; answer: ApiAnswer }
   | { ok: false; failure: ApiFailure; warnings?: readonly string[] };
 
+type UntimedRequest = Omit<ApiRequest, 'timeoutMilliseconds'>;
+
 /**
  * Adds time limits, retries, paging and parsing to a transport.
  *
@@ -46,29 +48,11 @@ type Sent =
  *   a call
  */
 export function createApi(transport: Transport, timeoutMilliseconds: number): Api {
-  const send = async (request: Omit<ApiRequest, 'timeoutMilliseconds'>): Promise<Sent> => {
-    shareSignal(request.signal);
-    const deadline = Date.now() + timeoutMilliseconds;
-    for (let attempt = 0; ; attempt += 1) {
-      const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
-      const result = await transport.send({ ...request, timeoutMilliseconds: left });
-      if (!result.answered) return { ok: false, failure: result.failure };
-      const { answer } = result;
-      if (answer.status >= 200 && answer.status < 300) return { ok: true, answer };
-      const failure = toApiFailure(answer);
-      const pause = pauseBeforeRetry(request, answer, failure, attempt);
-      if (pause === undefined || Date.now() + pause >= deadline)
-        return { ok: false, failure, ...(answer.warnings && { warnings: answer.warnings }) };
-      try {
-        await sleep(pause, undefined, request.signal && { signal: request.signal });
-      } catch {
-        return { ok: false, failure: { kind: 'cancelled', message: 'the request was cancelled' } };
-      }
-    }
-  };
+  const send = (request: UntimedRequest) =>
+    sendWithRetries(transport, request, timeoutMilliseconds);
 
   const sendJson = async <T>(
-    request: Omit<ApiRequest, 'timeoutMilliseconds'>,
+    request: UntimedRequest,
     schema: z.ZodMiniType<T>,
   ): Promise<ApiResult<T>> => {
     const sent = await send(request);
@@ -88,6 +72,7 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
       listSchema,
     );
     if (!answer.ok) return answer;
+
     const items: T[] = [];
     for (const raw of answer.value.items ?? []) {
       const parsed = parseValue(raw, item, `an item of GET ${path}`);
@@ -98,36 +83,19 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     return { ok: true, value: { items, next: next || undefined, remaining } };
   };
 
-  const list = async <T>(
+  const list = <T>(
     path: string,
     item: z.ZodMiniType<T>,
     signal: AbortSignal | undefined,
     accept?: string,
-  ): Promise<ApiResult<T[]>> => {
-    let items: T[] = [];
-    let token: string | undefined;
-    let startedOver = false;
-    for (;;) {
-      const answer = await page(path, item, { limit: pageSize, token }, signal, accept);
-      if (!answer.ok && answer.failure.status === 410 && token && !startedOver) {
-        // 410 Gone: the continue token has expired. Start again from the first page.
-        startedOver = true;
-        items = [];
-        token = undefined;
-        continue;
-      }
-      if (!answer.ok) return answer;
-      items.push(...answer.value.items);
-      token = answer.value.next;
-      if (!token) return { ok: true, value: items };
-    }
-  };
+  ) => readAllPages((token) => page(path, item, { limit: pageSize, token }, signal, accept));
 
   return {
     get: (path, schema, signal) => sendJson({ method: 'GET', path, signal }, schema),
     list: (path, item, signal) => list(path, item, signal),
     page: (path, item, options, signal) => page(path, item, options, signal),
     listMetadata: (path, signal) => list(path, metadataOnly, signal, partialObjects),
+
     text: async (path, signal, headers) => {
       const sent = await send({ method: 'GET', path, accept: '*/*', headers, signal });
       return sent.ok ? { ok: true, value: sent.answer.body } : sent;
@@ -138,6 +106,7 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
       const { body, stream = Readable.from([body]) } = sent.answer;
       return yield* readLines(stream, timeoutMilliseconds, signal);
     },
+
     post: (path, body, schema, signal) =>
       sendJson({ method: 'POST', path, body: JSON.stringify(body), signal }, schema),
     postYaml: async (path, body, signal, headers) => {
@@ -158,6 +127,7 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
         { method: 'PATCH', path, body: JSON.stringify(object), contentType: applyPatch },
         anyJson,
       ),
+
     review: (kind, spec, schema, signal) => {
       const review = { apiVersion: 'authorization.k8s.io/v1', kind, spec };
       const path = `${reviews}/${kind.toLowerCase()}s`;
@@ -178,6 +148,7 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
         warnings: sent.answer.warnings ?? [],
       };
     },
+
     delete: async (path, options = {}, signal) => {
       const { uid, resourceVersion, propagationPolicy } = options;
       const body = JSON.stringify({
@@ -192,12 +163,63 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
   };
 }
 
+/** Sends a request, and repeats it while a retry is safe and fits in the time limit. */
+async function sendWithRetries(
+  transport: Transport,
+  request: UntimedRequest,
+  timeoutMilliseconds: number,
+): Promise<Sent> {
+  shareSignal(request.signal);
+  const deadline = Date.now() + timeoutMilliseconds;
+  for (let attempt = 0; ; attempt += 1) {
+    const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
+    const result = await transport.send({ ...request, timeoutMilliseconds: left });
+    if (!result.answered) return { ok: false, failure: result.failure };
+    const { answer } = result;
+    if (answer.status >= 200 && answer.status < 300) return { ok: true, answer };
+
+    const failure = toApiFailure(answer);
+    const pause = pauseBeforeRetry(request, answer, failure, attempt);
+    if (pause === undefined || Date.now() + pause >= deadline)
+      return { ok: false, failure, ...(answer.warnings && { warnings: answer.warnings }) };
+    try {
+      await sleep(pause, undefined, request.signal && { signal: request.signal });
+    } catch {
+      return { ok: false, failure: { kind: 'cancelled', message: 'the request was cancelled' } };
+    }
+  }
+}
+
+/** Collects the items of a list, following its continue tokens. */
+async function readAllPages<T>(
+  readPage: (token: string | undefined) => Promise<ApiResult<Page<T>>>,
+): Promise<ApiResult<T[]>> {
+  let items: T[] = [];
+  let token: string | undefined;
+  let startedOver = false;
+  for (;;) {
+    const answer = await readPage(token);
+    if (!answer.ok && answer.failure.status === 410 && token && !startedOver) {
+      // 410 Gone: the continue token has expired. Start again from the first page.
+      startedOver = true;
+      items = [];
+      token = undefined;
+      continue;
+    }
+    if (!answer.ok) return answer;
+
+    items.push(...answer.value.items);
+    token = answer.value.next;
+    if (!token) return { ok: true, value: items };
+  }
+}
+
 const deleteOptions = { apiVersion: 'v1', kind: 'DeleteOptions' };
 
 function dryRunRequest(
   method: DryRunRequest['method'],
   call: Pick<ApiRequest, 'path' | 'body' | 'signal'>,
-): Omit<ApiRequest, 'timeoutMilliseconds'> {
+): UntimedRequest {
   switch (method) {
     case 'create':
       return { ...call, method: 'POST' };

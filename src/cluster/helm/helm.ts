@@ -60,112 +60,15 @@ interface Command extends HelmContext {
  * @returns functions that report helm's failures as results and never throw them
  */
 export function createHelm(dependencies: HelmDependencies): Helm {
-  const { path, exec, access, env } = dependencies;
-
-  async function run(command: Command, options: HelmCallOptions = {}): Promise<HelmResult<string>> {
-    const { onStderrLine } = command;
-    const timeoutMilliseconds = options.timeoutMilliseconds ?? command.limit;
-    const result = await exec(path, command.args, {
-      env: childEnvironment(env, access, command.lifetime),
-      timeoutMilliseconds,
-      ...(command.input !== undefined && { input: command.input }),
-      ...(options.signal && { signal: options.signal }),
-      ...(command.killAfterMilliseconds && {
-        killAfterMilliseconds: command.killAfterMilliseconds,
-      }),
-      ...(onStderrLine && { onStderrLine: (line: string) => onStderrLine(redact(line)) }),
-    });
-    if (result.exitCode === 0) return { ok: true, value: result.stdout };
-    if (result.startFailure)
-      return failed(
-        `${path} cannot be started.`,
-        result.startFailure.message,
-        'Check that it is built for this machine and that you may run it.',
-      );
-    const failure = classifyHelmError(result.stderr, command);
-    if (result.cancelled)
-      return failed(
-        'helm was cancelled.',
-        failure.detail,
-        'Run this again when you are ready.',
-        'cancelled',
-      );
-    if (result.timedOut)
-      return failed(
-        `helm took longer than ${timeoutMilliseconds / 1000} s.`,
-        failure.detail,
-        'Check what the cluster is doing, then run this again.',
-        'timeout',
-      );
-    if (result.exitCode === undefined && !result.outputTooLong)
-      return failed(
-        'helm was killed by another process.',
-        failure.detail,
-        'Check whether this machine ran out of memory, then run this again.',
-      );
-    return { ok: false, failure };
-  }
-
-  async function show(
-    what: 'chart' | 'values',
-    chart: ChartSource,
-    options?: HelmCallOptions,
-  ): Promise<HelmResult<string>> {
-    if (await isChartDirectory(chart)) {
-      const content = await readChartFile(chart, what === 'chart' ? 'Chart.yaml' : 'values.yaml');
-      if (content !== undefined) return { ok: true, value: content };
-      if (what === 'values') return { ok: true, value: '' };
-      const failure = classifyHelmError('Chart.yaml file is missing', {
-        chart: chart.reference,
-      });
-      return { ok: false, failure };
-    }
-    return run(
-      {
-        args: showArguments(what, chart),
-        lifetime: 'short',
-        limit: limits.render,
-        chart: chart.reference,
-      },
-      options,
-    );
-  }
-
-  /** Runs a command that changes a release, and retries transient failures. */
-  async function runChange(
-    argumentsFor: (historyMax: number | undefined) => readonly string[],
-    options: UninstallOptions & Pick<RollbackOptions, 'keptRevisions'>,
-    more: Pick<Command, 'input' | 'chart'> = {},
-  ): Promise<HelmResult<string>> {
-    const { release, namespace, onStderrLine, signal, keptRevisions = 0 } = options;
-    const command: Omit<Command, 'args'> = {
-      lifetime: 'long',
-      limit: limits.change,
-      killAfterMilliseconds: timeToMarkFailed,
-      release,
-      namespace,
-      ...(onStderrLine && { onStderrLine }),
-      ...more,
-    };
-    const isTransient = (result: HelmResult<string>) =>
-      !result.ok && result.failure.kind === 'transient';
-    let attempts = 0;
-    const attempt = () => {
-      // Each attempt may add a revision, even if it fails.
-      attempts += 1;
-      const args = argumentsFor(raisedLimit(env, keptRevisions + attempts));
-      return run(
-        { ...command, args },
-        { ...options, ...(signal && { signal: stopSignal(signal) }) },
-      );
-    };
-    return retry(attempt, isTransient, signal);
-  }
-
+  const { path, access } = dependencies;
   return {
     async version(options) {
       const args = ['version', '--template', '{{.Version}}'];
-      const result = await run({ args, lifetime: 'short', limit: limits.version }, options);
+      const result = await run(
+        dependencies,
+        { args, lifetime: 'short', limit: limits.version },
+        options,
+      );
       if (!result.ok) return result;
       const version = parseHelmVersion(result.value);
       if (version) return { ok: true, value: version };
@@ -175,9 +78,11 @@ export function createHelm(dependencies: HelmDependencies): Helm {
         `Install helm ${oldestHelm} or newer and run this again.`,
       );
     },
+
     async template(options) {
       const { chart, release, namespace } = options;
       const result = await run(
+        dependencies,
         {
           args: templateArguments(options),
           lifetime: 'short',
@@ -192,16 +97,28 @@ export function createHelm(dependencies: HelmDependencies): Helm {
       if (!result.ok) return result;
       return { ok: true, value: result.value.replace(downloadLines, '') };
     },
+
     upgradeInstall: (options) =>
-      runChange((historyMax) => upgradeArguments(options, access, historyMax), options, {
-        input: options.values,
-        chart: options.chart.reference,
-      }),
+      runChange(
+        dependencies,
+        (historyMax) => upgradeArguments(options, access, historyMax),
+        options,
+        {
+          input: options.values,
+          chart: options.chart.reference,
+        },
+      ),
     rollback: (options) =>
-      runChange((historyMax) => rollbackArguments(options, access, historyMax), options),
-    uninstall: (options) => runChange(() => uninstallArguments(options, access), options),
+      runChange(
+        dependencies,
+        (historyMax) => rollbackArguments(options, access, historyMax),
+        options,
+      ),
+    uninstall: (options) =>
+      runChange(dependencies, () => uninstallArguments(options, access), options),
+
     async showChart(chart, options) {
-      const shown = await show('chart', chart, options);
+      const shown = await show(dependencies, 'chart', chart, options);
       if (!shown.ok) return shown;
       const metadata = parseChartMetadata(shown.value);
       if (metadata) return { ok: true, value: metadata };
@@ -211,8 +128,121 @@ export function createHelm(dependencies: HelmDependencies): Helm {
         'Fix the chart, or use another one with --chart.',
       );
     },
-    showValues: (chart, options) => show('values', chart, options),
+    showValues: (chart, options) => show(dependencies, 'values', chart, options),
   };
+}
+
+/** Runs helm once. Returns its output, or explains why it failed. */
+async function run(
+  { path, exec, access, env }: HelmDependencies,
+  command: Command,
+  options: HelmCallOptions = {},
+): Promise<HelmResult<string>> {
+  const { onStderrLine } = command;
+  const timeoutMilliseconds = options.timeoutMilliseconds ?? command.limit;
+  const result = await exec(path, command.args, {
+    env: childEnvironment(env, access, command.lifetime),
+    timeoutMilliseconds,
+    ...(command.input !== undefined && { input: command.input }),
+    ...(options.signal && { signal: options.signal }),
+    ...(command.killAfterMilliseconds && {
+      killAfterMilliseconds: command.killAfterMilliseconds,
+    }),
+    ...(onStderrLine && { onStderrLine: (line: string) => onStderrLine(redact(line)) }),
+  });
+  if (result.exitCode === 0) return { ok: true, value: result.stdout };
+
+  if (result.startFailure)
+    return failed(
+      `${path} cannot be started.`,
+      result.startFailure.message,
+      'Check that it is built for this machine and that you may run it.',
+    );
+  const failure = classifyHelmError(result.stderr, command);
+  if (result.cancelled)
+    return failed(
+      'helm was cancelled.',
+      failure.detail,
+      'Run this again when you are ready.',
+      'cancelled',
+    );
+  if (result.timedOut)
+    return failed(
+      `helm took longer than ${timeoutMilliseconds / 1000} s.`,
+      failure.detail,
+      'Check what the cluster is doing, then run this again.',
+      'timeout',
+    );
+  if (result.exitCode === undefined && !result.outputTooLong)
+    return failed(
+      'helm was killed by another process.',
+      failure.detail,
+      'Check whether this machine ran out of memory, then run this again.',
+    );
+  return { ok: false, failure };
+}
+
+/** Reads a chart's Chart.yaml or values.yaml. A chart in a directory needs no helm for that. */
+async function show(
+  dependencies: HelmDependencies,
+  what: 'chart' | 'values',
+  chart: ChartSource,
+  options?: HelmCallOptions,
+): Promise<HelmResult<string>> {
+  if (await isChartDirectory(chart)) {
+    const content = await readChartFile(chart, what === 'chart' ? 'Chart.yaml' : 'values.yaml');
+    if (content !== undefined) return { ok: true, value: content };
+    if (what === 'values') return { ok: true, value: '' };
+    const failure = classifyHelmError('Chart.yaml file is missing', {
+      chart: chart.reference,
+    });
+    return { ok: false, failure };
+  }
+
+  return run(
+    dependencies,
+    {
+      args: showArguments(what, chart),
+      lifetime: 'short',
+      limit: limits.render,
+      chart: chart.reference,
+    },
+    options,
+  );
+}
+
+/** Runs a command that changes a release, and retries transient failures. */
+async function runChange(
+  dependencies: HelmDependencies,
+  argumentsFor: (historyMax: number | undefined) => readonly string[],
+  options: UninstallOptions & Pick<RollbackOptions, 'keptRevisions'>,
+  more: Pick<Command, 'input' | 'chart'> = {},
+): Promise<HelmResult<string>> {
+  const { release, namespace, onStderrLine, signal, keptRevisions = 0 } = options;
+  const command: Omit<Command, 'args'> = {
+    lifetime: 'long',
+    limit: limits.change,
+    killAfterMilliseconds: timeToMarkFailed,
+    release,
+    namespace,
+    ...(onStderrLine && { onStderrLine }),
+    ...more,
+  };
+
+  const isTransient = (result: HelmResult<string>) =>
+    !result.ok && result.failure.kind === 'transient';
+  let attempts = 0;
+  const attempt = () => {
+    // Each attempt may add a revision, even if it fails.
+    attempts += 1;
+    const args = argumentsFor(raisedLimit(dependencies.env, keptRevisions + attempts));
+    return run(
+      dependencies,
+      { ...command, args },
+      { ...options, ...(signal && { signal: stopSignal(signal) }) },
+    );
+  };
+  return retry(attempt, isTransient, signal);
 }
 
 /**

@@ -38,82 +38,15 @@ const everyStatus = ['--deployed', '--failed', '--pending', '--uninstalled', '--
  * Reads releases with helm commands, for storage outside the cluster (HELM_DRIVER=sql). The chart's
  * defaults and notes stay empty: these commands do not return them.
  */
-export function createCommandStorage(dependencies: HelmDependencies): ReleaseStorage {
-  const { path, exec, access, env } = dependencies;
-
-  /** Returns helm's output; undefined if the release does not exist. */
-  const run = async (
-    args: readonly string[],
-    signal: AbortSignal | undefined,
-  ): Promise<ApiResult<string | undefined>> => {
-    const result = await exec(path, [...args, ...helmAccessArguments(access)], {
-      env: childEnvironment(env, access, 'short'),
-      timeoutMilliseconds: timeLimit,
-      ...(signal && { signal }),
-    });
-    if (result.exitCode === 0) return { ok: true, value: result.stdout };
-    if (result.cancelled) return fail('cancelled', 'it was cancelled');
-    if (result.timedOut) return fail('timeout', `no answer within ${timeLimit / 1000} s`);
-    const { kind, detail } = classifyHelmError(result.stderr, {});
-    if (kind === 'not-found') return { ok: true, value: undefined };
-    return fail(kind === 'transient' ? 'other' : kind, detail);
-  };
-
-  /** Returns all revisions, newest first; undefined if the release does not exist. */
-  const listRevisions = async (
-    { namespace, name }: ReleaseName,
-    signal: AbortSignal | undefined,
-  ): Promise<ApiResult<ListedRevision[] | undefined>> => {
-    const args = ['history', name, `--namespace=${namespace}`, '--output=json'];
-    const listed = await run(args, signal);
-    if (!listed.ok || listed.value === undefined) return listed as ApiResult<undefined>;
-    const revisions = parseJson(listed.value, historySchema)?.sort(
-      (a, b) => b.revision - a.revision,
-    );
-    return revisions?.length
-      ? { ok: true, value: revisions }
-      : fail('other', 'helm history returned unexpected output');
-  };
-
-  const read = async (
-    { namespace, name }: ReleaseName,
-    listed: ListedRevision,
-    first: ListedRevision | undefined,
-    signal: AbortSignal | undefined,
-  ): Promise<ApiResult<StoredRelease>> => {
-    const scope = [name, `--namespace=${namespace}`, `--revision=${listed.revision}`];
-    const [values, manifest] = await Promise.all([
-      run(['get', 'values', ...scope, '--output=json'], signal),
-      run(['get', 'manifest', ...scope], signal),
-    ]);
-    if (!values.ok) return values;
-    if (!manifest.ok) return manifest;
-    const release: StoredRelease = {
-      name,
-      namespace,
-      revision: listed.revision,
-      status: listed.status,
-      ...splitChart(listed.chart),
-      appVersion: listed.app_version,
-      updated: listed.updated,
-      values: parseJson(values.value ?? '{}', valuesSchema) ?? {},
-      manifest: new Manifest(manifest.value ?? ''),
-      description: listed.description,
-      firstDeployed: (first ?? listed).updated,
-      notes: '',
-      chartValues: {},
-    };
-    notePasswords(release.values);
-    return { ok: true, value: release };
-  };
-
+export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
   const history: ReleaseStorage['history'] = async (release, signal) => {
-    const listed = await listRevisions(release, signal);
+    const listed = await listRevisions(helm, release, signal);
     if (!listed.ok) return listed;
     const revisions = listed.value ?? [];
     const [newest] = revisions;
     if (!newest) return { ok: true, value: undefined };
-    const stored = await read(release, newest, revisions.at(-1), signal);
+
+    const stored = await readRevision(helm, release, newest, revisions.at(-1), signal);
     if (!stored.ok) return stored;
     return {
       ok: true,
@@ -131,13 +64,14 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
   return {
     history,
     async revision(release, signal) {
-      const listed = await listRevisions(release, signal);
+      const listed = await listRevisions(helm, release, signal);
       if (!listed.ok) return listed;
       const found = listed.value?.find(({ revision }) => revision === release.revision);
       return found
-        ? read(release, found, listed.value?.at(-1), signal)
+        ? readRevision(helm, release, found, listed.value?.at(-1), signal)
         : { ok: true, value: undefined };
     },
+
     chart: async () => notInCluster,
     change: async () => notInCluster,
     forget: async () => notInCluster,
@@ -146,12 +80,18 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
     mark: async () => {},
     unmark: async () => {},
     rememberMarks: async () => async () => {},
+
     async list({ namespace, chartName }, signal) {
       const scope = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;
-      const listed = await run(['list', scope, ...everyStatus, '--max=0', '--output=json'], signal);
+      const listed = await run(
+        helm,
+        ['list', scope, ...everyStatus, '--max=0', '--output=json'],
+        signal,
+      );
       if (!listed.ok) return listed;
       const found = parseJson(listed.value ?? '', listSchema);
       if (!found) return fail('other', 'helm list returned unexpected output');
+
       const wanted = found.filter(
         ({ chart }) => chartName === undefined || splitChart(chart).chartName === chartName,
       );
@@ -164,6 +104,77 @@ export function createCommandStorage(dependencies: HelmDependencies): ReleaseSto
       return { ok: true, value: sortReleases(releases) };
     },
   };
+}
+
+/** Returns helm's output; undefined if the release does not exist. */
+async function run(
+  { path, exec, access, env }: HelmDependencies,
+  args: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<ApiResult<string | undefined>> {
+  const result = await exec(path, [...args, ...helmAccessArguments(access)], {
+    env: childEnvironment(env, access, 'short'),
+    timeoutMilliseconds: timeLimit,
+    ...(signal && { signal }),
+  });
+  if (result.exitCode === 0) return { ok: true, value: result.stdout };
+
+  if (result.cancelled) return fail('cancelled', 'it was cancelled');
+  if (result.timedOut) return fail('timeout', `no answer within ${timeLimit / 1000} s`);
+  const { kind, detail } = classifyHelmError(result.stderr, {});
+  if (kind === 'not-found') return { ok: true, value: undefined };
+  return fail(kind === 'transient' ? 'other' : kind, detail);
+}
+
+/** Returns all revisions, newest first; undefined if the release does not exist. */
+async function listRevisions(
+  helm: HelmDependencies,
+  { namespace, name }: ReleaseName,
+  signal: AbortSignal | undefined,
+): Promise<ApiResult<ListedRevision[] | undefined>> {
+  const args = ['history', name, `--namespace=${namespace}`, '--output=json'];
+  const listed = await run(helm, args, signal);
+  if (!listed.ok || listed.value === undefined) return listed as ApiResult<undefined>;
+
+  const revisions = parseJson(listed.value, historySchema)?.sort((a, b) => b.revision - a.revision);
+  return revisions?.length
+    ? { ok: true, value: revisions }
+    : fail('other', 'helm history returned unexpected output');
+}
+
+/** Reads the values and the manifest of a revision that `helm history` has listed. */
+async function readRevision(
+  helm: HelmDependencies,
+  { namespace, name }: ReleaseName,
+  listed: ListedRevision,
+  first: ListedRevision | undefined,
+  signal: AbortSignal | undefined,
+): Promise<ApiResult<StoredRelease>> {
+  const scope = [name, `--namespace=${namespace}`, `--revision=${listed.revision}`];
+  const [values, manifest] = await Promise.all([
+    run(helm, ['get', 'values', ...scope, '--output=json'], signal),
+    run(helm, ['get', 'manifest', ...scope], signal),
+  ]);
+  if (!values.ok) return values;
+  if (!manifest.ok) return manifest;
+
+  const release: StoredRelease = {
+    name,
+    namespace,
+    revision: listed.revision,
+    status: listed.status,
+    ...splitChart(listed.chart),
+    appVersion: listed.app_version,
+    updated: listed.updated,
+    values: parseJson(values.value ?? '{}', valuesSchema) ?? {},
+    manifest: new Manifest(manifest.value ?? ''),
+    description: listed.description,
+    firstDeployed: (first ?? listed).updated,
+    notes: '',
+    chartValues: {},
+  };
+  notePasswords(release.values);
+  return { ok: true, value: release };
 }
 
 /** "xerv-0.1.0-rc.1" is version 0.1.0-rc.1 of the chart xerv. */

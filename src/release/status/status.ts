@@ -21,6 +21,7 @@ import { unfinishedProblems } from '../record/unfinished-change.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import {
   lastWorkingRevision,
+  type Revisions,
   readRevision,
   readRevisions,
   stateOf,
@@ -28,6 +29,7 @@ import {
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
+import type { Snapshot } from '../rollout/snapshot.ts';
 import { findOutdated } from '../start-inputs/outdated.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
@@ -37,8 +39,8 @@ import { versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
-import { judgeHealth, withoutPause } from './health.ts';
-import { objectProblems, readObjectStates } from './object-states.ts';
+import { type Health, judgeHealth, withoutPause } from './health.ts';
+import { type ObjectState, objectProblems, readObjectStates } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import type { ReleaseStatus } from './release-status.ts';
@@ -122,10 +124,13 @@ function readByKind(
     : readAbsentRelease(deps, empty, state, signal);
 }
 
+type RecordedState = TargetState & { readonly history: ReleaseHistory };
+
+/** Reads the status of a release that helm has a record of. */
 async function readRecordedRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  state: TargetState & { readonly history: ReleaseHistory },
+  state: RecordedState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
   const { target } = empty;
@@ -139,34 +144,16 @@ async function readRecordedRelease(
   ]);
   const leftRoutes = findLeftRoutes(current, objects);
   const routes = leftRoutes.map(({ object }) => object);
-  const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
-  const known = {
-    ...empty,
-    release: { revision, status, chartName, chartVersion, appVersion, updated },
-    version: versionIn(objects),
-    backend: backendOf(objects),
-    mesh: meshOf(newest),
-    autoscaler: autoscalerOf(objects),
-    ledger: allClaims.ok ? allClaims.value : [],
-    notices: [
-      ...(state.namespace === 'terminating'
-        ? [namespaceEnding(target, allClaims.ok ? allClaims.value : [])]
-        : []),
-      ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
-      ...describeNewerChart(newest),
-    ],
-  };
+
+  const known = describeRecord(empty, state, allClaims.ok ? allClaims.value : []);
   if (!read.ok) {
     const doing = `read the pods of release ${target.release}`;
     const problem = describeApiFailure(read.failure, { doing, access: deps.access });
     const notices = [...known.notices, ...recoveryNotices(state.history, target, deps.now())];
-    return {
-      ...known,
-      notices,
-      summary: describeState(state.history, target),
-      problems: [problem],
-    };
+    const summary = describeState(state.history, target);
+    return { ...known, notices, summary, problems: [problem] };
   }
+
   const now = deps.now();
   const [snapshot, xerv, revisions, addresses, outdated, waiting, own, left] = await Promise.all([
     looksWrong(read.value, now)
@@ -181,27 +168,26 @@ async function readRecordedRelease(
     readLeftWorkloads(deps, target, current, signal),
   ]);
   const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
-  const hasRun = stateOf(revisions, revision) === 'ran';
+
+  const hasRun = stateOf(revisions, newest.revision) === 'ran';
   const progress = hasRun ? withoutPause(snapshot) : snapshot;
   const rollout = rolloutState(progress, now);
-  const short = await findShortfall(deps.api, target, objects, { ...rollout, now }, signal);
+  const shortfall = await findShortfall(deps.api, target, objects, { ...rollout, now }, signal);
+
   const hasFault = looksWrong(snapshot, now);
   const ran = hasFault
     ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
     : newest;
   const failing = { values: newest.values as Tree, ran };
   const possibleCauses = findPossibleCauses(snapshot, { target, now, failing });
-  const ends = state.namespace === 'terminating';
-  const wrong = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
-  const unfinished = unfinishedProblems(
-    newest,
-    target,
-    (name) => snapshot.workloads.find((one) => one.name === name)?.live,
-  );
-  const judged = judgeHealth(newest, progress, possibleCauses, now);
-  const latest = judgeRevision(revisions, judged.health, target);
-  const seen = ends || latest.isFailing || wrong.length > 0 ? 'failing' : judged.health;
-  const health = seen === 'healthy' && unfinished.length > 0 ? 'progressing' : seen;
+  const podHealth = judgeHealth(newest, progress, possibleCauses, now);
+  const { health, latest, problems } = judgeRelease(target, state, {
+    podHealth: podHealth.health,
+    snapshot,
+    states,
+    revisions,
+  });
+
   const callers = callersOf(
     [...liveObjectsOf(states), ...routes],
     [...runningSpecs(snapshot), ...left.specs],
@@ -216,17 +202,18 @@ async function readRecordedRelease(
     hasPipelines: hasPipelines(xerv),
     possibleCauses,
   });
+
   return {
     ...known,
     ...running,
     workloads: [...running.workloads, ...left.workloads],
     pods: [...running.pods, ...left.pods],
     health,
-    summary: `${latest.summary} ${describeRollout(rollout, judged)}.`,
+    summary: `${latest.summary} ${describeRollout(rollout, podHealth)}.`,
     rollout: latest.rollout,
     outdated: stale,
     xerv,
-    problems: [...wrong, ...unfinished],
+    problems,
     notices: [
       ...known.notices,
       ...recoveryNotices(revisions, target, now),
@@ -234,7 +221,7 @@ async function readRecordedRelease(
       ...describeRecentEnds(snapshot, target, now),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),
-      ...(short && short.state !== 'scaling' ? [short.message] : []),
+      ...(shortfall && shortfall.state !== 'scaling' ? [shortfall.message] : []),
       ...waiting,
       ...stale,
       ...outdated.movingTags,
@@ -242,6 +229,59 @@ async function readRecordedRelease(
       ...running.notices,
     ],
   };
+}
+
+/** The part of the status that is known even if the pods cannot be read. */
+function describeRecord(
+  empty: ReleaseStatus,
+  state: RecordedState,
+  ledger: ReleaseStatus['ledger'],
+): ReleaseStatus {
+  const { target } = empty;
+  const { newest } = state.history;
+  const objects = newest.manifest.objects;
+  const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
+  return {
+    ...empty,
+    release: { revision, status, chartName, chartVersion, appVersion, updated },
+    version: versionIn(objects),
+    backend: backendOf(objects),
+    mesh: meshOf(newest),
+    autoscaler: autoscalerOf(objects),
+    ledger,
+    notices: [
+      ...(state.namespace === 'terminating' ? [namespaceEnding(target, ledger)] : []),
+      ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
+      ...describeNewerChart(newest),
+    ],
+  };
+}
+
+interface Observations {
+  readonly podHealth: Health;
+  readonly snapshot: Snapshot;
+  readonly states: readonly ObjectState[];
+  readonly revisions: Revisions;
+}
+
+/** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
+function judgeRelease(
+  target: Target,
+  { namespace, history }: RecordedState,
+  { podHealth, snapshot, states, revisions }: Observations,
+) {
+  const faults = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
+  const unfinishedChanges = unfinishedProblems(
+    history.newest,
+    target,
+    (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
+  );
+  const latest = judgeRevision(revisions, podHealth, target);
+
+  let health = podHealth;
+  if (namespace === 'terminating' || latest.isFailing || faults.length > 0) health = 'failing';
+  else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
+  return { health, latest, problems: [...faults, ...unfinishedChanges] };
 }
 
 function describeNewerChart({ chartName, chartVersion }: Release): string[] {
@@ -275,11 +315,13 @@ async function readAbsentRelease(
       problems: [describeApiFailure(workloads.failure, { doing, access: deps.access })],
     };
   }
+
   const ends = namespace === 'terminating';
   const [elsewhere, held] = await Promise.all([
     findOtherReleases(deps, target, signal),
     ends ? findNamespaceHolders(deps.api, target, signal) : [],
   ]);
+
   const problem = nothingInstalled(target, 'status', elsewhere);
   const left = keptData?.ok ? keptData.value : [];
   // A PVC that never got a volume holds nothing.

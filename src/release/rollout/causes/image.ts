@@ -140,6 +140,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
   return containersOf(pod).flatMap((status): PossibleCause[] => {
     const waiting = status.state.waiting;
     if (!waiting?.reason || !imageReasons.has(waiting.reason)) return [];
+
     const image =
       allContainersOf(pod.spec).find(({ name }) => name === status.name)?.image ??
       status.image ??
@@ -153,13 +154,14 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const own = waiting.message ? [`${waiting.reason}: ${oneLine(waiting.message)}`] : [];
     // The kubelet reports one failure several times; the longest report has all of it.
     const [longest] = [...own, ...events.map(quoteEvent)].sort((a, b) => b.length - a.length);
+
     const values = valuesOfContainer(pod, status.name, context);
-    const kind = classify(said.join('\n'), pod, status.name, image, values);
+    const failure = classify({ said: said.join('\n'), pod, container: status.name, image, values });
     return [
       {
         key: `${pod.metadata.uid}/${status.name}/image`,
         group: `image ${image} ${values?.image.path}`,
-        settles: kind.final ? 'now' : 'image',
+        settles: failure.final ? 'now' : 'image',
         // The user has not chosen the default image, so no value of theirs is wrong.
         ...(!(image === defaultImage && hasXervImage(values)) && {
           suspect: { pod, fields: [containerField(pod, status.name, context.snapshot, 'image')] },
@@ -171,12 +173,12 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           [containerValues]: values,
           [nodeName]: pod.spec.nodeName,
           [nodeArchitecture]: architectureOf(pod, context),
-          message: `${nameBriefly(pod, status.name, context.snapshot)} cannot start: ${kind.message(image)}`,
+          message: `${nameBriefly(pod, status.name, context.snapshot)} cannot start: ${failure.message(image)}`,
           evidence: [
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest ? [longest] : []),
           ],
-          next: kind.next(context),
+          next: failure.next(context),
         },
       },
     ];
@@ -189,53 +191,83 @@ interface ImageFailure {
   readonly next: (context: CauseContext) => string;
 }
 
+/** A container whose image cannot be pulled. */
+interface FailedPull {
+  /** What the kubelet reports, in the container's status and in events. */
+  readonly said: string;
+  readonly pod: Pod;
+  readonly container: string;
+  readonly image: string;
+  readonly values: ContainerValues | undefined;
+}
+
+const isDefaultImage = ({ image, values }: FailedPull): boolean =>
+  image === defaultImage && hasXervImage(values);
+
+const isAbsent = (said: string): boolean =>
+  [refused, missing, neverPulled].some((answer) => answer.test(said));
+
+const registryName = ({ image }: FailedPull): string => registryOf(image) ?? 'docker.io';
+
 /** What blocks the pull: the node, its network, or the registry. */
-function classify(
-  said: string,
-  pod: Pod,
-  container: string,
-  name: string,
-  values: ContainerValues | undefined,
-): ImageFailure {
-  const { spec } = pod;
-  const registry = registryOf(name) ?? 'docker.io';
-  const chooseImage = (context: CauseContext) =>
-    adviseImage('Choose an image that exists', pod, container, context);
-  const isDefault = name === defaultImage && hasXervImage(values);
-  const build = (context: CauseContext) =>
-    adviseBuild(context.target, architectureOf(pod, context), (built) =>
-      // A local cluster gets the image without a pull, so its policy can stay.
-      upgradeWithImage(
-        context,
-        values && !isLocalCluster(context.target) ? values : xervValues,
-        built,
-      ),
-    );
-  const otherRegistry = (context: CauseContext) =>
-    isDefault
-      ? `\nThe default image may not be published at all.\n${build(context)}`
-      : ` ${adviseImage('Or use a copy in a registry that the nodes reach', pod, container, context)}`;
-  const isAbsent = [refused, missing, neverPulled].some((answer) => answer.test(said));
+function classify(pull: FailedPull): ImageFailure {
+  const { said, pod, container, values } = pull;
   // No registry has this name, so nothing that Docker Hub answers is the cause.
-  if (name === localImage && hasXervImage(values) && !wrongPlatform.test(said)) {
-    const policy = allContainersOf(spec).find((one) => one.name === container)?.imagePullPolicy;
-    if (policy === 'Always')
-      return {
-        final: isAbsent,
-        message: (image) =>
-          `the pull policy Always keeps its node from using the local image ${image}`,
-        next: (context) =>
-          advise(
-            'Change the policy',
-            upgradeWithValues(context, [[['image', 'pullPolicy'], 'IfNotPresent']]),
-          ),
-      };
+  if (pull.image === localImage && hasXervImage(values) && !wrongPlatform.test(said))
+    return explainLocalImage(pull);
+
+  const connectionFailure = explainRegistryConnection(pull);
+  if (connectionFailure) return connectionFailure;
+
+  const isDefault = isDefaultImage(pull);
+  const build = (context: CauseContext) => adviseOwnBuild(pull, context);
+  if (wrongPlatform.test(said))
+    return { ...wrongArchitecture(pod, container), ...(isDefault && { next: build }) };
+  // ghcr.io denies access to an image that does not exist, so credentials would not help.
+  if (isDefault && !malformed.test(said) && !unsigned.test(said))
     return {
-      final: isAbsent,
-      message: (image) => `its node does not have the image ${image}`,
-      next: (context) => [build(context), ...localImageNotes(context.target)].join('\n'),
+      final: isAbsent(said),
+      message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
+      next: build,
     };
-  }
+
+  if (isNeverPulled(pod, container)) return notOnNode(pod, container, pull.image);
+  return explainRegistryAnswer(pull);
+}
+
+/** Explains why a node does not use the image that was built for a local cluster. */
+function explainLocalImage(pull: FailedPull): ImageFailure {
+  const { said, pod, container } = pull;
+  const policy = allContainersOf(pod.spec).find((one) => one.name === container)?.imagePullPolicy;
+  if (policy === 'Always')
+    return {
+      final: isAbsent(said),
+      message: (image) =>
+        `the pull policy Always keeps its node from using the local image ${image}`,
+      next: (context) =>
+        advise(
+          'Change the policy',
+          upgradeWithValues(context, [[['image', 'pullPolicy'], 'IfNotPresent']]),
+        ),
+    };
+
+  return {
+    final: isAbsent(said),
+    message: (image) => `its node does not have the image ${image}`,
+    next: (context) =>
+      [adviseOwnBuild(pull, context), ...localImageNotes(context.target)].join('\n'),
+  };
+}
+
+/** Explains a failure that is not about the image: a rate limit, TLS, or the network. */
+function explainRegistryConnection(pull: FailedPull): ImageFailure | undefined {
+  const { said, pod, container } = pull;
+  const registry = registryName(pull);
+  const otherRegistry = (context: CauseContext) =>
+    isDefaultImage(pull)
+      ? `\nThe default image may not be published at all.\n${adviseOwnBuild(pull, context)}`
+      : ` ${adviseImage('Or use a copy in a registry that the nodes reach', pod, container, context)}`;
+
   if (rateLimit.test(said))
     return {
       final: false,
@@ -246,11 +278,12 @@ function classify(
           withPullSecret(context),
         ),
     };
+
   if (certificateNotYetValid.test(said))
     return {
       final: false,
       message: () => `the clock of its node is behind, so the node does not trust ${registry}`,
-      next: () => `Set the clock of node ${spec.nodeName ?? ''}, or use another node.`,
+      next: () => `Set the clock of node ${pod.spec.nodeName ?? ''}, or use another node.`,
     };
   if (plainHttp.test(said) || badCertificate.test(said))
     return {
@@ -262,6 +295,7 @@ function classify(
       next: (context) =>
         `Ask a cluster admin to set up the registry on the nodes, as in /etc/containerd/certs.d/${registry}/hosts.toml.${otherRegistry(context)}`,
     };
+
   if (unreachable.test(said))
     return {
       final: false,
@@ -269,17 +303,14 @@ function classify(
       next: (context) =>
         `Check the DNS, firewall and proxy of the nodes, not of this machine.${otherRegistry(context)}`,
     };
-  if (wrongPlatform.test(said))
-    return { ...wrongArchitecture(pod, container), ...(isDefault && { next: build }) };
-  // ghcr.io denies access to an image that does not exist, so credentials would not help.
-  if (isDefault && !malformed.test(said) && !unsigned.test(said))
-    return {
-      final: isAbsent,
-      message: (image) => `${describePull(said, image)}. XERV’s default image may not be published`,
-      next: build,
-    };
-  if (isNeverPulled(pod, container)) return notOnNode(pod, container, name);
-  const secrets = spec.imagePullSecrets.map(({ name }) => name);
+  return undefined;
+}
+
+/** Explains an image that is denied, missing or misnamed. Anything else gets general advice. */
+function explainRegistryAnswer(pull: FailedPull): ImageFailure {
+  const { said, pod, container } = pull;
+  const registry = registryName(pull);
+  const secrets = pod.spec.imagePullSecrets.map(({ name }) => name);
   if (isRefused(said) && secrets.length > 0)
     return {
       final: true,
@@ -297,6 +328,9 @@ function classify(
         'Create a Secret of type kubernetes.io/dockerconfigjson with the registry’s credentials, ' +
         advise('and name it', withPullSecret(context)),
     };
+
+  const chooseImage = (context: CauseContext) =>
+    adviseImage('Choose an image that exists', pod, container, context);
   if (missing.test(said))
     return {
       final: true,
@@ -309,6 +343,7 @@ function classify(
       message: (image) => `“${image}” is not a valid image reference`,
       next: chooseImage,
     };
+
   return {
     final: unsigned.test(said),
     message: (image) => `its image ${image} cannot be pulled`,
@@ -317,6 +352,18 @@ function classify(
         ? adviseImage('Choose an image that the node can pull', pod, container, context)
         : `See what the node reports: ${kubectlCommand(context.target, 'describe', 'pod', pod.metadata.name)}`,
   };
+}
+
+/** Says how to build XERV's image for the pod's node, and how to upgrade to it. */
+function adviseOwnBuild({ pod, values }: FailedPull, context: CauseContext): string {
+  return adviseBuild(context.target, architectureOf(pod, context), (built) =>
+    // A local cluster gets the image without a pull, so its policy can stay.
+    upgradeWithImage(
+      context,
+      values && !isLocalCluster(context.target) ? values : xervValues,
+      built,
+    ),
+  );
 }
 
 function describePull(said: string, image: string): string {

@@ -12,35 +12,49 @@ export interface KnownPipeline {
   readonly definition?: string | undefined;
 }
 
-/** Fields with their defaults. Like XERV, it drops all others. */
-function fields<Shape extends Record<string, z.ZodMiniType>>(
+/**
+ * Builds the schema of a YAML map. Like XERV, it drops unknown fields.
+ *
+ * @param defaults fields that take any value, each with the value to use if it is missing or null
+ * @param nestedFields fields that have a schema of their own
+ */
+function mapSchema<Shape extends Record<string, z.ZodMiniType>>(
   defaults: Readonly<Record<string, unknown>>,
-  shape?: Shape,
+  nestedFields?: Shape,
 ) {
-  const plain = Object.entries(defaults).map(([key, value]) => [
+  const plainFields = Object.entries(defaults).map(([key, fallback]) => [
     key,
-    z.pipe(
-      z.optional(z.unknown()),
-      z.transform((given) => given ?? value),
-    ),
+    anyValueOr(fallback),
   ]);
-  return z.object({ ...Object.fromEntries(plain), ...shape });
+  return z.object({ ...Object.fromEntries(plainFields), ...nestedFields });
 }
 
-const retry = fields({
+const anyValueOr = (fallback: unknown) =>
+  z.pipe(
+    z.optional(z.unknown()),
+    z.transform((value) => value ?? fallback),
+  );
+
+const retry = mapSchema({
   max_attempts: 3,
   initial_delay_ms: 1000,
   max_delay_ms: 30_000,
   backoff_multiplier: 2,
   jitter: true,
 });
-const node = fields(
+const node = mapSchema(
   { type: null, config: null, description: null, enabled: true, timeout_ms: null, labels: {} },
   { retry: z._default(z.nullable(retry), null) },
 );
-const trigger = fields({ id: null, type: null, params: null, enabled: true, description: null });
-const edge = fields({ from: null, to: null, condition: null, loop_back: false, description: null });
-const settings = fields({
+const trigger = mapSchema({ id: null, type: null, params: null, enabled: true, description: null });
+const edge = mapSchema({
+  from: null,
+  to: null,
+  condition: null,
+  loop_back: false,
+  description: null,
+});
+const settings = mapSchema({
   max_concurrent_executions: 100,
   execution_timeout_ms: 60_000,
   circuit_breaker_threshold: 0.05,
@@ -52,8 +66,8 @@ const settings = fields({
   env: {},
 });
 
-/** A definition as XERV returns it, after xerv-core/src/flow. */
-const completed = fields(
+/** A definition as XERV returns it. The fields and defaults come from xerv-core/src/flow. */
+const definitionSchema = mapSchema(
   { name: null, version: '1.0', description: null, metadata: null },
   {
     triggers: z._default(z.array(trigger), []),
@@ -63,16 +77,16 @@ const completed = fields(
   },
 );
 
-/** A definition as data, as it is written; empty if it is no YAML map. */
-function readWritten(text: string): Tree {
+/** Parses a definition without adding defaults. Returns an empty tree if it is not a YAML map. */
+function parseDefinition(text: string): Tree {
   try {
-    const given = z.parse(z.looseObject({}), parse(text, { logLevel: 'error' }));
+    const fields = z.parse(z.looseObject({}), parse(text, { logLevel: 'error' }));
     // XERV reads these as text: `version: 1.0` is "1.0", not 1.
     const { name, version } = parse(text, { schema: 'failsafe', logLevel: 'error' });
     return {
-      ...given,
-      ...(given.name ? { name } : {}),
-      ...(given.version ? { version } : {}),
+      ...fields,
+      ...(fields.name ? { name } : {}),
+      ...(fields.version ? { version } : {}),
     } as Tree;
   } catch {
     return {};
@@ -80,15 +94,15 @@ function readWritten(text: string): Tree {
 }
 
 /** Adds XERV's defaults. Undefined if the definition has a shape that XERV rejects. */
-const complete = (written: Tree) => z.safeParse(completed, written).data as Tree | undefined;
+const withDefaults = (tree: Tree) => z.safeParse(definitionSchema, tree).data as Tree | undefined;
 
-/** A definition as data, with XERV's defaults if it has a valid shape. */
+/** Parses a definition, and adds XERV's defaults if its shape is valid. */
 function readDefinition(text: string): Tree {
-  const written = readWritten(text);
-  return complete(written) ?? written;
+  const tree = parseDefinition(text);
+  return withDefaults(tree) ?? tree;
 }
 
-/** Undefined if the text is no definition. */
+/** Returns the pipeline's name, or undefined if the text has none. */
 export function nameOf(definition: string): string | undefined {
   return getNode(readDefinition(definition), ['name'])?.toString();
 }
@@ -98,33 +112,46 @@ export function hasNodes(definition: string): boolean {
   return Object.keys(getNode(readDefinition(definition), ['nodes']) ?? {}).length > 0;
 }
 
-/** Whether XERV gives a definition this id. The crate's ids all end with `@v1`. */
+/**
+ * Whether XERV gives a definition this id. An id is the name and the major version, as in
+ * `hello@v2`, but the crate xerv-cli 0.1.0 ends every id with `@v1`.
+ */
 export function defines(definition: string, id: string): boolean {
   const { name, version } = readDefinition(definition);
   const major = /^v?(\d+)/i.exec(String(version))?.[1] ?? 1;
   return name != null && [`${name}@v1`, `${name}@v${major}`].includes(id);
 }
 
-/** Whether a pod's pipeline is the one of this definition. Without a definition of its own, its id decides. */
-export function isSamePipeline(held: KnownPipeline, definition: string): boolean {
-  return held.definition === undefined
-    ? defines(definition, held.pipeline ?? '')
-    : areEqual(readDefinition(held.definition), readDefinition(definition));
+/** Whether a pod's pipeline has this definition. Compares ids if the pod returns no definition. */
+export function isSamePipeline(podPipeline: KnownPipeline, definition: string): boolean {
+  return podPipeline.definition === undefined
+    ? defines(definition, podPipeline.pipeline ?? '')
+    : areEqual(readDefinition(podPipeline.definition), readDefinition(definition));
 }
 
-/** The keys in which two definitions differ, without their values: those may be passwords. */
+/** Lists the keys in which two definitions differ. It leaves out values, which may be passwords. */
 export function changedKeys(before: string, after: string): string[] {
-  const written = [before, after].map(readWritten);
-  const [first, second] = written.map(complete);
-  // Defaults on only one side would look like changes. Without a change in them, a key may be mistyped.
-  const [one = {}, other = {}] =
-    first && second && !areEqual(first, second) ? [first, second] : written;
+  const trees = treesToCompare(parseDefinition(before), parseDefinition(after));
+
   // A new or removed node is one change, not one for each of its defaults.
-  const isShared = (name: unknown) =>
-    [one, other].every((tree) => getNode(tree, ['nodes', String(name)]));
-  const paths = diffTrees(one, other).map(({ path }) =>
-    path[0] === 'nodes' && !isShared(path[1]) ? path.slice(0, 2) : path,
-  );
-  const distinct = new Map(paths.map((path) => [printPath(path), path]));
-  return summarisePaths([...distinct.values()]).map(printPath);
+  const isNodeInBoth = (name: unknown) =>
+    trees.every((tree) => getNode(tree, ['nodes', String(name)]));
+  const paths = diffTrees(...trees).map(({ path }) => {
+    const [section, nodeName] = path;
+    return section === 'nodes' && !isNodeInBoth(nodeName) ? path.slice(0, 2) : path;
+  });
+
+  const uniquePaths = new Map(paths.map((path) => [printPath(path), path]));
+  return summarisePaths([...uniquePaths.values()]).map(printPath);
+}
+
+/** Chooses whether to compare two definitions as XERV reads them, or as they are written. */
+function treesToCompare(before: Tree, after: Tree): [Tree, Tree] {
+  const fullBefore = withDefaults(before);
+  const fullAfter = withDefaults(after);
+  // Defaults on only one side would look like changes.
+  if (!fullBefore || !fullAfter) return [before, after];
+  // If XERV sees no change, the user may have mistyped a key, which only the written form shows.
+  if (areEqual(fullBefore, fullAfter)) return [before, after];
+  return [fullBefore, fullAfter];
 }

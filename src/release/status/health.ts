@@ -22,7 +22,10 @@ export interface ReleaseHealth {
   readonly waitedSeconds?: number;
 }
 
-/** A pod that is not ready may still be starting, so it is a fault only after some minutes. */
+/**
+ * Judges a release by helm's status and by its pods. A pod that is not ready may still be starting,
+ * so it fails the release only if the cause is clear, or once it has had its time to start.
+ */
 export function judgeHealth(
   release: Pick<Release, 'status' | 'updated'>,
   snapshot: Snapshot,
@@ -30,23 +33,39 @@ export function judgeHealth(
   now: number,
 ): ReleaseHealth {
   const { status } = release;
-  const isClear = ({ settles, diagnosis: { cause } }: PossibleCause) =>
-    settles !== 'never' && cause !== 'not-ready' && cause !== 'unknown';
-  const waits = snapshot.workloads.flatMap((workload) => {
-    const { done } = rolloutState({ ...snapshot, workloads: [workload] }, now);
-    if (!workload.live || (done && !isPending(status))) return [];
-    const since = Math.max(Date.parse(release.updated) || 0, lastChange(workload));
-    return [{ seconds: (now - since) / 1000, limit: startSeconds(workload.live) }];
-  });
-  const overdue = waits.filter(({ seconds, limit }) => seconds > limit);
-  if (overdue.length > 0)
-    return {
-      health: 'failing',
-      waitedSeconds: Math.max(...overdue.map(({ seconds }) => seconds)),
-    };
-  if (possibleCauses.some(isClear) || status === 'failed' || status === 'uninstalling')
+  // While helm is still at work, no workload counts as finished.
+  const unfinishedWorkloads = snapshot.workloads.filter(
+    (workload) =>
+      isPending(status) || !rolloutState({ ...snapshot, workloads: [workload] }, now).done,
+  );
+  const waits = unfinishedWorkloads.flatMap(
+    (workload) => measureWait(workload, release, now) ?? [],
+  );
+
+  const overdueSeconds = waits.filter(({ isOverdue }) => isOverdue).map(({ seconds }) => seconds);
+  if (overdueSeconds.length > 0)
+    return { health: 'failing', waitedSeconds: Math.max(...overdueSeconds) };
+
+  if (possibleCauses.some(isClearFault) || status === 'failed' || status === 'uninstalling')
     return { health: 'failing' };
-  return { health: waits.length === 0 && !isPending(status) ? 'healthy' : 'progressing' };
+  return { health: waits.length > 0 || isPending(status) ? 'progressing' : 'healthy' };
+}
+
+/** Whether a cause names a fault, rather than something that a healthy start can show, too. */
+function isClearFault({ settles, diagnosis: { cause } }: PossibleCause): boolean {
+  return settles !== 'never' && cause !== 'not-ready' && cause !== 'unknown';
+}
+
+/** Measures how long a workload has made no progress. Returns undefined if it does not exist. */
+function measureWait(
+  workload: WorkloadSnapshot,
+  release: Pick<Release, 'updated'>,
+  now: number,
+): { readonly seconds: number; readonly isOverdue: boolean } | undefined {
+  if (!workload.live) return undefined;
+  const waitStart = Math.max(Date.parse(release.updated) || 0, lastProgressTime(workload));
+  const seconds = (now - waitStart) / 1000;
+  return { seconds, isOverdue: seconds > startSeconds(workload.live) };
 }
 
 /**
@@ -63,24 +82,24 @@ export function withoutPause(snapshot: Snapshot): Snapshot {
   return { ...snapshot, workloads };
 }
 
-/**
- * When a workload last got closer to its goal, in milliseconds since the epoch: since when the new
- * pod that waits longest is not ready or, if there is none, when any pod last came, went or changed.
- */
-function lastChange(workload: WorkloadSnapshot): number {
-  const starting = workload.pods.filter(
+/** When a workload last got closer to its goal, in milliseconds since the epoch. */
+function lastProgressTime(workload: WorkloadSnapshot): number {
+  const startingPods = workload.pods.filter(
     (pod) =>
       isCurrentPod(workload, pod) &&
       !isPodReady(pod) &&
       !pod.metadata.deletionTimestamp &&
       !hasEnded(pod),
   );
-  if (starting.length > 0) return Math.min(...starting.map(changeTime));
+  // The pod that has waited longest decides, so that newer pods cannot hide a stuck one.
+  if (startingPods.length > 0) return Math.min(...startingPods.map(podChangeTime));
+
   const specification = workload.live ? specificationTime(workload.live) : 0;
-  return Math.max(specification, ...workload.pods.map(changeTime));
+  return Math.max(specification, ...workload.pods.map(podChangeTime));
 }
 
-function changeTime({ metadata, status }: Pod): number {
+/** When a pod was created, was deleted or changed its readiness, whichever came last. */
+function podChangeTime({ metadata, status }: Pod): number {
   const ready = status.conditions.find(({ type }) => type === 'Ready');
   const times = [metadata.creationTimestamp, metadata.deletionTimestamp, ready?.lastTransitionTime];
   return Math.max(0, ...times.map((time) => (time ? Date.parse(time) : 0)));

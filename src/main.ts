@@ -46,6 +46,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     (folder) => existsSync(join(folder, 'Chart.yaml')),
     (name) => existsSync(join(packageRoot, 'presets', `${name}.yaml`)),
   );
+
   const terminal = detectTerminal(proc, parsed.flags);
   const palette = createPalette(terminal);
   const showOnStderr = sayOn(proc.stderr, terminal);
@@ -61,6 +62,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     proc.stdout.write(answer);
     return;
   }
+
   const usesWizard = opensWizard(parsed, terminal);
   const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
   // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
@@ -69,6 +71,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const cleanup = createCleanup();
   proc.on('exit', () => cleanup.run());
   for (const notice of [...warnings, ...invocation.notices]) showOnStderr(`${notice}\n`);
+
   const { signal } = cancellation;
   const show = sayOn(proc.stdout, terminal);
   const output = new AbortController();

@@ -6,7 +6,7 @@ import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { findOtherServer } from '../cli/helm/variables.ts';
 import { commandTarget, typedCommand } from '../cli/own-command.ts';
 import { openApi } from '../cluster/api/connection.ts';
-import { createHelm } from '../cluster/helm/helm.ts';
+import { createHelm, type HelmDependencies } from '../cluster/helm/helm.ts';
 import { historyLimitOf } from '../cluster/helm/history-limit.ts';
 import { openReleaseStorage } from '../cluster/helm/storage/releases.ts';
 import { readIdentity } from '../cluster/kubeconfig/identity.ts';
@@ -55,6 +55,7 @@ export async function openSession(
   const { targetFlags, helmPath, kubectl, resolved } = await findAccess(context, earlier);
   const { namespace, release, timeoutSeconds, historyMax } = targetFlags;
   const { access } = resolved;
+
   const exec = createExec(debug);
   const onStderrLine = (line: string) => showOnStderr(`${line}\n`);
   const api = openApi(access, { kubectl, exec, env, onStderrLine, debug });
@@ -63,45 +64,48 @@ export async function openSession(
     removeCleanup();
     await api.close();
   };
+
   try {
     const helmEnv = { ...env, ...(historyMax && { HELM_MAX_HISTORY: historyMax }) };
     const helmDependencies = { path: helmPath, exec, access, env: helmEnv };
     const helm = createHelm(helmDependencies);
-    const given = commandTarget(
+
+    const flagTarget = commandTarget(
       { ...invocation, flags },
       { context: resolved.contextName, namespace, release },
     );
     // In a pod there is no kubeconfig context that printed commands could name.
-    const named =
-      access.context === undefined ? { ...given, flags: { ...given.flags, context: [] } } : given;
+    const printedTarget =
+      access.context === undefined
+        ? { ...flagTarget, flags: { ...flagTarget.flags, context: [] } }
+        : flagTarget;
     const [version, identity] = await Promise.all([
       helm.version({ signal }),
-      readIdentity(api, { namespace, access, target: named, signal }),
+      readIdentity(api, { namespace, access, target: printedTarget, signal }),
     ]);
     signal.throwIfAborted();
+
     const reader = { api, access, releases: openReleaseStorage(api, helmDependencies) };
     const target: Target = {
-      ...named,
-      namespace: await chooseNamespace(context, reader, named),
+      ...printedTarget,
+      namespace: await chooseNamespace(context, reader, printedTarget),
       server: access.server ?? 'unknown address',
       ...identity,
     };
-    const writerFor = (writes: Writes): ReleaseWriter => {
-      const noted = noteApiWrites(api, writes);
-      const releases = openReleaseStorage(noted, helmDependencies);
-      return {
-        api: noted,
-        helm: noteHelmWrites(helm, releases, writes),
-        access,
-        releases,
-        writes,
-        runInPod: notePodWrites(createRunInPod({ kubectl, exec, env, access }), writes),
-        contextNamespace: otherNamespace(context, target, resolved.namespace),
-        cleanup,
-        now: Date.now,
-        sleep: pause,
-      };
+
+    const connection: Connection = {
+      api,
+      helm,
+      access,
+      runInPod: createRunInPod({ kubectl, exec, env, access }),
+      cleanup,
+      now: Date.now,
+      sleep: pause,
     };
+    const writerFor = (writes: Writes): ReleaseWriter => ({
+      ...guardWrites(connection, helmDependencies, writes),
+      contextNamespace: otherNamespace(context, target, resolved.namespace),
+    });
     const withoutConsent = writerFor(forbiddenWrites);
     return {
       ...withoutConsent,
@@ -119,6 +123,25 @@ export async function openSession(
   }
 }
 
+/** The access to the cluster before `guardWrites` wraps it. */
+type Connection = Omit<ReleaseWriter, 'releases' | 'writes' | 'contextNamespace'>;
+
+/**
+ * Makes every way to change the cluster report to `writes`: the API, helm, its records and commands
+ * in pods. With `forbiddenWrites`, each write throws, so nothing changes without consent.
+ */
+function guardWrites(
+  connection: Connection,
+  helmDependencies: HelmDependencies,
+  writes: Writes,
+): Omit<ReleaseWriter, 'contextNamespace'> {
+  const api = noteApiWrites(connection.api, writes);
+  const releases = openReleaseStorage(api, helmDependencies);
+  const helm = noteHelmWrites(connection.helm, releases, writes);
+  const runInPod = notePodWrites(connection.runInPod, writes);
+  return { ...connection, api, releases, helm, runInPod, writes };
+}
+
 /**
  * Finds helm, kubectl and the credentials.
  * @throws DeployError with all problems
@@ -130,6 +153,7 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
   const helm = findProgram('helm', env);
   const kubectl = findProgram('kubectl', env);
   const missing = [helm, kubectl].flatMap((program) => (program.found ? [] : [program.problem]));
+
   const access = {
     kubeconfig: flags.text('kubeconfig'),
     context: flags.text('context'),
@@ -145,6 +169,7 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
   });
   if (resolved)
     problems.push(...findOtherServer(context.invocation.helmServer, resolved.access.server));
+
   if (problems.length > 0 || !resolved || !helm.found || !kubectl.found)
     throw new DeployError(problems.length > 0 ? exitCodes.usage : exitCodes.notReady, [
       ...problems,

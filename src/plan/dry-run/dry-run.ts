@@ -118,14 +118,9 @@ async function dryRunObject(
   const kind = await readKind(lookups, object, signal);
   const name = `${object.kind}/${object.metadata.name}`;
   if (kind.state === 'unknown') return notSent(name, object, 'unknown', 'failed', kind.why);
-  if (kind.state === 'not-served') {
-    const crd = crdName(object);
-    const missing = `The cluster does not serve ${object.kind} of ${object.apiVersion}`;
-    const message = crd
-      ? `${missing}: CustomResourceDefinition ${crd} is not there.`
-      : `${missing}.`;
-    return notSent(name, object, 'refused', 'not-served', message);
-  }
+  if (kind.state === 'not-served')
+    return notSent(name, object, 'refused', 'not-served', describeUnserved(object));
+
   const { resource } = kind;
   const sent = withHelmMetadata(object, input, resource.namespaced);
   const moved = input.state === 'absent' && resource.namespaced;
@@ -144,24 +139,24 @@ async function dryRunObject(
     fieldManager: helmManager,
     force: !input.serverSide,
   };
-  const firstAnswer = await dryRunAfterSteps(api, firstRequest, object, input, signal);
-  const isContested =
-    input.serverSide &&
-    isRefusedFor(firstAnswer, 'conflict') &&
-    (mayForceConflicts(firstAnswer, object, input) ||
-      (await willBeTakenOver(api, firstRequest.path, input)));
-  const request = isContested ? { ...firstRequest, force: true } : firstRequest;
-  const answer = isContested
-    ? await dryRunAfterSteps(api, request, object, input, signal)
-    : firstAnswer;
+
+  const { request, answer, isContested } = await dryRunPastConflicts(
+    api,
+    firstRequest,
+    object,
+    input,
+    signal,
+  );
   const toDryRun = (final: DryRunAnswer): ObjectDryRun => ({
     ...toResult(name, object, withOwnName(final, metadata.name, object.metadata.name), moved),
     ...(isContested && { isContested }),
   });
+
   if (object.kind === 'StatefulSet' && isRefusedFor(answer, 'immutable')) {
     const replaced = await dryRunReplacement(api, request, signal);
     if (replaced) return { ...toDryRun(replaced), needs: 'replacement' };
   }
+
   const recorded = input.recorded.find(
     (candidate) => candidate.kind === object.kind && candidate.metadata.name === metadata.name,
   );
@@ -175,20 +170,63 @@ async function dryRunObject(
     (await willBeTakenOver(api, firstRequest.path, input))
   )
     return toDryRun(await dryRunTakeOver(api, request, answer, signal));
+
   if (!input.serverSide && recorded === undefined && isRefusedFor(answer, 'forbidden')) {
     // A role may forbid patches and still let helm 3 create the object, which needs no patch.
     const path = resourcePath(apiVersion, resource, metadata.namespace ?? input.namespace);
     const created = await api.dryRun({ ...request, method: 'create', path }, signal);
     return toDryRun(isRefusedFor(created, 'exists') ? answer : created);
   }
+
   if (input.serverSide || recorded === undefined || !isRefusedFor(answer, 'invalid'))
     return toDryRun(answer);
   const before = withHelmMetadata(recorded, input, resource.namespaced);
-  const patch = mergePatchOf(before as unknown as Tree, body as unknown as Tree);
-  const patched = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
-  // For a wrong type, only the apply's answer names the field.
-  const isUndecoded = !patched.result.ok && /cannot unmarshal/.test(patched.result.failure.message);
-  return toDryRun(isUndecoded ? answer : patched);
+  return toDryRun((await dryRunHelm3Patch(api, request, before, signal)) ?? answer);
+}
+
+function describeUnserved(object: ManifestObject): string {
+  const crd = crdName(object);
+  const message = `The cluster does not serve ${object.kind} of ${object.apiVersion}`;
+  return crd ? `${message}: CustomResourceDefinition ${crd} is not there.` : `${message}.`;
+}
+
+/**
+ * Sends the request, and repeats it with force if helm may take over the fields in conflict.
+ * @returns the last request and its answer
+ */
+async function dryRunPastConflicts(
+  api: ReadApi,
+  request: DryRunRequest,
+  object: ManifestObject,
+  input: Omit<DryRunInput, 'objects'>,
+  signal: AbortSignal | undefined,
+): Promise<{ request: DryRunRequest; answer: DryRunAnswer; isContested: boolean }> {
+  const answer = await dryRunAfterSteps(api, request, object, input, signal);
+  const isContested =
+    input.serverSide &&
+    isRefusedFor(answer, 'conflict') &&
+    (mayForceConflicts(answer, object, input) || (await willBeTakenOver(api, request.path, input)));
+  if (!isContested) return { request, answer, isContested };
+
+  const forcedRequest = { ...request, force: true };
+  const forcedAnswer = await dryRunAfterSteps(api, forcedRequest, object, input, signal);
+  return { request: forcedRequest, answer: forcedAnswer, isContested };
+}
+
+/**
+ * Sends the change as the patch that helm 3 would send.
+ * @returns undefined for a value of the wrong type, because only an apply's answer names its field
+ */
+async function dryRunHelm3Patch(
+  api: ReadApi,
+  request: DryRunRequest,
+  before: ManifestObject,
+  signal: AbortSignal | undefined,
+): Promise<DryRunAnswer | undefined> {
+  const patch = mergePatchOf(before as unknown as Tree, request.object as Tree);
+  const answer = await api.dryRun({ ...request, method: 'merge', object: patch }, signal);
+  const hasWrongType = !answer.result.ok && /cannot unmarshal/.test(answer.result.failure.message);
+  return hasWrongType ? undefined : answer;
 }
 
 /** Ignores the errors that the steps before helm will fix when another autoscaler takes over. */
@@ -332,6 +370,7 @@ function toResult(
       },
       ...(moved ? {} : { stored: result.value }),
     };
+
   const { outcome, reason } = classify(result.failure);
   const { message, original } = result.failure;
   // The other namespace has its own rules, so most of its refusals say nothing about the release.

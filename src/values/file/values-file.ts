@@ -59,15 +59,15 @@ export function parseValuesFile(
   });
   const output = bundled ? recognizeOutput(content, file) : undefined;
   if (output) return refuse(output);
+
   const parsed = parseDocuments(content, name);
   if (!parsed.ok) {
-    const filled = withoutPlaceholders(content);
-    const reparsed = filled.found.length > 0 ? parseDocuments(filled.text, name) : parsed;
-    const remaining = reparsed.ok ? [] : reparsed.problems;
-    // The file counts as a template only if its placeholders cause some of the problems.
-    if (remaining.length >= parsed.problems.length) return parsed;
-    return refuse(describeTemplate(filled.found, file, environment, hasEnvsubst), remaining);
+    const template = parseAsTemplate(content, name, parsed.problems);
+    if (!template) return parsed;
+    const { placeholders, otherProblems } = template;
+    return refuse(describeTemplate(placeholders, file, environment, hasEnvsubst), otherProblems);
   }
+
   const { document, warnings } = parsed;
   const values = document.toTree();
   if (isTree(values.sops) && 'mac' in values.sops)
@@ -78,15 +78,18 @@ export function parseValuesFile(
       what: `has values below ${chartKey}:, as for a parent chart, but also this chart’s values at the top level.`,
       print: cmd`yq .${chartKey} ${file}`,
     });
+
   const shared = sharedPaths.filter((path) => getNode(values, path));
   const forChart = hasChartSection ? chartSection(document, shared) : document;
   const unused = bundled ? findUnusedKeys(forChart.toTree(), content, name) : undefined;
   const used = forChart.ignoring(unused?.paths ?? []);
+
   const references = bundled ? findReferences(used.toTree(), file) : undefined;
   if (references && !references.isFreeText) return refuse(references);
   const placeholders = bundled ? findPlaceholders(used.toTree()) : [];
   if (placeholders.length > 0)
     return refuse(describeTemplate(placeholders, file, environment, hasEnvsubst));
+
   const notices = [...warnings, ...(unused?.notices ?? [])];
   if (references) {
     const { message, next } = describeOtherFile(name, references, through);
@@ -107,6 +110,23 @@ export function parseValuesFile(
       where: name,
     });
   return { ok: true, document: used, warnings: notices };
+}
+
+/**
+ * Parses an invalid text again without its placeholders.
+ * @returns undefined if they cause none of the `problems`, so that the text is no template
+ */
+function parseAsTemplate(
+  content: string,
+  name: string,
+  problems: readonly Problem[],
+): { placeholders: readonly string[]; otherProblems: readonly Problem[] } | undefined {
+  const { found: placeholders, text } = withoutPlaceholders(content);
+  if (placeholders.length === 0) return undefined;
+
+  const result = parseDocuments(text, name);
+  const otherProblems = result.ok ? [] : result.problems;
+  return otherProblems.length < problems.length ? { placeholders, otherProblems } : undefined;
 }
 
 /** Merges several documents in their order, as helm 4 does. */

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { applyChanges, type Fix, fixesOf } from '../checks/fixes.ts';
@@ -16,7 +15,7 @@ import {
   describeUnwritten,
   findNewPasswords,
 } from '../plan/values-file/passwords.ts';
-import { type PlannedValuesFile, planValuesFile } from '../plan/values-file/values-file.ts';
+import { planValuesFile, type ValuesFileResult } from '../plan/values-file/values-file.ts';
 import { choosePath, defaultName, namedPath } from '../plan/values-file/values-path.ts';
 import { readWritten } from '../plan/values-file/written-file.ts';
 import { type Difference, diffTrees, formatChange } from '../values/diff.ts';
@@ -48,9 +47,9 @@ export async function fixValues(
   }
 
   const values = applyChanges(draft.values, fixes);
-  const problems: Problem[] = [...validateValues(values)];
-  const { file, notices } = await planFixedFile(context, draft, input, fixes, problems);
-  throwIfProblems(exitCodes.usage, problems);
+  const valueProblems = validateValues(values);
+  const { file, notices, problems } = await planFixedFile(context, draft, input, fixes);
+  throwIfProblems(exitCodes.usage, [...valueProblems, ...problems]);
 
   for (const change of diffTrees(draft.values, values))
     context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
@@ -76,14 +75,13 @@ async function planFixedFile(
   { values: unfixed, live, session: { target, releases } }: Draft,
   input: ValuesInput,
   fixes: readonly Fix[],
-  problems: Problem[],
-): Promise<Pick<PlannedValuesFile, 'file' | 'notices'>> {
+): Promise<Pick<ValuesFileResult, 'file' | 'notices' | 'problems'>> {
   const given = input.topmostFile?.path;
   const readable = given === undefined || isStream(given) ? undefined : given;
   // The usual file may belong to another release.
   const name = given === defaultName ? (await choosePath(context, target)).path : readable;
   const plan = (values: Tree) =>
-    planValuesFile(context, target, input, values, problems, {
+    planValuesFile(context, target, input, values, {
       fallbackPath: name,
       live: live && comparedReleaseOf(releases, live, context.signal),
     });
@@ -110,6 +108,7 @@ async function planFixedFile(
       `${describeUnwritten(shown, passwords)} ${next}`,
       ...describeHeldPasswords(shown, inFile),
     ],
+    problems: [],
   };
 }
 

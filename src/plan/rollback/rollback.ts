@@ -1,7 +1,7 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
-import { DeployError, type Problem } from '../../base/errors.ts';
+import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { backupGuide } from '../../base/repository.ts';
@@ -32,7 +32,7 @@ import { describeTransition, diffTrees } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
-import { compareWithLive } from '../compare/compare.ts';
+import { type Comparison, compareWithLive } from '../compare/compare.ts';
 import type { Draft } from '../draft.ts';
 import { reviewDescription } from '../input/description.ts';
 import { type Skips, skipFindings } from '../input/skips.ts';
@@ -43,6 +43,7 @@ import { notInstalledProblem } from '../record-problems.ts';
 import type { Session } from '../session.ts';
 import { describeChange } from '../summary/change.ts';
 import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
+import type { Review } from '../summary/review.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
 import { otherValues } from '../values/other-values.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
@@ -98,45 +99,36 @@ export async function makeRollbackPlan(
   const { revision, manualChanges, skips, description, onWait, liveState, failed } = request;
   const { signal } = context;
   const { target } = session;
+
   const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
-  throwIfProblems(exitCodes.notReady, state.problems);
-  if (!isInstalled(state.history)) {
-    const problem = await notInstalledProblem(session, target, state, 'rollback', signal);
-    throw new DeployError(exitCodes.notReady, problem);
-  }
-  const history = await readRevisions(session, state.history, signal);
+  const history = await readHistory(session, state, signal);
   const live = history.newest;
   // The steps before helm may have changed the release without making a revision.
   const isCurrent = failed !== undefined && revision === live.revision;
   const stored = isCurrent
     ? live
     : await readRollbackRevision(session, target, history, revision, signal);
+
   const current = await readRunning(api, target, state, signal);
   const draftBase = { current, session, api, state, served, live, manualChanges, skips };
-  const storedWithReplicas = {
-    ...stored,
-    manifest: withReplicas(stored.manifest, replicasOf(stored)),
-  };
-  const kept = await keepInRevision(
+  const { draft, goal, kept, lacksReplicas } = await draftRollback(
     context,
-    toDraft(draftBase, storedWithReplicas),
-    storedWithReplicas,
+    draftBase,
+    stored,
     failed?.kept,
   );
-  const goal = kept ?? storedWithReplicas;
-  const secrets = await planGeneratedSecrets(api, target, goal.values as Tree, signal);
-  const draft = { ...toDraft(draftBase, goal), secrets };
   const { objects } = goal.manifest;
   const { dryRuns, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
     checks: rollbackChecks,
     revision: goal,
   });
-  const values = goal.values as Tree;
+
   const written = await planRollbackFile(context, draft, live, request);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
   const { filesNote, leftBehind } = failed
     ? { filesNote: failed.live?.filesNote, leftBehind: [] }
     : await changeWithoutFiles(context, draft);
+
   const rollback: RollbackChange = {
     action: 'rollback',
     revision: goal.revision,
@@ -144,18 +136,18 @@ export async function makeRollbackPlan(
     ...(kept && {
       changed: {
         chart: kept.chart,
-        values,
+        values: draft.values,
         description: `Rollback to ${goal.revision}, with manual changes`,
       },
     }),
     target,
     createNamespace: false,
-    secrets,
+    secrets: draft.secrets,
     live,
     ...current,
     workingRevision: lastWorkingRevision(history),
     manifest: goal.manifest,
-    lacksReplicas: storedWithReplicas.manifest !== stored.manifest && !kept,
+    lacksReplicas,
     claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
@@ -163,6 +155,7 @@ export async function makeRollbackPlan(
     filesNote,
     notes: { editFiles: written.editFiles, leftBehind },
   };
+
   const compared = await compareWithLive(
     { ...session, api },
     {
@@ -177,24 +170,121 @@ export async function makeRollbackPlan(
   );
   signal.throwIfAborted();
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
-  const ranLive =
-    stateOf(history, live.revision) === 'ran' ||
-    (history.isUnfinished === false && history.serving === undefined);
-  const usesData = compared.preview.data.some(({ fate }) => fate === 'used');
+
   const findings = [
     ...skipFindings(report.findings, skips),
-    ...(ranLive && usesData ? checkServerDowngrade(versionOf(live), { objects }) : []),
+    ...(usesLiveData(history, compared) ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
-  const settings = await describeChange(draft, rollback, compared.preview, signal);
-  const makesRevision = compared.steps.some(isFinalHelm);
-  const described = reviewDescription(description, makesRevision);
+  const planned = { draft, goal, history, rollback, compared, findings, written, leftBehind };
+  const review = await writeRollbackReview(context, planned);
   const { steps, preview } = compared;
-  const review = {
-    choices: [revisionLine(goal), ...described.rows],
+  const change = {
+    ...rollback,
+    steps,
+    atRisk: preview.forgotten,
+    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
+  };
+  return { session, change, findings, preview, review };
+}
+
+/**
+ * Reads the revisions of the release.
+ * @throws DeployError: 3 if the release is unreadable or not installed
+ */
+async function readHistory(
+  session: Session,
+  state: LiveState['state'],
+  signal: AbortSignal,
+): Promise<Revisions> {
+  throwIfProblems(exitCodes.notReady, state.problems);
+  if (!isInstalled(state.history)) {
+    const problem = await notInstalledProblem(session, session.target, state, 'rollback', signal);
+    throw new DeployError(exitCodes.notReady, problem);
+  }
+  return readRevisions(session, state.history, signal);
+}
+
+/** The part of a draft that is the same for every revision. */
+type DraftBase = Pick<
+  Draft,
+  'session' | 'api' | 'state' | 'served' | 'live' | 'current' | 'manualChanges' | 'skips'
+>;
+
+/**
+ * Drafts the `goal`: the stored revision with its replicas and the manual changes to keep.
+ * @param keptValues the manual changes that a failed change had kept
+ */
+async function draftRollback(
+  context: CommandContext,
+  draftBase: DraftBase,
+  stored: StoredRelease,
+  keptValues: Tree | undefined,
+) {
+  const { api, session } = draftBase;
+  const storedWithReplicas = {
+    ...stored,
+    manifest: withReplicas(stored.manifest, replicasOf(stored)),
+  };
+  const kept = await keepInRevision(
+    context,
+    toDraft(draftBase, storedWithReplicas),
+    storedWithReplicas,
+    keptValues,
+  );
+  const goal = kept ?? storedWithReplicas;
+
+  const secrets = await planGeneratedSecrets(
+    api,
+    session.target,
+    goal.values as Tree,
+    context.signal,
+  );
+  const draft = { ...toDraft(draftBase, goal), secrets };
+  const lacksReplicas = storedWithReplicas.manifest !== stored.manifest && !kept;
+  return { draft, goal, kept, lacksReplicas };
+}
+
+/** Whether the rollback uses volumes that the newest revision may have written to. */
+function usesLiveData(history: Revisions, { preview }: Comparison): boolean {
+  const hasRun =
+    stateOf(history, history.newest.revision) === 'ran' ||
+    (history.isUnfinished === false && history.serving === undefined);
+  return hasRun && preview.data.some(({ fate }) => fate === 'used');
+}
+
+/** What `makeRollbackPlan` has found and decided. */
+interface PlannedRollback {
+  readonly draft: Draft;
+  readonly goal: StoredRelease;
+  readonly history: Revisions;
+  readonly rollback: RollbackChange;
+  readonly compared: Comparison;
+  readonly findings: readonly Finding[];
+  readonly written: PlannedValuesFile;
+  readonly leftBehind: readonly string[];
+}
+
+/** Writes what the user reads before agreeing to the rollback. */
+async function writeRollbackReview(
+  context: CommandContext,
+  { draft, goal, history, rollback, compared, findings, written, leftBehind }: PlannedRollback,
+): Promise<Review> {
+  const { signal } = context;
+  const { api } = draft;
+  const { steps, preview } = compared;
+  const { objects } = goal.manifest;
+  const live = history.newest;
+
+  const settings = await describeChange(draft, rollback, preview, signal);
+  const makesRevision = steps.some(isFinalHelm);
+  const description = reviewDescription(rollback.description, makesRevision);
+
+  return {
+    choices: [revisionLine(goal), ...description.rows],
     ...settings,
     otherValues: otherValues(draft, describeTransition),
     earlierWarnings: await findEarlierWarnings(context, draft, { objects }, { findings, preview }),
-    valueChanges: diffTrees(live.values as Tree, values),
+    valueChanges: diffTrees(live.values as Tree, draft.values),
     notices: [
       ...settings.risks,
       ...compared.notices,
@@ -203,16 +293,9 @@ export async function makeRollbackPlan(
       ...compared.pipelines.notices,
       ...leftBehind,
       ...written.notices,
-      ...described.notices,
+      ...description.notices,
     ],
   };
-  const change = {
-    ...rollback,
-    steps,
-    atRisk: preview.forgotten,
-    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
-  };
-  return { session, change, findings, preview, review };
 }
 
 async function planRollbackFile(
@@ -223,9 +306,8 @@ async function planRollbackFile(
 ): Promise<PlannedValuesFile> {
   if (writesValuesFile === false || wantsNoFile(context))
     return { file: undefined, notices: [], editFiles: [] };
-  const problems: Problem[] = [];
   const input = { topmostFile: undefined };
-  const usual = await planValuesFile(context, target, input, values, problems, {
+  const { problems, ...usual } = await planValuesFile(context, target, input, values, {
     live: comparedReleaseOf(releases, live, context.signal),
     policy: failed ? 'update' : 'rollback',
   });
@@ -269,10 +351,7 @@ export async function readSettled(
 
 /** Returns a revision in the form that the checks and the review read. */
 function toDraft(
-  draftBase: Pick<
-    Draft,
-    'session' | 'api' | 'state' | 'served' | 'live' | 'current' | 'manualChanges' | 'skips'
-  >,
+  draftBase: DraftBase,
   { chartVersion, appVersion, chartValues, values }: StoredRelease,
 ): Draft {
   return {

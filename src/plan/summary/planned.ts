@@ -2,7 +2,7 @@ import type { Finding } from '../../checks/types.ts';
 import type { Revisions } from '../../release/record/working-revisions.ts';
 import type { InstallChange } from '../../release/types.ts';
 import type { CheckReport } from '../check-draft.ts';
-import type { compareWithLive } from '../compare/compare.ts';
+import type { Comparison } from '../compare/compare.ts';
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
@@ -15,6 +15,6 @@ export interface Planned {
   readonly findings: readonly Finding[];
   readonly files: PlannedFiles;
   readonly withoutSteps: InstallChange;
-  readonly compared: Awaited<ReturnType<typeof compareWithLive>>;
+  readonly compared: Comparison;
   readonly revisions: Revisions | undefined;
 }

@@ -50,7 +50,12 @@ export interface PlannedValuesFile {
   readonly nextEdit?: Command;
 }
 
-interface FileOptions {
+/** A planned file, with the problems that the caller must throw before it writes the file. */
+export interface ValuesFileResult extends PlannedValuesFile {
+  readonly problems: readonly Problem[];
+}
+
+export interface FileOptions {
   /** The current release, or undefined before the first install. */
   readonly live?: LiveValues | undefined;
   /** The file that gets exactly these values, unless --values-out names another. */
@@ -64,14 +69,13 @@ interface FileOptions {
 
 /**
  * Decides whether a values file is written, and with which text. Writes nothing.
- * @param problems receives a conflict with the file of another release
+ * @returns the plan, with a problem if the file belongs to another release
  */
 export async function planValuesFile(
   context: CommandContext,
   target: Target,
   input: GivenValues,
   values: Tree,
-  problems: Problem[],
   {
     live,
     fallbackPath,
@@ -79,7 +83,7 @@ export async function planValuesFile(
     editArguments = [],
     policy = 'update',
   }: FileOptions = {},
-): Promise<PlannedValuesFile> {
+): Promise<ValuesFileResult> {
   const { path, notice } = await choosePath(context, target, fallbackPath);
   const shown = shownPath(path, context.workingDirectory);
   const isAmongComplete = await includesFile(context, completeFiles, path);
@@ -92,10 +96,12 @@ export async function planValuesFile(
   const file = { target, path, shown, inFile, values, completeFiles, editArguments };
 
   // These are the reasons to write no file.
+  const problems: Problem[] = [];
   const withoutFile = (...notices: string[]) => ({
     file: undefined,
     notices,
     editFiles: completeFiles,
+    problems,
   });
   const otherOwner = old.owner && describeOtherOwner(context, path, old.owner, target);
   if (otherOwner !== undefined) {
@@ -131,6 +137,7 @@ export async function planValuesFile(
       ...(path === nullDevice ? [] : describeSuspected(shown, planned.values)),
     ],
     editFiles,
+    problems,
   };
 }
 

@@ -130,7 +130,6 @@ describe('a values file as people save it', () => {
             target,
             { topmostFile },
             valuesOf(wanted),
-            [],
             { live: running(valuesOf(live)) },
           );
           await writeValuesFile({ cleanup: createCleanup() }, { valuesFile: file }).next();
@@ -180,7 +179,6 @@ describe('a values file as people save it', () => {
       target,
       { topmostFile: undefined },
       { a: 1 },
-      [],
       { live: running({ a: 1, b: 2 }) },
     );
     expect(withoutChecksums(file?.text ?? '')).toBe(withoutChecksums(`${header}a: 1\n`));
@@ -216,7 +214,7 @@ describe('the files to edit', () => {
       { layers, values, movedPasswords: [] },
       input,
     );
-    const { editFiles, file } = await planValuesFile(context, target, input, values, [], {
+    const { editFiles, file } = await planValuesFile(context, target, input, values, {
       completeFiles,
     });
     expect([editFiles, file !== undefined]).toEqual([expected, writes]);

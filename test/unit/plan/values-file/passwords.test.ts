@@ -56,7 +56,7 @@ async function plan(
   const topmostFile = path ? { path, document: ValuesDocument.of(top) } : undefined;
   const input = { layers, topmostFile };
   const context = contextOf(...args);
-  const planned = await planValuesFile(context, target, input, values, [], {
+  const planned = await planValuesFile(context, target, input, values, {
     completeFiles: await findCompleteFiles(context, { layers, values, movedPasswords: [] }, input),
     live: live && { revision: 1, values: live, valuesOf: async () => undefined },
   });

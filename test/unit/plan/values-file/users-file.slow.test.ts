@@ -101,7 +101,7 @@ function openSite(env: Record<string, string> = {}) {
         live,
         values,
       );
-      const planned = await planValuesFile(context, target, { topmostFile }, values, [], { live });
+      const planned = await planValuesFile(context, target, { topmostFile }, values, { live });
       const deps = { cleanup: createCleanup() };
       const change = { valuesFile: planned.file };
       duringReview?.();

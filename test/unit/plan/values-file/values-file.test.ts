@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Problem } from '../../../../src/base/errors.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { noticeText } from '../../../../src/plan/notice.ts';
@@ -40,15 +39,13 @@ async function plan(
     env: {},
     stdin: Readable.from([]),
   } as never as CommandContext;
-  const problems: Problem[] = [];
   const parsed = given && parseValuesFile(given[1], given[0], true);
   const topmostFile = parsed?.ok
     ? { path: given?.[0] ?? '', document: parsed.document }
     : undefined;
-  const planned = await planValuesFile(context, target, { topmostFile }, values, problems, {
+  return planValuesFile(context, target, { topmostFile }, values, {
     live: live && { revision: 1, values: live, valuesOf: async () => undefined },
   });
-  return { ...planned, problems };
 }
 
 const write = (name: string, text = '') => writeFileSync(join(workingDirectory, name), text);

@@ -44,6 +44,7 @@ export function readScopeOf({
     objects.filter((object) => object.kind === kind).map(({ metadata }) => metadata.name);
   const without = (names: readonly string[], own: readonly string[]) =>
     names.filter((name) => !own.includes(name));
+
   return {
     ...target,
     fullname: main?.name ?? target.release,

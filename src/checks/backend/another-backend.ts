@@ -25,6 +25,7 @@ export function offerAnotherBackend(
   );
   const server = named ?? 'redis';
   const { product } = servers[server];
+
   const { command, flags } = target.typed?.() ?? {};
   const typed = (name: string) => flags?.get(name) ?? [];
   const chosenBy = kindOf(['dispatch', 'backend']) ?? 'live';
@@ -39,6 +40,7 @@ export function offerAnotherBackend(
     ...(!named && { [`${server}-bundled`]: [true] }),
     ...(kindOf(request) === 'live' && command !== 'upgrade' && { 'reuse-values': [true] }),
   };
+
   const loss = live ? ' Queued work does not move to it.' : '';
   const own = {
     text: `For production, name your own ${product} in place of the bundled one.`,

@@ -23,12 +23,14 @@ export const apiKeySecretCheck: Check = {
     if (plannedSecrets.some((one) => one.name === name)) return pass('The key is generated.');
     if (isInRelease(input, { kind: 'Secret', name }))
       return skip(`The release creates Secret ${name}. Its key was not checked.`);
+
     const found = await cluster.ask(`Secret ${name}`, async (api) =>
       unwrapOptional(await api.get(`${paths.secrets(target.namespace)}/${name}`, secret)),
     );
     const stored = found?.data[key];
     // XV-202 reports that.
     if (stored === undefined) return skip(`There is no ${name}/${key} to check.`);
+
     const fault = findApiKeyFault(Buffer.from(stored, 'base64').toString());
     if (!fault) return pass(`Secret ${name} has one.`);
     return fail(`The API key in Secret ${name} ${fault}, so the pods would not start.`, {

@@ -181,6 +181,7 @@ function describeSeparatePods(
   const { min, max } = replicaRange(values);
   const evidence = [`dispatch.backend: ${dispatch.backend}`];
   const version = unknownVersion(values.image);
+
   // KEDA has no fallback for CPU usage, so XV-411 would refuse one.
   const fallback = ['keda', 'fallback', 'enabled'];
   const hasFallback = getNode(given, fallback) === true;
@@ -206,6 +207,7 @@ function describeSeparatePods(
         ],
       },
     );
+
   if (version)
     return warn(`XERV ${version} is not known to keep its queue in ${place}.`, { evidence });
   return warn(

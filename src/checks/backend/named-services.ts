@@ -24,6 +24,7 @@ export async function findServices(
         mayBeOutside: one.includes(`${service.name}.`) && !/\.svc\b/.test(one),
       })),
   );
+
   const answers = await Promise.all(
     named.map(async ({ service, mayBeOutside }) => {
       const found = await optional(readService(api, service));
@@ -36,6 +37,7 @@ export async function findServices(
       return { answer: found, missing: found.ok ? [service] : [] };
     }),
   );
+
   return {
     missing: answers.flatMap(({ missing }) => missing),
     existing: answers.flatMap(({ existing }) => existing ?? []),

@@ -59,6 +59,7 @@ async function judgeMembers(input: CheckInput, cluster: ClusterReader): Promise<
     (await hasQuotaFor(value, input, cluster))
       ? use(value, `Run ${words} replicas.`)
       : { text: `Ask the namespace’s owner to raise the quota, then run ${words}.` };
+
   if (count === 1)
     return warn('One raft replica: XERV is down whenever it is.', {
       evidence,

@@ -64,6 +64,7 @@ export async function serverAddressProblems(
         ],
       }),
     );
+
   const url = server && (await findUrl(api, server, input));
   if (!url) {
     const name = String(
@@ -72,6 +73,7 @@ export async function serverAddressProblems(
     const willBeCreated = name !== '' && findMaker(input, { kind: 'Secret', name });
     return willBeCreated ? [skip(`Secret ${name} does not hold the URL yet.`)] : [];
   }
+
   const { text, name, isSecret, source } = url;
   const problem = urlProblem(server, text);
   if (problem) {
@@ -86,6 +88,7 @@ export async function serverAddressProblems(
     const advice = source && (await adviseUrlSecret(api, target, server, source));
     return [report('fail', { message, next, ...advice })];
   }
+
   const image = { tag: String(getNode(effective, ['image', 'tag']) ?? '') };
   const lacking = (feature: 'natsLogin' | 'urlLists', isUsed: boolean) =>
     isUsed && !hasFeature(feature, image) ? describeMissing(feature, image) : undefined;
@@ -106,6 +109,7 @@ export async function serverAddressProblems(
       next: 'Give one URL, such as the address of a Service in front of your servers.',
     },
   ];
+
   const own = namesOf('Service', objects);
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
@@ -119,6 +123,7 @@ export async function serverAddressProblems(
     ? await findServerHosts(cluster, server, target.namespace, missing)
     : [];
   const remedies = adviseAddress(server, offers);
+
   return [
     ...limits.flatMap(({ why, ...limit }) => (why ? [report('warn', { ...limit, why })] : [])),
     ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),

@@ -98,6 +98,7 @@ async function checkDryRun(
     );
     return (await Promise.all(found)).includes(true);
   };
+
   const refusals = await Promise.all(
     results
       .filter(({ outcome }) => outcome === 'refused')
@@ -107,6 +108,7 @@ async function checkDryRun(
   const reported = refusals.flatMap(({ one, isReported }) =>
     isReported && !isPodResult(one) ? [one] : [],
   );
+
   // It does not matter whether this user may create pods: their controller creates them.
   const unclear = results.filter(
     (one) =>
@@ -116,6 +118,7 @@ async function checkDryRun(
   const warned = results.flatMap(({ object, warnings }) =>
     warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
   );
+
   const live = input.live && (await cluster.hint(currentWorkload));
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
   const byValue = describeRefusedValues(
@@ -138,6 +141,7 @@ async function checkDryRun(
       : []),
   ];
   if (checkResults.length > 0) return checkResults;
+
   if (reported.length > 0)
     return [
       skip(`The API server refuses ${countOf(reported)}; see the other checks for the cause.`, {
@@ -204,8 +208,10 @@ function judgeQuota(
         remedies: [{ text: explainRefusal({ reason: 'quota', names: [] }).next }],
       },
     );
+
   if (results.some(({ elsewhere }) => elsewhere))
     return skip(`Namespace ${namespace} does not exist yet, so it has no quota.`);
+
   // The dry run judged each object alone; together they may exceed the quota. Existing objects
   // already count as used.
   const created = new Set(results.filter(({ isNew }) => isNew).map(({ object }) => object));
@@ -228,6 +234,7 @@ function judgeQuota(
       remedies: [{ text, ...more }],
     });
   }
+
   if (short.length > 0)
     return fail(`The quota of namespace ${namespace} has no room for everything to be created.`, {
       evidence: short.map(shortageText),
@@ -235,6 +242,7 @@ function judgeQuota(
         { text: 'Drop what you do not need, or ask the namespace’s owner to raise the quota.' },
       ],
     });
+
   const untried = results.filter(
     (one) => !isPodResult(one) && (one.outcome === 'unknown' || one.reason === 'forbidden'),
   );

@@ -33,6 +33,7 @@ async function findProblems(
       ...holders,
     ].map((problem) => report('fail', problem));
   }
+
   if (namespaceState === 'present') return [];
   // Asks again for the reason why the state is unknown.
   if (
@@ -40,10 +41,12 @@ async function findProblems(
     unwrapOptional(await api.get(paths.namespace(namespace), namespaceObject))
   )
     return [];
+
   const permission = { verb: 'create', group: '', resource: 'namespaces' };
   const answers = await checkPermissions(api, [permission]);
   if (!answers.some((answer) => answer.ok && !answer.value))
     return unanswered('your permission to create the namespace', answers);
+
   const problem = {
     message: `Namespace ${namespace} does not exist, and you may not create it.`,
     next: 'Ask a cluster admin to create it, or choose an existing one.',

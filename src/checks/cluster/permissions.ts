@@ -54,6 +54,7 @@ async function permissionProblems(
   const all = { verb: '*', group: '*', resource: '*', namespace };
   const [everything] = await checkPermissions(api, [all], signal);
   if (everything?.ok && everything.value) return { problems: [], unseen: [] };
+
   const { found: resources, failed } = await discoverResources(
     api,
     work.flatMap(({ objects }) => objects),
@@ -71,6 +72,7 @@ async function permissionProblems(
       }));
     });
   const needed = uniquePermissions([...work.flatMap(permissionsFor), ...ownPermissions(namespace)]);
+
   const granted = await checkPermissions(api, needed, signal);
   const missing = needed.filter((_, index) => {
     const answer = granted[index];
@@ -78,6 +80,7 @@ async function permissionProblems(
   });
   const unseen = unanswered('your permissions', [...failed, ...granted]);
   if (missing.length === 0) return { problems: [], unseen };
+
   const problem = {
     message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
     why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,

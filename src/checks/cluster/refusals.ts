@@ -75,6 +75,7 @@ export function describeRefusal(
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));
+
   const [tool] = readConflicts(message).flatMap(({ manager }) => toolOfManager(manager) ?? []);
   const owner = ownerOf(
     ...workloadsOf(input.current?.running ?? []).map(({ object }) => object.metadata),
@@ -89,6 +90,7 @@ export function describeRefusal(
       evidence: [message],
       remedies: [{ text: `Make the change ${whereToEdit(tool)}.` }, ...(ifGone ? [ifGone] : [])],
     });
+
   return fail(`${object}: ${asClause(why)}.`, {
     evidence: [message],
     ...(reason === 'not-served' && { [subjects]: groups }),

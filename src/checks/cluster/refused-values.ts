@@ -166,6 +166,7 @@ function explainValue(
   const removal = (...before: ValueChange[]) =>
     canRemove && { changes: [...before, { path, value: undefined }] };
   const key = String(path.at(-1));
+
   if (isUnknown) {
     const [home] = Object.entries(securityKeys).find(([, keys]) => keys.test(key)) ?? [];
     const isInOther = home && field.at(-2) === 'securityContext' && path.at(-2) !== home;
@@ -179,6 +180,7 @@ function explainValue(
       remedies: [{ text: `Move it to ${home}.${key}.`, ...removal({ path: [home, key], value }) }],
     };
   }
+
   if (path[1] === 'hosts' && typeof value === 'string' && /^\d+(?:\.\d+){3}$/.test(value)) {
     const isOnly = key !== 'host' && values.ingress.hosts.length === 1;
     const anyHost = isOnly
@@ -198,11 +200,13 @@ function explainValue(
       ],
     };
   }
+
   if (/volumeMounts\[\d+\]\.name: Not found/.test(said) && path[0] !== 'extraObjects')
     return {
       why: 'the pod has no valid volume of that name',
       remedies: [{ text: 'Add the volume to extraVolumes, or correct the name.' }],
     };
+
   const refusal = isAboutFields(result) ? undefined : readRefusal(result.message);
   if (!refusal) return {};
   const { message, next: text, ...more } = explainRefusal(refusal, target);

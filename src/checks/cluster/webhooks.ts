@@ -43,6 +43,7 @@ function judgeWebhook(webhook: Webhook, namespace: string): CheckResult[] {
   const isService = !/^https?:/.test(service);
   // For a webhook at a URL, the dry run shows whether it answers.
   if (!isService || (reachable === true && caBundle)) return [];
+
   if (reachable === null)
     return [
       unknown(`Could not see whether webhook ${name} has a backend.`, {
@@ -67,6 +68,7 @@ function judgeWebhook(webhook: Webhook, namespace: string): CheckResult[] {
         evidence: [...evidence, `Service ${service}: no ready endpoint`],
       }),
     ];
+
   const [space, serviceName] = service.split('/');
   return [
     fail(`Webhook ${name}, which must admit these objects, has no backend.`, {

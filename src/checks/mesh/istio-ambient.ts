@@ -35,6 +35,7 @@ function judgeAmbient(
   const wantsAmbient = isAmbient(values);
   const mode = labels['istio.io/dataplane-mode'];
   const ambientPath = ['serviceMesh', 'istio', 'ambient', 'enabled'];
+
   if (!wantsAmbient) {
     if (mode !== 'ambient') return pass('The pods get a sidecar, not ambient mode.');
     if (!ambient)
@@ -54,6 +55,7 @@ function judgeAmbient(
       ],
     });
   }
+
   if (!ambient || !cni)
     return fail('This cluster’s Istio has no ambient mode, so the pods are in no mesh.', {
       evidence: [
@@ -68,6 +70,7 @@ function judgeAmbient(
         { ...orElse('use sidecars.'), changes: [{ path: ambientPath, value: false }] },
       ],
     });
+
   const label = 'istio.io/use-waypoint';
   const waypoint = values.service.labels[label] ?? labels[label] ?? 'none';
   const idle = (['virtualService', 'destinationRule'] as const).filter(
@@ -77,6 +80,7 @@ function judgeAmbient(
     return pass('ztunnel carries the traffic of the pods.', {
       evidence: waypoint === 'none' ? [] : [`waypoint ${waypoint}`],
     });
+
   // Enrolling the namespace would send the requests to all its Services through the waypoint.
   const own = `${release.replaceAll('.', '-')}-waypoint`;
   return warn(`Without a waypoint ${idle.join(' and ')} have no effect.`, {

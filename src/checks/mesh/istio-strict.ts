@@ -90,6 +90,7 @@ export const istioStrictChecks: readonly Check[] = [
           return unknown(
             `Could not see whether the sidecar serves XERV's metrics: revision ${revision} of Istio runs outside this cluster.`,
           );
+
         const evidence = [
           `mesh of revision ${revision}: enablePrometheusMerge: ${prometheusMerge}`,
         ];
@@ -121,12 +122,14 @@ export const istioStrictChecks: readonly Check[] = [
       const port = values.server.apiPort;
       const exposures = findExposures(objects);
       if (exposures.length === 0) return pass('Nothing outside the mesh leads to XERV.');
+
       const [mode, ...inMesh] = await awaitAll([
         strictSetting(values, port, cluster),
         ...exposures.map((exposure) => isServedByIstio(exposure, cluster)),
       ]);
       if (mode === undefined) return pass('Plaintext connections are accepted.');
       if (mode === null) return modeUnseen;
+
       const closed = exposures.filter(({ kind }) => kind === 'Service');
       const remedies = [
         acceptPlaintext(values, port),
@@ -139,6 +142,7 @@ export const istioStrictChecks: readonly Check[] = [
           evidence: [mode, ...closed.map(({ text }) => text)],
           remedies,
         });
+
       const plain = exposures.filter((_, index) => !inMesh[index]);
       if (plain.length > 0) {
         const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';

@@ -88,12 +88,14 @@ function judgeOutboundTraffic(
   const policy = `mesh of revision ${revision}: outboundTrafficPolicy.mode: ${outboundPolicy}`;
   const blocked = enabled ? [] : outside;
   const evidence = [policy, ...blocked.map(({ setting, host }) => `${setting}: ${host}`)];
+
   const isOpen = blocked.length === 0 && (secret === undefined || (enabled && hosts.length > 0));
   if (isOpen) return pass('Every server outside the cluster has a ServiceEntry.');
   if (outboundPolicy === '')
     return unknown(`Could not see whether revision ${revision} of Istio lets XERV’s traffic out.`);
   if (outboundPolicy !== 'REGISTRY_ONLY')
     return pass('The mesh lets traffic out.', { evidence: [policy] });
+
   const makeEntries: Remedy = {
     text: 'Create a ServiceEntry for each.',
     changes: [{ path: istioPath('serviceEntry', 'enabled'), value: true }],

@@ -82,6 +82,7 @@ function judgeIstio(
       addOn: 'Istio',
       remedies: [restore('Istio'), withoutMesh],
     });
+
   const needed = objects
     .filter(({ apiVersion }) => ownGroups.some((group) => apiVersion.startsWith(group)))
     .map(({ apiVersion, kind }) => `${apiVersion}/${kind}`);
@@ -92,6 +93,7 @@ function judgeIstio(
       addOn: 'Istio 1.22 or newer',
       remedies: [{ text: `Upgrade ${describeUpgrade('Istio', '1.22')}` }, withoutMesh],
     });
+
   return revisions.map(({ revision, controller }) => {
     if (!controller)
       return unknown(`Revision ${revision} of Istio runs outside this cluster.`, {
@@ -127,6 +129,7 @@ function judgeInjection(
   const own = values.serviceMesh.istio.injection.revision;
   const evidence = [source, `revisions of Istio: ${revisionsText(istio)}`];
   const [usable] = istio.revisions;
+
   // The other workloads of a namespace that disables injection may rely on that.
   const relabel: Remedy =
     wanted === undefined
@@ -149,6 +152,7 @@ function judgeInjection(
       remedies: [relabel, withoutSidecar],
     });
   }
+
   if (!revision) {
     if (!canSeeTags) return tagsUnseen(wanted);
     return fail(`Istio has no revision ${wanted}, so the pods get no sidecar.`, {
@@ -167,6 +171,7 @@ function judgeInjection(
       ],
     });
   }
+
   const { controller } = revision;
   if (controller && controller.ready === 0)
     return fail(`Revision ${revision.revision}, which would add the sidecar, is not ready.`, {

@@ -65,6 +65,7 @@ function judgeCanary({ values }: CheckInput): CheckResult {
         },
       ],
     });
+
   const evidence = [
     `serviceMesh.linkerd.trafficSplit.canary: stableWeight ${stableWeight}, canaryWeight ${canaryWeight}, replicas ${replicas}`,
   ];
@@ -79,6 +80,7 @@ function judgeCanary({ values }: CheckInput): CheckResult {
         noSplit,
       ],
     });
+
   if (canaryWeight > 0 && replicas === 0)
     return warn('The canary has no replicas, so the stable workload gets its share.', {
       evidence,
@@ -101,6 +103,7 @@ function judgeCanary({ values }: CheckInput): CheckResult {
         },
       ],
     });
+
   // Only a warning: without an image of its own the canary runs the stable one, and works.
   if (isSameImage(values.image, image))
     return warn('The canary has the same image as the stable workload.', {

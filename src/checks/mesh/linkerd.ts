@@ -112,6 +112,7 @@ function judgeLinkerd(
       addOn: 'Linkerd',
       remedies: [installLinkerd(kinds), withoutMesh],
     });
+
   const missing = requiredControllers.filter(
     (part) => !controllers.some(({ name }) => name === part),
   );
@@ -121,6 +122,7 @@ function judgeLinkerd(
       addOn: 'Linkerd',
       remedies: [restore('Linkerd'), withoutMesh],
     });
+
   return controllers.map((controller) => {
     const { name, ready, wanted } = controller;
     const evidence = [controllerText(controller)];
@@ -171,12 +173,14 @@ function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
         { text: 'Or allow callers with a Linkerd Server and AuthorizationPolicy.' },
       ],
     });
+
   const exposures = findExposures(input.objects);
   if (meshOnly.includes(policy) && exposures.length > 0)
     return warn('Linkerd refuses these requests, unless the caller in front is in the mesh.', {
       evidence: [...evidence, ...exposures.map(({ text }) => text)],
       remedies: [openToAll],
     });
+
   const direct = exposures.filter(({ object }) => keepsClientAddress(object));
   if (policy === 'cluster-unauthenticated' && direct.length > 0)
     return warn('Linkerd refuses callers with an address outside the cluster’s networks.', {

@@ -51,6 +51,7 @@ export async function meshDefaults(cluster: ClusterReader): Promise<readonly Mes
     by: 'label',
     source: `${key}=${labels[key]} of the namespace`,
   });
+
   const defaults: MeshDefault[] = [];
   if (requestedRevision(labels))
     defaults.push(

@@ -154,6 +154,7 @@ async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: 
     cluster.read(namespace),
     meshDefaults(cluster),
   ]);
+
   const { podLabels } = values;
   const toggle = 'sidecar.istio.io/inject';
   const rev = 'istio.io/rev';
@@ -167,9 +168,11 @@ async function judgeIstioBesideLinkerd({ values, target }: CheckInput, cluster: 
     byPods && `podLabels: ${asks}: ${podLabels[asks ?? toggle]}`,
     webhook && `webhook ${webhook.source}`,
   ].find((source) => source && !optsOut(values, 'sidecar'));
+
   const mode = 'istio.io/dataplane-mode';
   const isInAmbient = ambient && (podLabels[mode] ?? labels[mode]) === 'ambient';
   if (!sidecar && !isInAmbient) return pass('Istio injects no proxy.');
+
   // A pod that refuses the sidecar falls back to ambient mode, so one fix refuses both.
   return twoMeshes('Istio', sidecar || `label ${mode}=ambient of namespace ${target.namespace}`, {
     text: 'Keep Istio out of these pods.',

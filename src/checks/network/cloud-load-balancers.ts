@@ -21,6 +21,7 @@ export function judgeAlb(
 ): CheckResult | undefined {
   const byDefault = albDefaults.get(controller);
   if (!byDefault) return undefined;
+
   // The annotations of the Service win.
   const given = { ...ingress.annotations, ...service.annotations };
   const lacksPorts = (given[targetType] ?? byDefault) !== 'ip' && service.type === 'ClusterIP';
@@ -30,6 +31,7 @@ export function judgeAlb(
     ...(lacksProbe && { [probePath]: '/api/v1/health' }),
   });
   if (needed.length === 0) return undefined;
+
   // No `closes`: IngressClassParams or a flag of the controller may set the target type.
   return warn(
     lacksPorts
@@ -104,6 +106,7 @@ export async function judgeAwsGateway(
     routeNames(objects).includes(textAt(one, 'spec', 'targetReference', 'name'));
   if (objects.some((one) => one.kind === 'TargetGroupConfiguration' && isForXerv(one)))
     return undefined;
+
   const existing = await cluster
     .ask('the TargetGroupConfigurations', async (api) => {
       const version = (await servedVersion(api, 'gateway.k8s.aws')) || 'v1beta1';
@@ -112,6 +115,7 @@ export async function judgeAwsGateway(
     })
     .catch(() => undefined);
   if (existing?.some(isForXerv)) return undefined;
+
   // The warning blocks no path, because the Gateway or its class may have other defaults.
   return warn(
     values.service.type === 'ClusterIP'
@@ -148,6 +152,7 @@ export async function judgeGkeGateway(
   const isForXerv = (one: unknown) =>
     names.includes(policy.safeParse(one).data?.spec.targetRef.name ?? '');
   if (objects.some((one) => one.kind === 'HealthCheckPolicy' && isForXerv(one))) return undefined;
+
   const path = `/apis/networking.gke.io/v1/namespaces/${target.namespace}/healthcheckpolicies`;
   const existing = await cluster
     .ask(
@@ -157,6 +162,7 @@ export async function judgeGkeGateway(
     .catch(() => undefined);
   // This change would delete the release's own policy.
   if (existing?.some(isForXerv) && !getNode(live, ownPolicy)) return undefined;
+
   return warn(
     'Without a HealthCheckPolicy, a GKE Gateway probes /, where XERV answers 404. It then sends no requests.',
     {

@@ -83,10 +83,12 @@ async function judgeNodeDns(
   if (seen.length === 0) return skip('No node shows whether this is EKS Auto Mode.');
   if (seen.every(({ labels }) => labels[computeType] !== 'auto'))
     return pass('No node is in EKS Auto Mode.');
+
   const path = ['networkPolicy', 'dns', 'cidrs'];
   const address = dnsAddress((await cluster.hint(clusterAddress)) ?? '');
   if (!address && getNode(given, path)) return skip('The address of the DNS is unknown.');
   if (address && allowsDns(values.networkPolicy, address)) return pass(`It allows ${address}.`);
+
   const remedy = address
     ? {
         text: `Allow DNS at ${address}.`,

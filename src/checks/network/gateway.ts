@@ -54,6 +54,7 @@ export const gatewayChecks: readonly Check[] = [
           remedies: [installGatewayApi(hasLinkerd), off],
         });
       }
+
       const route: Route = {
         namespace: target.namespace,
         labels: own && { 'kubernetes.io/metadata.name': target.namespace, ...own.labels },
@@ -69,6 +70,7 @@ export const gatewayChecks: readonly Check[] = [
           closes: 'HTTPRoute',
           remedies: attachRemedies(found, route),
         });
+
       /** A route works if one of its Gateways does. */
       const closesAll = ({ length }: readonly unknown[]) =>
         length === wanted.length && ({ closes: 'HTTPRoute' } as const);
@@ -79,6 +81,7 @@ export const gatewayChecks: readonly Check[] = [
           ...closesAll(missing),
           remedies: [{ text: 'Name an existing one in httpRoute.parentRefs.' }],
         });
+
       const idle = found.gateways.filter(
         (one) => wanted.includes(nameOf(one)) && !isHandled(one, found),
       );
@@ -95,6 +98,7 @@ export const gatewayChecks: readonly Check[] = [
             },
           ],
         });
+
       const refused = parents.flatMap(({ gateway, ...listener }) =>
         found.gateways
           .filter((one) => nameOf(one) === gateway)
@@ -102,6 +106,7 @@ export const gatewayChecks: readonly Check[] = [
       );
       if (refused.length > 0)
         return refused.map((result) => ({ ...result, ...closesAll(refused) }));
+
       const controllers = found.gateways
         .filter((one) => wanted.includes(nameOf(one)))
         .map((one) => controllerOf(one, found));
@@ -152,6 +157,7 @@ function judgeParent(found: Gateway, route: Route): CheckResult | undefined {
   const gateway = nameOf(found);
   const rejection = rejectionOf(found, route);
   const evidence = found.listeners.map((one) => `Gateway ${gateway}: ${listenerText(one)}`);
+
   switch (rejection?.why) {
     case undefined:
       return undefined;

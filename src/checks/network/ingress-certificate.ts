@@ -117,9 +117,11 @@ async function judgeSecret(
     (entry) => entry.secretName === name && entry.hosts.length > 0,
   );
   const isIssued = maker?.kind === 'Certificate' || (issuer !== undefined && !isSkipped);
+
   // cert-manager replaces a certificate whose hosts have changed.
   const fault = judgeCertificate(name, found?.certificate, isIssued ? [] : hosts);
   if (fault) return fault;
+
   if (isIssued && !hasCertificate && issuer && (await lacksCertManager(cluster)))
     return warn(`cert-manager is not installed, so nothing issues Secret ${name}.`, {
       evidence: ['CRDs of cert-manager.io: none'],
@@ -131,6 +133,7 @@ async function judgeSecret(
     return warn(`cert-manager skips Secret ${name}, because its TLS entry has no hosts.`, {
       remedies: [{ text: 'Name the hosts in ingress.hosts, or in that entry of ingress.tls.' }],
     });
+
   // The facts leave out a Secret that the release itself contains.
   if (!found || hasCertificate) return pass('Its Secret has one.');
   return (

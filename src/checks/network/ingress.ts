@@ -58,6 +58,7 @@ export const ingressChecks: readonly Check[] = [
       const wanted = classNameOf(values);
       if (isServedByGke(api?.distribution ?? '', values))
         return judgeGkeIngress(values) ?? pass('GKE serves it.');
+
       const found = findClass(classes, wanted);
       const evidence = [
         `ingress.className: ${wanted || 'not set'}`,
@@ -91,6 +92,7 @@ export const ingressChecks: readonly Check[] = [
               : [{ text: 'Install an ingress controller.' }, off],
           },
         );
+
       if (found.controller === 'k8s.io/ingress-nginx')
         return warn('The ingress-nginx controller is no longer maintained.', {
           evidence: [...evidence, `IngressClass ${found.name}: ${found.controller}`],

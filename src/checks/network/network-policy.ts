@@ -81,6 +81,7 @@ export const networkPolicyChecks: readonly Check[] = [
             },
           ],
         });
+
       const names = externalEndpoints(values).filter(({ host }) => !isAddress(host));
       if (names.length > 0 && !isNamed)
         return warn(

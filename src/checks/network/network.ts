@@ -41,12 +41,14 @@ export const networkChecks: readonly Check[] = [
         ({ release, selector }) =>
           release !== target.release && labels.some((one) => selector && selects(selector, one)),
       );
+
       // Policies are additive: none can forbid what another allows.
       const denied = (['ingress', 'egress'] as const).filter((way) => {
         const rules = policies.map((policy) => policy[way]);
         return rules.includes('none') && !rules.includes('some');
       });
       if (denied.length === 0) return pass('None does.');
+
       const names = policies
         .filter((policy) => denied.some((way) => policy[way] === 'none'))
         .map(({ name }) => name);
@@ -129,6 +131,7 @@ function judgeClients(values: CheckInput['values'], objects: CheckInput['objects
     return pass('The sidecar preserves client addresses.', {
       evidence: [`podAnnotations: ${interceptionMode}: TPROXY`],
     });
+
   return warn(
     'XERV sees one address for all clients of a pod. It may refuse more than 20 requests per second from that address.',
     {

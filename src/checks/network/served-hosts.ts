@@ -24,11 +24,13 @@ export const servedHostsCheck: Check = {
       .filter(({ kind }) => kind === 'Service')
       .map(({ metadata }) => `${target.namespace}/${metadata.name}`);
     const { sites, isComplete } = await cluster.read(servedHosts);
+
     // Only rules without a host are told apart by their class.
     const all = wanted.some(({ host }) => host === '') ? await cluster.ifKnown(ingressClasses) : [];
     const classes = (all ?? []).filter(({ controller }) => !ownAddress.test(controller));
     const classOf = ({ className }: Site) =>
       classes.find(({ name, isDefault }) => (className ? name === className : isDefault))?.name;
+
     const others = sites.filter(
       (site) =>
         !site.services.some((service) => own.includes(service)) &&
@@ -43,6 +45,7 @@ export const servedHostsCheck: Check = {
       return isComplete
         ? pass('None does.')
         : unknown(`You may only see what namespace ${target.namespace} serves.`);
+
     const hosts = [
       ...new Set(
         others.map(({ host, path }) => `${host || 'every host'}${path === '/' ? '' : path}`),

@@ -43,12 +43,14 @@ export function judgeService(
   if (isUnservedLoopback(address, input)) return warnOfLoopback(setting, remedies);
   const [wanted] = servicesOf(address, target.namespace);
   if (!wanted) return pass(`${who} is outside the cluster.`);
+
   const name = `${wanted.namespace}/${wanted.name}`;
   if (fact.state === 'unknown')
     return unread(new ReadError(fact.reason, fact.detail, `Service ${name}`));
   const found = fact.value[name];
   if (!found) return unknown(`Service ${name} was not checked.`);
   const evidence = [`${setting}: Service ${name}`];
+
   if (!found.exists) {
     const service = { kind: 'Service', ...wanted };
     if (isInRelease(input, service))
@@ -63,6 +65,7 @@ export function judgeService(
           evidence,
         });
   }
+
   const port = wanted.port ?? defaultPort;
   // The name of a headless or ExternalName Service leads to the server itself, on any port.
   const limitsPorts = found.ports.length > 0 && !found.isHeadless && !found.isExternalName;
@@ -71,6 +74,7 @@ export function judgeService(
       evidence: [...evidence, `its ports: ${found.ports.join(', ')}`],
       remedies,
     });
+
   if (found.readyEndpoints === 0)
     return warn(`Service ${name} has no ready endpoint.`, {
       evidence,

@@ -24,11 +24,13 @@ async function findTaken(
   });
   const numbers = wanted.flatMap(numbersOf);
   if (numbers.length === 0) return [];
+
   const all = await api.list('/api/v1/services', service);
   const own = wanted.map(({ metadata }) => metadata.name);
   const others = unwrap(all).filter(
     ({ metadata }) => metadata.namespace !== target.namespace || !own.includes(metadata.name),
   );
+
   return others.flatMap((other) =>
     numbersOf(other)
       .filter((number) => numbers.includes(number))

@@ -48,6 +48,7 @@ async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promi
       remedies: [await collectRemedy(input, cluster)],
     });
   if (isCollected(input)) return pass('The release defines how its metrics are collected.');
+
   const evidence = [
     'metrics.serviceMonitor, metrics.podMonitor, metrics.scrapeAnnotations: off',
     'metrics.matchers: empty',
@@ -59,6 +60,7 @@ async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promi
     isScaledByKeda ? findOtherMonitor(input, cluster) : undefined,
     isScaledByKeda ? findIdlePrometheus(input, cluster) : undefined,
   ]);
+
   if (other)
     return pass('Another monitor in the cluster collects the metrics.', {
       evidence: [`${other.kind} ${other.namespace}/${other.name} selects them`],
@@ -72,6 +74,7 @@ async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promi
       ],
       remedies: [collect],
     });
+
   const users = [...scalers, ...(alertsAreOn(input) ? ['monitoring.alerts'] : [])];
   return warn(`Nothing in the release collects the metrics that ${users.join(', ')} need.`, {
     evidence,
@@ -123,6 +126,7 @@ async function findIdlePrometheus({ objects, values, target }: CheckInput, clust
     cluster.ifKnown(services),
   ]);
   if (!all || !operator || all.scrapeConfigs > 0) return undefined;
+
   const { triggers } = values.keda;
   for (const key of ownMetrics) {
     const setting = `keda.triggers.${key}`;

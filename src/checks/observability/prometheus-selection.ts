@@ -107,6 +107,7 @@ function judgeObject(
   const kind = object.kind as Kind;
   const name = `${kind} ${home.name}/${object.metadata.name}`;
   const fields = selected[kind];
+
   // A PrometheusAgent evaluates no rules.
   const able = prometheuses.filter((one) => kind !== 'PrometheusRule' || one.kind === 'Prometheus');
   const candidates = able.map((prometheus): Candidate => {
@@ -120,6 +121,7 @@ function judgeObject(
   });
   const selecting = candidates.find(({ inNamespace, hasLabels }) => inNamespace && hasLabels);
   if (selecting) return pass(`${nameOf(selecting.prometheus)} selects ${name}.`);
+
   const evidence = [
     `${name}: labels ${labelPairs(object.metadata.labels).join(',') || 'none'}`,
     ...candidates.map(({ prometheus, selector }) => {
@@ -132,6 +134,7 @@ function judgeObject(
       `Could not read the labels of namespace ${home.name}, which decide whether ${name} is selected.`,
       { evidence },
     );
+
   const remedies = remediesFor(candidates, object, home.name, kind);
   return warn(`No Prometheus selects ${name}: it is ignored.`, {
     evidence,
@@ -158,6 +161,7 @@ function remediesFor(
     }));
     const who = nameOf(prometheus);
     if (inNamespace) return [{ text: `Give it the labels that ${who} selects.`, changes }];
+
     const spaces = prometheus[namespaces];
     if (spaces === null)
       return [
@@ -166,6 +170,7 @@ function remediesFor(
           changes: [{ path: [...section, 'namespace'], value: prometheus.namespace }, ...changes],
         },
       ];
+
     const needed = missingLabels(spaces, {});
     if (needed)
       return [

@@ -123,6 +123,7 @@ function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckI
         { text: 'If Grafana runs elsewhere, import the dashboard from the ConfigMap by hand.' },
       ],
     });
+
   const hasLabel = ({ label, labelValue }: Sidecar) =>
     label in labels && (labelValue === '' || String(labels[label]) === labelValue);
   const evidence = [own, ...sidecars.map(describeSidecar)];
@@ -145,6 +146,7 @@ function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckI
       });
     return pass(`Grafana ${finder.namespace}/${finder.name} loads it.`, { evidence });
   }
+
   const nearest = sidecars.find((one) => looksIn(one, namespace)) ?? sidecars[0];
   return warn('No Grafana sidecar loads the dashboard.', {
     evidence,
@@ -186,6 +188,7 @@ function judgeEndpoint(endpoint: string): CheckResult {
         tracingOff,
       ],
     });
+
   const scheme = /^([a-z][\w+.-]*):\/\//i.exec(endpoint)?.[1]?.toLowerCase();
   if (scheme !== undefined && scheme !== 'http' && scheme !== 'https')
     return warn(`The exporter supports http:// and https://, not ${scheme}://.`, {
@@ -197,6 +200,7 @@ function judgeEndpoint(endpoint: string): CheckResult {
         ),
       ],
     });
+
   if (/:4318(\/|$)/.test(endpoint))
     return warn('Port 4318 is usually OTLP over HTTP; XERV sends gRPC, usually to port 4317.', {
       evidence,

@@ -95,6 +95,7 @@ function withSmallerRequests(
 ): readonly Attempt[] {
   const now = serverResources(workload).requests;
   if (!effective.resources) return [];
+
   const shares = nodes.flatMap(({ free, ownRoom }) =>
     Array.from({ length: workload.replicas }, (_, index) =>
       nodeResources.map((resource) => {
@@ -106,6 +107,7 @@ function withSmallerRequests(
       }),
     ),
   );
+
   const remainingFraction = (share: (typeof shares)[number]) =>
     Math.min(...share.map(([resource, amount]) => amount / (now[resource] || 1)));
   const attempts = shares
@@ -130,6 +132,7 @@ function withSmallerRequests(
       const words = changes.map(({ path, value }) => `${path.at(-1)} ${value}`).join(' and ');
       return { text: `Request less for each replica: ${words}.`, changes, change };
     });
+
   // Equal nodes give equal suggestions.
   return [...new Map(attempts.map((one) => [one.text, one])).values()];
 }

@@ -122,12 +122,14 @@ function describeUnplaced(
   // A fix can open nodes whose pods were not read, because our pods could not use them.
   const options = { unseenNodes: 'empty' } as const;
   const fits = (next: readonly ScheduledWorkload[]) => !tryPlacing(room, next, options);
+
   if (!complete && seen.length < total)
     return unknown(
       `${seen.length} of ${total} nodes were checked, and not every replica fits on them.`,
       { evidence },
     );
   if (fits(workloads)) return unknown('Could not see what runs on the nodes.', { evidence });
+
   const { workload, placed } = unplaced;
   const fixes = capacityFixes(input, unplaced, seen, (change) => {
     if (workloads.some((one) => leavesRanges(one, change(one), ranges))) return false;
@@ -138,6 +140,7 @@ function describeUnplaced(
       fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts, options))
     );
   });
+
   const grows = findGrowth(nodes);
   const taints = seen.flatMap((node) => node.taints);
   const lacksWorkers = !grows && seen.every((node) => node.taints.some(isControlPlane));
@@ -148,6 +151,7 @@ function describeUnplaced(
       text: `${fixes.length > 0 || lacksWorkers ? 'Or add' : 'Add'} nodes that the pods can use: each replica requests ${requestText(workload)}.`,
     },
   ];
+
   const message =
     placed === 0
       ? `No replica of ${workload.name} fits on your nodes.`

@@ -164,6 +164,7 @@ async function judgePullSecrets(
     const secret = found[name];
     return secret?.exists && !/^kubernetes\.io\/docker(cfg|configjson)$/.test(secret.type);
   });
+
   if (missing.length > 0)
     return fail(`There is no pull secret ${missing.join(', ')} in namespace ${target.namespace}.`, {
       evidence: missing.map((name) => `imagePullSecrets: ${name}; no Secret of that name`),

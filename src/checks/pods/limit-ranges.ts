@@ -61,6 +61,7 @@ function checkLimitRanges(
   const test = judgeTestPod(input, workloads, ranges);
   if (breaches.length + claims.length === 0)
     return test.evidence.length > 0 ? warnOfTestPod(test) : pass('The pods are within them.');
+
   // A canary has the resources of the main workload.
   const settable = workloads.filter(({ server }, index) => index === 0 || server);
   // The key's container goes first, so that XERV's makes up for it in the bounds of the whole pod.
@@ -75,6 +76,7 @@ function checkLimitRanges(
     ...proxiesIn(one).map(({ name }) => name),
     ...containersOf(one),
   ];
+
   const changes = [
     ...settable.flatMap((one) => {
       const moved = namesIn(one).reduce((now, name) => moveWithin(now, name, ranges), one);
@@ -87,6 +89,7 @@ function checkLimitRanges(
     ...claims.flatMap(({ change }) => change),
     ...test.changes,
   ];
+
   const others = new Set(breaches.flatMap(({ container }) => container ?? []));
   for (const name of settable.flatMap(namesIn)) others.delete(name);
   const remedies: Remedy[] = [
@@ -96,6 +99,7 @@ function checkLimitRanges(
   remedies.push({
     text: `${remedies.length > 0 ? 'Or ask' : 'Ask'} the namespace’s owner to change the LimitRange.`,
   });
+
   // An upgrade that brings the LimitRange may leave the running pods alone.
   const isNewRange = ({ range }: Breach) =>
     hasRange(input.objects, range) && !hasRange(input.record?.manifest.objects ?? [], range);
@@ -214,6 +218,7 @@ function breachesOfOne(
   const add = (isOutside: boolean, breach: Omit<Breach, 'range' | 'container'>) => {
     if (isOutside) found.push({ range, container, ...breach });
   };
+
   for (const [resource, limit] of Object.entries(amountsOf(min))) {
     const request = requests[resource];
     const ownLimit = limits[resource];
@@ -221,6 +226,7 @@ function breachesOfOne(
     add((request ?? 0) < limit, { ...bound, what: 'requests', is: request });
     add((ownLimit ?? Infinity) < limit, { ...bound, what: 'limits', is: ownLimit });
   }
+
   for (const [resource, limit] of Object.entries(amountsOf(max))) {
     const request = requests[resource];
     const ownLimit = limits[resource];
@@ -229,6 +235,7 @@ function breachesOfOne(
     // Without a limit, a container could exceed the maximum.
     add((ownLimit ?? Infinity) > limit, { ...bound, what: 'limits', is: ownLimit });
   }
+
   for (const [resource, limit] of Object.entries(amountsOf(maxLimitRequestRatio))) {
     const ratio = (limits[resource] ?? Infinity) / (requests[resource] ?? 0);
     const is = Number.isFinite(ratio) ? ratio : undefined;
@@ -325,6 +332,7 @@ async function findForbiddenClaims(
       ]),
   );
   if (bounds.length === 0) return [];
+
   const sizes = await possibleSizes(input, cluster);
   const resize = (limit: string): readonly ValueChange[] => {
     if (!path || sizes.min > sizes.max) return [];
@@ -332,6 +340,7 @@ async function findForbiddenClaims(
     const value = isWithin(sizes, parseQuantity(limit)) ? limit : bytesText(nearest);
     return [{ path: [...path, 'size'], value }];
   };
+
   return claims.flatMap((claim) => {
     const size = String(getNode(claim, ['spec', 'resources', 'requests', 'storage']) ?? '');
     return bounds

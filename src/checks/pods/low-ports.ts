@@ -143,6 +143,7 @@ async function judgeRuntimes(
     evidence: [...evidence, ...runtimes.map((runtime) => `nodes: ${runtime}`)],
     remedies: remediesOf(input),
   };
+
   if (runtimes.length > 0 && answers.every((answer) => answer === true))
     return seen.length >= total
       ? pass('The nodes’ container runtime lets pods listen there, unless that was turned off.', {
@@ -152,6 +153,7 @@ async function judgeRuntimes(
           `Only ${seen.length} of ${total} nodes were read. Others may have another container runtime.`,
           details,
         );
+
   const { isRoot, adds } = bindingRights(input);
   if (adds && isRoot !== true)
     return warn(

@@ -63,6 +63,7 @@ async function checkPodQuota(
   ]);
   const unset = findUnsetResources(quotas, workloads);
   if (unset.length > 0) return describeUnsetResources(unset, input.values.auth.enabled);
+
   const running = await runningPods(input, workloads, rollouts, cluster);
   const shortWith = (changed: readonly ScheduledWorkload[]) =>
     shortagesOf(
@@ -77,10 +78,12 @@ async function checkPodQuota(
         needsOneMore(one, rollouts) ? { ...one, replicas: one.replicas + 1 } : one,
       ),
     );
+
   if (shortWith(workloads).length > 0) {
     const ranges = (await cluster.hint(limitRanges)) ?? [];
     return describeShortage(input, workloads, ranges, shortWith, shortInUpdate);
   }
+
   const unclear = quotas.filter((quota) =>
     workloads.some((one) => countsPods(quota, one) === undefined),
   );
@@ -94,6 +97,7 @@ async function checkPodQuota(
         ),
       },
     );
+
   const updating = shortInUpdate(workloads);
   if (updating.length > 0)
     return (input.live ? fail : warn)(
@@ -177,6 +181,7 @@ export function describeUnsetResources(
   const others = new Set(
     unset.map(({ container }) => container).filter((one) => !resourcesPathOf(one, hasKey)),
   );
+
   return fail('The quota requires every container to set resources, and some do not.', {
     evidence: unset.map(
       ({ quota, resource, container }) =>
@@ -211,6 +216,7 @@ function describeShortage(
     remedies.push(
       input.live && shortInUpdate([changed, ...others]).length > 0 ? withStopFirst(fix) : fix,
     );
+
   if (main && main.replicas === input.values.replicaCount) {
     const count = fewerReplicas(input, main.replicas).find((replicas) =>
       fits({ ...main, replicas }),
@@ -224,6 +230,7 @@ function describeShortage(
         },
       );
   }
+
   const smaller = main && withLess(main, short);
   if (smaller && fits(smaller) && !leavesRanges(main, smaller, ranges)) {
     const changes = resourceChanges(main, smaller);
@@ -232,6 +239,7 @@ function describeShortage(
       .join(', ');
     offer(smaller, { text: `Ask for less: ${words}.`, changes });
   }
+
   return fail('The namespace’s quota has no room for all pods.', {
     evidence: short.map(shortageText),
     remedies: [...remedies, raiseQuota],

@@ -78,6 +78,7 @@ function judgePodSecurity(
           },
     ],
   });
+
   if (refused.length > 0)
     return [
       fail(
@@ -85,11 +86,13 @@ function judgePodSecurity(
         details(refused.map(({ object, message }) => `${object}: ${message}`)),
       ),
     ];
+
   const warned = results.flatMap(({ object, warnings }) =>
     warnings.filter((text) => podSecurity.test(text)).map((text) => `${object}: ${text}`),
   );
   if (warned.length > 0)
     return [warn('Pod Security only warns about the pods; they can run today.', details(warned))];
+
   if (pods.some(({ elsewhere }) => elsewhere)) {
     return [
       pass(

@@ -30,6 +30,7 @@ export async function judgeRestartQuota(
 ): Promise<CheckResult> {
   const found = await cluster.read(quotas);
   if (found.length === 0) return pass('The namespace has no quota.');
+
   const workloads = (await Promise.all(restarting.map((one) => readPods(one, cluster)))).flat();
   const unset = findUnsetResources(
     found,
@@ -40,12 +41,14 @@ export async function judgeRestartQuota(
     await cluster.read(limitRanges);
     return describeUnsetResources(unset);
   }
+
   const replacing = workloads.flatMap((one) => shortWith(found, one, 0));
   if (replacing.length > 0)
     return fail('The quota has no room for the new pods, even after the old ones have stopped.', {
       evidence: replacing,
       remedies: [{ text: 'Ask the namespace’s owner to raise the quota.' }],
     });
+
   const surging = workloads
     .filter(({ next }) => needsOneMore(next, {}))
     .flatMap((one) => shortWith(found, one, 1));

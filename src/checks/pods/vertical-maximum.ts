@@ -40,6 +40,7 @@ async function checkVerticalMaximum(
   const policy =
     policies.find((one) => one.containerName === xervContainer) ??
     policies.find((one) => one.containerName === '*');
+
   const max = amountsOf(mapAt(policy, 'maxAllowed'));
   const exceeded = resources.flatMap((resource) => {
     const amount = max[resource] ?? 0;
@@ -50,6 +51,7 @@ async function checkVerticalMaximum(
     return resources.some((resource) => mayLackNode(resource, max[resource] ?? 0))
       ? unknown('No node that was read has as much as maxAllowed. One of the others may.')
       : pass('Its maximum is within the limits.');
+
   const available = exceeded.map(({ resource, lowest }) => [
     resource,
     amountText(resource, lowest.amount),
@@ -87,6 +89,7 @@ async function findBounds(objects: CheckInput['objects'], cluster: ClusterReader
   ]);
   const [main] = scheduledWorkloads(objects);
   const usable = seen.filter((node) => !main || mayRunOn(node, main.pod));
+
   const mayLackNode = (resource: 'cpu' | 'memory', amount: number) =>
     seen.length < total &&
     amount > Math.max(0, ...usable.map(({ allocatable }) => allocatable[resource]));

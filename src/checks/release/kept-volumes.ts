@@ -41,11 +41,13 @@ export async function findKeptSettings(
     })),
   );
   if (templates.length === 0) return [];
+
   const [found = [], classes = []] = await awaitAll([
     cluster.hint(claims),
     cluster.hint(storageClasses),
   ]);
   const defaults = classes.filter(({ isDefault }) => isDefault).map(({ name }) => name);
+
   return templates.flatMap(({ statefulSet, template: { metadata, spec }, names }) => {
     const existing = found.filter(({ name }) => names.includes(name));
     const field = `spec.volumeClaimTemplates[${metadata.name}].spec`;
@@ -55,6 +57,7 @@ export async function findKeptSettings(
       wanted: wanted.join(' or '),
       matching: new Set(all).size === 1 ? all.find(isUsable) : undefined,
     });
+
     const named = spec.storageClassName ?? undefined;
     // A PVC that still waits without a class gets the default one.
     const classed = existing.filter(

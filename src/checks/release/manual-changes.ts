@@ -34,6 +34,7 @@ function checkManualChanges(
   const evidence = changes.map(describeManualChange);
   const choose = (answer: ManualChoice) => typedCommand(target, { 'manual-changes': [answer] });
   const skips = target.typed?.().flags.get('skip-check') ?? [];
+
   switch (choice) {
     case 'overwrite':
       return warn(`This overwrites what was changed by hand:\n${evidence.join('\n')}`);

@@ -39,6 +39,7 @@ function ownershipFailures(
       owner ? [[owner.name, owner] as const] : [],
     ),
   );
+
   const keptBy = ({ existing }: ExistingObject) => ownerOf(existing)?.name;
   return [
     ...[...owners.values()].map((owner) => {
@@ -94,6 +95,7 @@ function useExisting({ object, existing }: ExistingObject, { effective }: CheckI
     helmAnnotations.release in existing.annotations
   )
     return [];
+
   const sets = [
     kind === 'PersistentVolumeClaim'
       ? `persistence.existingClaim=${name}`

@@ -127,6 +127,7 @@ function matchWorkload(
               { flag: 'storage-class', path: ['storage', 'class'], value: claim?.storageClassName },
             ]),
       ];
+
   const known = settings.filter(({ value }) => value != null);
   const flags = known.flatMap((setting) =>
     setting.flag ? [`--${setting.flag}`, String(setting.value)] : setFlagsOf(setting),
@@ -147,12 +148,14 @@ function announce(
   const settings = unrecorded ? compareTakenSettings(unrecorded, objects) : [];
   const losses = settings.flatMap(({ loss }) => loss ?? []);
   if (taken.length === 0 || (unrecorded?.hasLostRecord && losses.length === 0)) return [];
+
   const names = taken.map(({ object: { kind, metadata } }) => `${kind} ${metadata.name}`);
   const message = [
     `XERV runs in namespace ${target.namespace} without a helm release.`,
     `This install takes over its objects: ${names.join(', ')}.`,
     ...(losses.length > 0 ? [`It ${joinWithAnd(losses)}.`] : []),
   ].join(' ');
+
   const advice = [
     ...(losses.length > 0
       ? ['To keep XERV as it is, install with the values that it runs with.']
@@ -163,6 +166,7 @@ function announce(
           `If ${unrecorded?.owner?.name ?? 'a script or a pipeline'} still applies them, stop it first.`,
         ]),
   ];
+
   return [
     warn(message, {
       ...(settings.length > 0 && {

@@ -125,6 +125,7 @@ export const autoscalerChecks: readonly Check[] = [
       if (!served) return [];
       if (api.state === 'unseen')
         return unknown('Could not see who serves external.metrics.k8s.io.');
+
       // Without metrics-server, XV-410 would refuse the HorizontalPodAutoscaler.
       const usage = await findMetricsApi('metrics.k8s.io', cluster);
       const instead = usage.state === 'absent' ? kedaOff : useHpa;
@@ -134,6 +135,7 @@ export const autoscalerChecks: readonly Check[] = [
           addOn: 'KEDA',
           remedies: [{ text: `Turn on KEDA’s metrics server ${inSetupOf('KEDA')}.` }, instead],
         });
+
       const [space = '', name = ''] = api.service.split('/');
       const isOwn = /keda/.test(name) || controllers.some((one) => one.namespace === space);
       const evidence = [`APIService ${api.name}: Service ${api.service}`];
@@ -148,6 +150,7 @@ export const autoscalerChecks: readonly Check[] = [
             instead,
           ],
         });
+
       if (api.available) return pass(`${api.service} answers.`, { evidence });
       return warn(`${api.service} does not serve external metrics right now.`, {
         evidence: [...evidence, ...(api.reason ? [api.reason] : [])],

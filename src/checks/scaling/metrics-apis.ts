@@ -239,6 +239,7 @@ function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] 
   const { values } = input;
   const keys = adapterUsers(input).flatMap(({ key }) => key ?? []);
   const hasOwn = adapterUsers(input).some(({ key }) => key === undefined);
+
   const off: Remedy = {
     text: 'Scale on CPU and memory usage only.',
     changes: [
@@ -255,6 +256,7 @@ function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] 
         : []),
     ],
   };
+
   const useKeda: Remedy = {
     text: 'Scale with KEDA, which queries Prometheus itself.',
     changes: [
@@ -266,6 +268,7 @@ function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] 
       })),
     ],
   };
+
   return hasKeda
     ? [useKeda, off]
     : [off, { text: 'Or install KEDA, which queries Prometheus itself, and scale with it.' }];

@@ -99,6 +99,7 @@ function judgeOther(
   const evidence = [
     `${kind} ${name}: scales ${target}; ${owner ? `of release ${owner}` : 'of no helm release'}`,
   ];
+
   const source = keptBy ? `the Git repository of ${keptBy}` : owner && `helm release ${owner}`;
   const remove = (verb: string): Remedy =>
     source
@@ -107,6 +108,7 @@ function judgeOther(
           text: `${verb} the other one.`,
           command: cmd`kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
         };
+
   if (section)
     return fail(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
       evidence,
@@ -118,6 +120,7 @@ function judgeOther(
         remove('Or remove'),
       ],
     });
+
   if (isVertical) return pass(`${kind} ${name} sets the requests of ${target}.`, { evidence });
   if (values.dispatch.backend === 'raft')
     return fail(`${kind} ${name} scales ${target}, whose raft members are fixed.`, {

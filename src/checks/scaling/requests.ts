@@ -100,6 +100,7 @@ function describe(missing: readonly Missing[], hasKey: boolean): CheckResult {
         ]
       : [];
   });
+
   const others = [...new Set(missing.map(({ container }) => container))].filter(
     (name) => !resourcesPathOf(name, hasKey) && name !== 'linkerd-proxy',
   );
@@ -109,6 +110,7 @@ function describe(missing: readonly Missing[], hasKey: boolean): CheckResult {
       ? [{ text: `Set resources.requests of ${others.join(', ')} where you define it.` }]
       : []),
   ];
+
   const own = missing.some(({ container }) => container === xervContainer);
   const who = own ? 'request none' : 'one of their containers requests none';
   return fail(`The pods are scaled on ${resources}, but ${who}.`, {

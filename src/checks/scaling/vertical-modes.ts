@@ -61,6 +61,7 @@ export function judgeComponents(
     updater: 'updater',
   };
   const evidence = [`vpa.updateMode: ${mode}`];
+
   if (missing.length > 0) {
     // GKE runs the autoscaler in its control plane, not in pods.
     if (distribution === 'gke') return pass('GKE runs it for you.');
@@ -70,6 +71,7 @@ export function judgeComponents(
       ? fail('The Vertical Pod Autoscaler is not running (only its CRDs are installed).', details)
       : warn(`The Vertical Pod Autoscaler has no ${names}, which its mode ${mode} needs.`, details);
   }
+
   const down = needed.flatMap((part) => found[part] ?? []).filter(({ ready }) => ready === 0);
   if (down.length > 0)
     return warn(`${down.map(({ name }) => name).join(' and ')} is not ready.`, {
@@ -107,11 +109,13 @@ export async function judgeMode(
       ],
     });
   }
+
   if (mode !== 'InPlaceOrRecreate' && mode !== 'InPlace') return pass(`It is ${mode}.`);
   const [api, found] = await Promise.all([cluster.ifKnown(server), cluster.ifKnown(vpa)]);
   const version = found?.recommender?.version ?? '';
   const instead =
     mode === 'InPlace' ? await lessDisruptiveMode(cluster) : use('Recreate', 'Use Recreate.');
+
   if (isInRange(version, `>=${inPlaceSince[mode]}`) === false)
     return fail(`The Vertical Pod Autoscaler ${version} does not know ${mode}.`, {
       evidence,
@@ -124,6 +128,7 @@ export async function judgeMode(
       remedies: [instead],
     });
   }
+
   if (mode === 'InPlaceOrRecreate') return pass('Pods are resized in place where possible.');
   return unknown('Could not see whether the autoscaler’s feature gate InPlace is on.', {
     evidence,

@@ -65,6 +65,7 @@ function judgeOverlap({ values, given }: CheckInput): CheckResult {
   const policies = values.vpa.containerPolicies.filter(
     ({ containerName, mode }) => mode !== 'Off' && !sidecars.includes(containerName),
   );
+
   const left = policies.some(({ controlledResources = ['cpu', 'memory'] }) =>
     controlledResources.some((resource) => !scaled.includes(resource)),
   );
@@ -76,10 +77,12 @@ function judgeOverlap({ values, given }: CheckInput): CheckResult {
         { text: 'Or scale horizontally on one resource only.' },
       ],
     });
+
   const isSetByUser =
     getNode(given, ['vpa', 'containerPolicies']) !== undefined &&
     policies.some((one) => one.controlledResources?.some((resource) => scaled.includes(resource)));
   if (!isSetByUser) return pass(`The chart leaves ${words} to horizontal scaling.`, { evidence });
+
   const others = (['cpu', 'memory'] as const).filter((resource) => !scaled.includes(resource));
   return warn(`vpa.containerPolicies includes ${words} too, which is left to horizontal scaling.`, {
     evidence,

@@ -137,6 +137,7 @@ async function judgeVolumes(
       ],
     });
   }
+
   const claims = objects.filter((one) => {
     const modes = getNode(one, ['spec', 'accessModes']);
     return (
@@ -146,6 +147,7 @@ async function judgeVolumes(
     );
   });
   if (claims.length === 0) return pass('There is no single-writer volume.');
+
   return warn('Each new recommendation moves the volume from one pod to the next.', {
     evidence: [
       ...evidence,

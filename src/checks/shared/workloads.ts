@@ -105,6 +105,7 @@ function proxiesOf(
   const wanted = labels['sidecar.istio.io/inject'];
   const inject =
     annotations['linkerd.io/inject'] ?? (byDefault.includes('linkerd') ? 'enabled' : '');
+
   return [
     ...((wanted === undefined ? byDefault.includes('sidecar') : wanted === 'true')
       ? [

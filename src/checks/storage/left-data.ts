@@ -23,6 +23,7 @@ export const leftDataCheck: Check = {
     );
     const left =
       created.length === newClaims(objects, []).length ? await cluster.read(leftData) : [];
+
     const isRaft = values.dispatch.backend === 'raft';
     const usable = left.flatMap(({ release, claim }) => {
       const set = /^data-(.+)-\d+$/.exec(claim)?.[1];
@@ -30,6 +31,7 @@ export const leftDataCheck: Check = {
     });
     const [first] = usable;
     if (!first) return pass('It has none.');
+
     const change =
       first.set === undefined
         ? { path: ['persistence', 'existingClaim'], value: first.claim }

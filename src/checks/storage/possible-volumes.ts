@@ -48,6 +48,7 @@ export async function possibleSizes(input: CheckInput, cluster: ClusterReader): 
     cluster.hint(limitRanges),
     cluster.hint(quotas),
   ]);
+
   const wanted = dataClaims(input);
   const existing = found.filter(({ name }) => wanted.some((one) => one.name === name));
   const stuck = existing.filter(
@@ -57,6 +58,7 @@ export async function possibleSizes(input: CheckInput, cluster: ClusterReader): 
   const bounds = ranges
     .flatMap((range) => range.limits)
     .filter(({ type }) => type === 'PersistentVolumeClaim');
+
   const ofClass = wanted[0]?.storageClass || classes?.find(({ isDefault }) => isDefault)?.name;
   const counted = ['requests.storage', `${ofClass}.storageclass.storage.k8s.io/requests.storage`];
   const room = shortagesOf(
@@ -64,6 +66,7 @@ export async function possibleSizes(input: CheckInput, cluster: ClusterReader): 
     (resource) => (wanted.length > 0 && counted.includes(resource) ? Infinity : undefined),
     () => existing.reduce((sum, { size }) => sum + parseQuantity(size), 0),
   );
+
   return {
     min: Math.max(
       parseQuantity(live?.size ?? '0'),

@@ -93,6 +93,7 @@ export async function storageProblems(
       target.namespace,
     ),
   ]);
+
   // The volumes that the user may not list could fit, but a ready pod must not depend on that.
   const areVolumesUnknown = listedVolumes?.ok === false;
   const risksOutage = areVolumesUnknown && (await stopsPod());

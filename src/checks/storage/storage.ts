@@ -37,6 +37,7 @@ export const storageChecks: readonly Check[] = [
               text: `Use ${possible}.`,
               changes: [{ path: ['storage', 'accessMode'], value: possible }],
             };
+
       if (mode === 'ReadWriteOncePod') {
         const found = await cluster.ifKnown(server);
         if (found && found.minor < onePodMinor)
@@ -48,6 +49,7 @@ export const storageChecks: readonly Check[] = [
             remedies: [remedy],
           });
       }
+
       if (oneWriter.includes(mode)) return pass(`The access mode is ${mode}.`);
       const evidence = [`storage.accessMode: ${mode}`];
       return mode === 'ReadOnlyMany'

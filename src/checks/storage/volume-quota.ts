@@ -85,6 +85,7 @@ function describe(
 ): CheckResult {
   const { values } = input;
   const remedies: Remedy[] = [];
+
   const path = storageClassPath(values)?.slice(0, -1);
   const ofSizes = short.filter(({ resource }) => resource.endsWith('requests.storage'));
   const share = Math.min(...ofSizes.map(({ left }) => Math.floor(left / claims.length)));
@@ -95,6 +96,7 @@ function describe(
         text: `Use volumes of ${bytesText(size)}.`,
         changes: [{ path: [...path, 'size'], value: bytesText(size) }],
       });
+
   const [main] = scheduledWorkloads(input.objects);
   if (values.dispatch.backend === 'raft' && main) {
     const count = fewerReplicas(input, main.replicas).find((fewer) => {
@@ -109,6 +111,7 @@ function describe(
         changes: [{ path: ['replicaCount'], value: count }],
       });
   }
+
   remedies.push({
     text: `${remedies.length > 0 ? 'Or ask' : 'Ask'} the namespace’s owner to raise the quota.`,
   });

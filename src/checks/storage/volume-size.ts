@@ -41,6 +41,7 @@ export const volumeSizeChecks: readonly Check[] = [
       if (!path || !size) return pass('There is no volume.');
       const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
       if (growing.length === 0) return pass('No volume grows.');
+
       const classes = await cluster.read(storageClasses);
       const stuck = growing.flatMap((claim) => {
         const found = classes.find(({ name }) => name === claim.storageClass);
@@ -48,6 +49,7 @@ export const volumeSizeChecks: readonly Check[] = [
       });
       const [first] = stuck;
       if (!first) return pass('Their classes let them grow.');
+
       const largest = growing.reduce((one, other) =>
         parseQuantity(one.size) >= parseQuantity(other.size) ? one : other,
       );
@@ -112,6 +114,7 @@ async function judgeTraces(input: CheckInput, cluster: ClusterReader): Promise<C
   const existing = claim === '' ? [] : await cluster.read(claims);
   const size = existing.find(({ name }) => name === claim)?.size;
   if (claim !== '' && size === undefined) return skip(`PVC ${claim} was not found.`);
+
   const findRoom = (): Storage | undefined => {
     if (volume) {
       const words = `${volume.path.join('.')}: ${volume.size}`;
@@ -125,10 +128,12 @@ async function judgeTraces(input: CheckInput, cluster: ClusterReader): Promise<C
   const room = findRoom();
   const arithmetic = `executor.maxConcurrentTraces: ${traces} × 16Mi = ${bytesText(needed)}`;
   if (!room) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
+
   const bytes = parseQuantity(room.of);
   // With ReadWriteMany all replicas write to one volume.
   const sharing = volume?.path[0] === 'persistence' ? replicaRange(values).max : 1;
   if (needed * sharing < bytes) return pass('They do.', { evidence: [arithmetic, room.words] });
+
   const fitting = Math.max(1, Math.floor((bytes * 0.9) / sharing / bytesOfTrace));
   const larger = needed * sharing * 1.25;
   const canGrow = room.path && (!volume || isWithin(await possibleSizes(input, cluster), larger));

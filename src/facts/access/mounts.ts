@@ -67,6 +67,7 @@ function ingressRules(ingress: ManifestObject, api: ApiService, controller = '')
   const isOpaque = Object.keys(annotations).some(
     (key) => key !== nginxRewrite && mayRewrite.test(key),
   );
+
   const leadsToApi = (backend: unknown) =>
     textAt(backend, 'service', 'name') === api.name &&
     isApiPort(api, Object.values(mapAt(backend, 'service', 'port'))[0]);
@@ -79,6 +80,7 @@ function ingressRules(ingress: ManifestObject, api: ApiService, controller = '')
       return { ...rule, match: 'regex', rewrite: { pattern: `^(?:${path}).*`, to: target } };
     return usesRegex || type === 'ImplementationSpecific' ? { ...rule, match: 'regex' } : rule;
   };
+
   const rules = listAt(ingress, 'spec', 'rules');
   const explicit = rules.flatMap((rule) =>
     listAt(rule, 'http', 'paths')
@@ -86,6 +88,7 @@ function ingressRules(ingress: ManifestObject, api: ApiService, controller = '')
       .map((entry) => toRule(textAt(rule, 'host'), entry)),
   );
   if (!leadsToApi(mapAt(ingress, 'spec', 'defaultBackend'))) return explicit;
+
   // The default backend gets the requests that no rule takes.
   const hosts = orDefault(rules, {})
     .filter((rule) => listAt(rule, 'http', 'paths').every((one) => textAt(one, 'path') !== '/'))

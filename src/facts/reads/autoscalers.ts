@@ -51,6 +51,7 @@ export const autoscalers = defineRead({
       }),
     );
     const all = found.flat();
+
     return all.map(({ kind, item: { metadata, spec } }) => {
       const scaled = spec.scaleTargetRef ?? spec.targetRef;
       // KEDA creates an autoscaler for each ScaledObject. Both have the same owner.

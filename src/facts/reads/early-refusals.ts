@@ -18,6 +18,7 @@ export function isRefusedTooEarly(message: string, input: CheckInput): boolean {
         (name === undefined || one.metadata.name === name) &&
         !former.some((old) => isDeepStrictEqual(old, one)),
     );
+
   switch (reason) {
     case 'class-missing':
       return has(first, second);

@@ -91,6 +91,7 @@ export const istio = defineRead({
   async find({ api, subject }) {
     const groups = await readGroups(api);
     if (!groups.some(({ name }) => name === 'networking.istio.io')) return absent;
+
     const [istiods, webhooks, ztunnels, cnis, namespace] = await awaitAll([
       readWorkloads(api, 'deployments', byLabels('app=istiod')),
       readWebhookConfigurations(api, 'mutating'),
@@ -98,9 +99,11 @@ export const istio = defineRead({
       readWorkloads(api, 'daemonsets', byName('istio-cni-node')),
       readNamespaceMetadata(api, subject.namespace),
     ]);
+
     const read = await Promise.all(istiods.map((one) => readRevision(api, one)));
     const { rootNamespace: _, ...defaultMesh } = parseMesh(undefined);
     const inCluster = read.map(({ root: _, ...one }) => one);
+
     // Without permission to list webhooks, we see neither tags nor external control planes.
     const injectors = webhooks.ok ? webhooks.value.map(({ metadata }) => metadata.labels) : [];
     const tags = Object.fromEntries(
@@ -110,6 +113,7 @@ export const istio = defineRead({
         return tag && revision ? [[tag, revision]] : [];
       }),
     );
+
     const own = new Set(inCluster.map(({ revision }) => revision));
     const external = [...new Set(injectors.flatMap((labels) => labels[revisionLabel] ?? []))]
       .filter((revision) => !own.has(revision))
@@ -124,12 +128,14 @@ export const istio = defineRead({
         outboundPolicy: '',
       })),
     ];
+
     const peers = await readPeerMode(api, subject.namespace, read[0]?.root ?? defaultRoot);
     const requested = requestedRevision(unwrap(namespace).labels);
     const names = new Set(revisions.map(({ revision }) => revision));
     const injects = requested === undefined ? '' : (tags[requested] ?? requested);
     // The label names a tag. If we could not read the webhooks, the whole fact is unknown.
     if (injects && !names.has(injects)) unwrap(webhooks);
+
     return {
       served: true,
       revisions,

@@ -67,6 +67,7 @@ export const linkerd = defineRead({
         cni: false,
         injectsNamespace: false,
       };
+
     const [controllers, cnis] = await awaitAll([
       readControllers(api, [byLabels('linkerd.io/control-plane-component')]),
       readWorkloads(api, 'daemonsets', byName('linkerd-cni')),
@@ -75,6 +76,7 @@ export const linkerd = defineRead({
     const { annotations } = unwrap(namespace);
     const inject = annotations['linkerd.io/inject'] ?? '';
     const ownPolicy = annotations[inboundPolicyAnnotation];
+
     return {
       served,
       controllers,

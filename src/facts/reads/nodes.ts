@@ -61,6 +61,7 @@ export const nodes = defineRead({
     const our = { ...subject, namespaceLabels: namespace.ok ? namespace.value.labels : {} };
     const isCandidate = (node: NodeFact) =>
       node.ready && !node.unschedulable && subject.workloads.some(({ pod }) => mayRunOn(node, pod));
+
     const seen: NodeFact[] = [];
     let token: string | undefined;
     let total = 0;
@@ -73,6 +74,7 @@ export const nodes = defineRead({
       const isWhole = pages === 0 && !next;
       const nodes = new Map(items.map((item) => [item.metadata.name, toNode(item, ownPods)]));
       total = seen.length + nodes.size + remaining;
+
       const candidates = interleaveZones([...nodes.values()].filter(isCandidate));
       for (let start = 0; start < candidates.length && !isDone; start += parallelNodes) {
         const batch = candidates.slice(start, start + parallelNodes);
@@ -83,10 +85,12 @@ export const nodes = defineRead({
         const volumes = placesByClaim(await existing);
         isDone = known.length >= maxNodesWithPods || !placePods(needed, known, { volumes });
       }
+
       seen.push(...nodes.values());
       token = next;
       if (!next) break;
     }
+
     const source = await findingSource;
     return {
       total,
@@ -164,6 +168,7 @@ async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods):
   const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;
   const found = await api.list(`/api/v1/pods${query}`, podObject);
   if (!found.ok) return node;
+
   const used = roomOf(found.value);
   const { cpu, memory, pods, 'ephemeral-storage': disk = 0 } = node.allocatable;
   const repelling = found.value.flatMap((pod) => repelledBy(pod, our));
@@ -173,6 +178,7 @@ async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods):
     (bundledServerOf({ metadata }) &&
       metadata.labels['app.kubernetes.io/instance'] === our.release);
   const ownRepelling = found.value.flatMap((pod) => repelledByOwn(pod, our));
+
   return {
     ...node,
     free: {

@@ -35,6 +35,7 @@ export const services = defineRead({
         const { 'operator.prometheus.io/name': named, prometheus: short } =
           found?.spec.selector ?? {};
         const prometheus = named ?? short;
+
         return [
           `${reference.namespace}/${reference.name}`,
           {

@@ -81,6 +81,7 @@ export const webhooks = defineRead({
       ourResources(context),
       readNamespaceMetadata(api, subject.namespace),
     ]);
+
     const labels = namespace.ok ? namespace.value.labels : undefined;
     const matching = [
       ...unwrap(mutating).map((one) => ({ ...one, mutating: true })),
@@ -95,6 +96,7 @@ export const webhooks = defineRead({
           one,
         })),
     );
+
     return Promise.all(
       matching.map(async ({ configuration, keptBy, isMutating, one }) => {
         const matchesNamespace = matches(one, labels);

@@ -73,6 +73,7 @@ export function placePods(
       pods: new Map(main && ownPods === 'stay' ? [[main, node.ownPods.length]] : []),
     };
   });
+
   for (const workload of workloads) {
     const blockedLabels = blockedLabelsOf(workload, nodes, ownPods);
     const pods = Array.from({ length: workload.replicas }, (_, ordinal) =>

@@ -175,6 +175,7 @@ function otherRulesOf({
       Object.keys({ ...limits, ...requests }),
     ),
   );
+
   return [
     ...(affinity?.podAffinity?.[required] ?? []).map(
       ({ topologyKey }) => `affinity.podAffinity by ${topologyKey}`,

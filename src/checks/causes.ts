@@ -1,73 +1,152 @@
 import { type CheckId, type Finding, subjects } from './types.ts';
 
-/** A check, if its finding passes the test. */
-type Match = readonly [CheckId, ((finding: Finding) => boolean)?];
+/** The checks that this file mentions, named after what they look at. */
+const checks = {
+  dryRun: 'XV-102',
+  podSecurity: 'XV-103',
+  objectQuota: 'XV-104',
+  webhooks: 'XV-107',
+  sharedQueue: 'XV-210',
+  storageClass: 'XV-301',
+  volumeGrowth: 'XV-307',
+  volumeQuota: 'XV-309',
+  keda: 'XV-405',
+  verticalAutoscaler: 'XV-415',
+  istio: 'XV-501',
+  linkerd: 'XV-520',
+  trafficSplit: 'XV-523',
+  meshPodSecurity: 'XV-541',
+  prometheusOperator: 'XV-601',
+  metricsCollection: 'XV-605',
+  metricsEndpoint: 'XV-606',
+  metricsSeries: 'XV-607',
+  traceExport: 'XV-613',
+  ingressCertificate: 'XV-703',
+  gateway: 'XV-704',
+  clientAddresses: 'XV-705',
+  keyInTransit: 'XV-719',
+  podQuota: 'XV-802',
+  limitRanges: 'XV-803',
+  foreignObjects: 'XV-902',
+  immutableFields: 'XV-903',
+} as const satisfies Record<string, CheckId>;
 
-/** For the words of Kubernetes in the evidence, never for ours. */
-const quotes =
-  (words: RegExp) =>
-  ({ evidence = [] }: Finding) =>
-    evidence.some((line) => words.test(line));
+/** Selects failures and warnings of one check. */
+interface Pattern {
+  readonly check: CheckId;
+  /** A line of the evidence must match. Use it for the words of Kubernetes, never for ours. */
+  readonly quotes?: RegExp;
+  /** The finding must have one of these subjects. An API group includes its subgroups. */
+  readonly about?: readonly string[];
+}
 
-const concerns =
-  (...names: readonly string[]) =>
-  (finding: Finding) =>
-    names.some((name) => finding[subjects]?.some((one) => `.${one}`.endsWith(`.${name}`)));
+/** One problem that several checks report. The cause has the fix. */
+interface Explanation {
+  readonly cause: Pattern;
+  readonly symptoms: readonly Pattern[];
+}
 
-/** The API server's refusal of a kind whose add-on is missing. Subgroups count. */
-const unserved = (...groups: readonly string[]): Match => ['XV-102', concerns(...groups)];
+/** A missing add-on explains why the API server refuses the kinds of its API groups. */
+const missingAddOn = (check: CheckId, ...apiGroups: readonly string[]): Explanation => ({
+  cause: { check },
+  symptoms: [{ check: checks.dryRun, about: apiGroups }],
+});
 
-const idleKeda: Match = ['XV-210', concerns('keda.triggers')];
+/** Pod Security names the init container of a mesh, but not XERV's container. */
+const meshInitRefusal = /^(?!.*containers? ("[^"]+", )*"xerv").*"(istio|linkerd)-init"/;
 
-/** Each cause has the fix, and the others are its symptoms. */
-const causes: readonly (readonly [cause: Match, ...symptoms: Match[]])[] = [
-  [['XV-107'], ['XV-102', quotes(/failed calling webhook/)]],
-  [
-    ['XV-301', concerns('emptyClaims')],
-    ['XV-903', concerns('emptyClaims')],
-  ],
-  [['XV-307'], ['XV-102', quotes(/can be resized/)]],
-  [['XV-309'], ['XV-104', quotes(/storage|persistentvolumeclaims/)]],
-  [['XV-541'], ['XV-103', quotes(/^(?!.*containers? ("[^"]+", )*"xerv").*"(istio|linkerd)-init"/)]],
-  [['XV-802'], ['XV-104', quotes(/Pod\//)]],
-  [['XV-803'], ['XV-102', quotes(/(?:usage|ratio) per (?:Container|Pod)/)]],
-  [['XV-902'], ['XV-102', quotes(/Apply failed with \d+ conflict/)]],
-  [['XV-405'], unserved('keda.sh')],
-  [['XV-415'], unserved('autoscaling.k8s.io')],
-  [['XV-501'], unserved('istio.io')],
-  [['XV-520'], unserved('linkerd.io')],
-  [['XV-523'], unserved('smi-spec.io', 'gateway.networking.k8s.io')],
-  [['XV-601'], unserved('monitoring.coreos.com')],
-  [['XV-704'], unserved('gateway.networking.k8s.io')],
-  [
-    ['XV-719', concerns('Ingress')],
-    ['XV-703', concerns('ingress.tls')],
-  ],
-  [idleKeda, ['XV-605'], ['XV-606'], ['XV-607']],
+const explanations: readonly Explanation[] = [
+  {
+    cause: { check: checks.webhooks },
+    symptoms: [{ check: checks.dryRun, quotes: /failed calling webhook/ }],
+  },
+  {
+    cause: { check: checks.storageClass, about: ['emptyClaims'] },
+    symptoms: [{ check: checks.immutableFields, about: ['emptyClaims'] }],
+  },
+  {
+    cause: { check: checks.volumeGrowth },
+    symptoms: [{ check: checks.dryRun, quotes: /can be resized/ }],
+  },
+  {
+    cause: { check: checks.volumeQuota },
+    symptoms: [{ check: checks.objectQuota, quotes: /storage|persistentvolumeclaims/ }],
+  },
+  {
+    cause: { check: checks.meshPodSecurity },
+    symptoms: [{ check: checks.podSecurity, quotes: meshInitRefusal }],
+  },
+  {
+    cause: { check: checks.podQuota },
+    symptoms: [{ check: checks.objectQuota, quotes: /Pod\// }],
+  },
+  {
+    cause: { check: checks.limitRanges },
+    symptoms: [{ check: checks.dryRun, quotes: /(?:usage|ratio) per (?:Container|Pod)/ }],
+  },
+  {
+    cause: { check: checks.foreignObjects },
+    symptoms: [{ check: checks.dryRun, quotes: /Apply failed with \d+ conflict/ }],
+  },
+  {
+    cause: { check: checks.keyInTransit, about: ['Ingress'] },
+    symptoms: [{ check: checks.ingressCertificate, about: ['ingress.tls'] }],
+  },
+  {
+    cause: { check: checks.sharedQueue, about: ['keda.triggers'] },
+    symptoms: [
+      { check: checks.metricsCollection },
+      { check: checks.metricsEndpoint },
+      { check: checks.metricsSeries },
+    ],
+  },
+
+  missingAddOn(checks.keda, 'keda.sh'),
+  missingAddOn(checks.verticalAutoscaler, 'autoscaling.k8s.io'),
+  missingAddOn(checks.istio, 'istio.io'),
+  missingAddOn(checks.linkerd, 'linkerd.io'),
+  missingAddOn(checks.trafficSplit, 'smi-spec.io', 'gateway.networking.k8s.io'),
+  missingAddOn(checks.prometheusOperator, 'monitoring.coreos.com'),
+  missingAddOn(checks.gateway, 'gateway.networking.k8s.io'),
 ];
 
 /**
- * The findings for people: one for each cause. A warning never hides a failure, so whatever stops a
- * change is still among them.
+ * Drops each finding that another one explains, so that people read of a problem once. A warning
+ * never hides a failure, so whatever stops a change is still among the findings.
  */
 export function byCause(findings: readonly Finding[]): readonly Finding[] {
-  const isExplained = (finding: Finding) =>
-    causes.some(
-      ([cause, ...symptoms]) =>
-        symptoms.some((symptom) => matches(finding, symptom)) &&
-        findings.some(
-          (one) => matches(one, cause) && (one.status === 'fail' || finding.status === 'warn'),
-        ),
-    );
-  return findings.filter((finding) => !isExplained(finding));
+  return findings.filter(
+    (finding) =>
+      !findings.some(
+        (other) =>
+          (other.status === 'fail' || finding.status === 'warn') && explains(other, finding),
+      ),
+  );
 }
 
-function matches(finding: Finding, [id, test]: Match): boolean {
-  const { check, status } = finding;
-  if (check !== id || (status !== 'fail' && status !== 'warn')) return false;
-  return test?.(finding) ?? true;
+function explains(origin: Finding, effect: Finding): boolean {
+  return explanations.some(
+    ({ cause, symptoms }) =>
+      matches(origin, cause) && symptoms.some((symptom) => matches(effect, symptom)),
+  );
 }
 
-/** Whether it names a limit of XERV itself. An install's review has one note on those limits instead. */
+function matches(finding: Finding, { check, quotes, about }: Pattern): boolean {
+  const { status, evidence = [] } = finding;
+  if (finding.check !== check || (status !== 'fail' && status !== 'warn')) return false;
+  if (quotes && !evidence.some((line) => quotes.test(line))) return false;
+  return !about || about.some((name) => hasSubject(finding, name));
+}
+
+const hasSubject = (finding: Finding, name: string): boolean =>
+  (finding[subjects] ?? []).some((subject) => subject === name || subject.endsWith(`.${name}`));
+
+const limitChecks: readonly CheckId[] = [
+  checks.metricsSeries,
+  checks.traceExport,
+  checks.clientAddresses,
+];
+
+/** Whether a finding names a limit of XERV itself. An install's review sums those up in a note. */
 export const isLimit = ({ check, remedies = [] }: Finding): boolean =>
-  ['XV-607', 'XV-613', 'XV-705'].includes(check) || (check === 'XV-210' && remedies.length === 0);
+  limitChecks.includes(check) || (check === checks.sharedQueue && remedies.length === 0);

@@ -45,6 +45,7 @@ export async function referenceProblems(
   const needed = neededObjects(workloadsOf(objects)).filter(
     ({ kind, name }) => !own.has(`${kind} ${name}`),
   );
+
   const problems = await Promise.all(
     needed.map(async (one): Promise<CheckResult[]> => {
       const isPipeline =
@@ -54,6 +55,7 @@ export async function referenceProblems(
         (isPipeline
           ? report('fail', { ...problem, next: missingPipelineAdvice })
           : report('fail', problem, [skipIfLater('XV-202')]));
+
       if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
       const found = await api.get(path, dataHolder);
@@ -63,11 +65,12 @@ export async function referenceProblems(
             ? gone(missing(one, namespace))
             : report('unknown', unseen(one, namespace, found.failure)),
         ];
-      const there = Object.keys({ ...found.value.data, ...found.value.binaryData });
-      const lacking = [...one.keys].filter((key) => !there.includes(key));
+
+      const presentKeys = Object.keys({ ...found.value.data, ...found.value.binaryData });
+      const missingKeys = [...one.keys].filter((key) => !presentKeys.includes(key));
       const isOfServer = one.kind === 'Secret' && one.name === serverSecret;
       return Promise.all(
-        lacking.map(
+        missingKeys.map(
           async (key) =>
             awaited(
               { objects, target },
@@ -76,7 +79,7 @@ export async function referenceProblems(
               'change',
             ) ??
             report('fail', {
-              ...missingKey(one, namespace, key, there),
+              ...missingKey(one, namespace, key, presentKeys),
               ...(server && isOfServer
                 ? await adviseUrlSecret(api, target, server, { name: one.name, key })
                 : {}),
@@ -160,41 +163,51 @@ interface Reference {
  * volumes. Leaves out optional ones and pull secrets, which a pod may lack.
  */
 export function neededObjects(workloads: readonly ManifestWorkload[]): readonly NeededObject[] {
-  const found = new Map<string, NeededObject & { readonly keys: Set<string> }>();
-  const need = (
-    kind: NeededObject['kind'],
-    reference: Reference | undefined,
-    keys: string[] = [],
-  ) => {
-    if (!reference?.name || reference.optional) return;
+  const objects = new Map<string, NeededObject>();
+  for (const { kind, reference, key } of workloads.flatMap(usesOf)) {
+    if (!reference?.name || reference.optional) continue;
     const { name, items = [] } = reference;
-    const entry = found.get(`${kind} ${name}`) ?? { kind, name, keys: new Set<string>() };
-    for (const key of [...keys, ...items.map((item) => item.key)]) entry.keys.add(key);
-    found.set(`${kind} ${name}`, entry);
-  };
-  for (const { object } of workloads) {
-    const spec = object.spec.template?.spec;
-    for (const container of [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]) {
-      for (const { valueFrom } of container.env) {
-        const { secretKeyRef, configMapKeyRef } = valueFrom ?? {};
-        if (secretKeyRef) need('Secret', secretKeyRef, [secretKeyRef.key]);
-        if (configMapKeyRef) need('ConfigMap', configMapKeyRef, [configMapKeyRef.key]);
-      }
-      for (const { secretRef, configMapRef } of container.envFrom) {
-        need('Secret', secretRef);
-        need('ConfigMap', configMapRef);
-      }
-    }
-    for (const { secret, configMap, projected } of spec?.volumes ?? []) {
-      need('Secret', secret && { ...secret, name: secret.secretName });
-      need('ConfigMap', configMap);
-      for (const source of projected?.sources ?? []) {
-        need('Secret', source.secret);
-        need('ConfigMap', source.configMap);
-      }
-    }
+    const id = `${kind} ${name}`;
+    const keys = new Set(objects.get(id)?.keys);
+    if (key !== undefined) keys.add(key);
+    for (const item of items) keys.add(item.key);
+    objects.set(id, { kind, name, keys });
   }
-  return [...found.values()];
+  return [...objects.values()];
+}
+
+/** A place in a pod that may refer to a Secret or ConfigMap. */
+interface Use {
+  readonly kind: NeededObject['kind'];
+  readonly reference: Reference | undefined;
+  /** The key that a variable reads. */
+  readonly key?: string | undefined;
+}
+
+/** Lists where a workload's variables and volumes may refer to a Secret or ConfigMap. */
+function usesOf({ object }: ManifestWorkload): Use[] {
+  const spec = object.spec.template?.spec;
+  const either = (secret: Reference | undefined, configMap: Reference | undefined): Use[] => [
+    { kind: 'Secret', reference: secret },
+    { kind: 'ConfigMap', reference: configMap },
+  ];
+
+  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+  const variables = containers.flatMap(({ env, envFrom }) => [
+    ...env.flatMap(({ valueFrom }): Use[] => {
+      const { secretKeyRef, configMapKeyRef } = valueFrom ?? {};
+      return [
+        { kind: 'Secret', reference: secretKeyRef, key: secretKeyRef?.key },
+        { kind: 'ConfigMap', reference: configMapKeyRef, key: configMapKeyRef?.key },
+      ];
+    }),
+    ...envFrom.flatMap(({ secretRef, configMapRef }) => either(secretRef, configMapRef)),
+  ]);
+  const volumes = (spec?.volumes ?? []).flatMap(({ secret, configMap, projected }) => [
+    ...either(secret && { ...secret, name: secret.secretName }, configMap),
+    ...(projected?.sources ?? []).flatMap((source) => either(source.secret, source.configMap)),
+  ]);
+  return [...variables, ...volumes];
 }
 
 export const referenceCheck: Check = {

@@ -137,7 +137,8 @@ function describeUnplaced(
     // Changed scheduling rules replace the pods.
     const restarts = next.some(({ pod }, index) => pod !== workloads[index]?.pod);
     return (
-      fits(next) && (input.action !== 'upgrade' || !tryUpdate(input, next, room, restarts, options))
+      fits(next) &&
+      (input.action !== 'upgrade' || !tryUpdate(input, next, room, { ...options, restarts }))
     );
   });
 

@@ -17,85 +17,97 @@ import { needsOneMore, type Rollouts, rolloutsOf } from './rollouts.ts';
 
 export type Nodes = ValueOf<typeof nodes>;
 
-/** The nodes, the zones and nodes that volumes bind pods to, and which pods the change replaces. */
+/** What decides whether the pods fit on the nodes. */
 export interface Room {
   readonly nodes: Nodes;
+  /** The zones and nodes where each volume can be used, by the name of its PVC. */
   readonly volumes: ReadonlyMap<string, VolumeTopology>;
   /** Existing volumes that no node can use. They are not in `volumes`. */
   readonly lost: readonly LostVolume[];
   /** PVCs whose volume could not be read. In `volumes` they fit any node. */
   readonly unseen: readonly string[];
+  /** Tells which pods the change replaces. */
   readonly rollouts: Rollouts;
 }
 
-/** @throws ReadError if the nodes cannot be read */
+/**
+ * Reads the nodes, the places of the volumes, and the rollouts that the change starts.
+ * @throws ReadError if the nodes cannot be read
+ */
 export async function findRoom(input: CheckInput, cluster: ClusterReader): Promise<Room> {
   const { objects } = input;
-  const [found, existing, classes, changes] = await Promise.all([
+  const [clusterNodes, liveClaims, classes, rollouts] = await Promise.all([
     cluster.read(nodes),
     cluster.ifKnown(claims),
     newClaims(objects, []).length > 0 ? cluster.ifKnown(storageClasses) : undefined,
     rolloutsOf(input, cluster),
   ]);
-  const volumes = placesByClaim(existing);
-  const lost = lostVolumes(found, volumes);
+
+  const volumes = placesByClaim(liveClaims);
+  const lost = findLostVolumes(clusterNodes, volumes);
   // A new volume can be used in the zones and nodes of its StorageClass.
   for (const { name, storageClass } of newClaims(objects, [...volumes.keys()])) {
     const { zones = [], hosts = [] } = classOf(storageClass, classes) ?? {};
     volumes.set(name, { zones, hosts });
   }
   for (const { claim } of lost) volumes.delete(claim);
-  const unseen = (existing ?? []).filter(({ zones }) => zones === null).map(({ name }) => name);
-  return { nodes: found, volumes, lost, unseen, rollouts: changes };
+
+  const unseen = (liveClaims ?? []).filter(({ zones }) => zones === null).map(({ name }) => name);
+  return { nodes: clusterNodes, volumes, lost, unseen, rollouts };
 }
 
-/** Only known if every node was read. */
-function lostVolumes({ seen, total }: Nodes, volumes: Room['volumes']): readonly LostVolume[] {
+/** Finds the volumes that no node can use. Finds none unless every node was read. */
+function findLostVolumes({ seen, total }: Nodes, volumes: Room['volumes']): readonly LostVolume[] {
   if (total === 0 || seen.length < total) return [];
   return [...volumes]
     .filter(([, volume]) => !seen.some((node) => canUse(node, volume)))
     .map(([claim, volume]) => lostVolume(claim, volume));
 }
 
+/** Simulates scheduling. Returns the first workload that does not fit, if there is one. */
 export const tryPlacing = (
   { nodes, volumes }: Room,
   workloads: readonly ScheduledWorkload[],
   options: PlaceOptions = {},
 ): Unplaced | undefined => placePods(workloads, nodes.seen, { volumes, ...options });
 
+interface UpdateOptions extends PlaceOptions {
+  /** Whether the pods restart even if the change itself does not replace them. */
+  readonly restarts?: boolean;
+}
+
 /**
- * Places the extra pod of a Deployment that starts new pods before it stops old ones. In an upgrade,
- * the running pods stay where they are, and keep others away by their own rules.
- * @param restarts whether pods restart in any case
- * @returns undefined if there is room, or if no extra pod is needed
+ * Simulates a rolling update, in which a Deployment starts an extra pod before it stops an old one.
+ * @returns undefined if that pod fits or is not needed, or if some nodes are unknown
  */
 export function tryUpdate(
   { action }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
-  restarts = false,
-  options: PlaceOptions = {},
+  { restarts = false, ...options }: UpdateOptions = {},
 ): Unplaced | undefined {
-  const updated = workloads.filter((one) => needsOneMore(one, room.rollouts, restarts));
-  if (updated.length === 0 || !room.nodes.complete) return undefined;
-  return action === 'upgrade'
-    ? tryPlacing(
-        room,
-        updated.map((one) => ({ ...one, replicas: 1 })),
-        { ...options, ownPods: 'stay' },
-      )
-    : tryPlacing(
-        room,
-        workloads.map((one) =>
-          updated.includes(one) ? { ...one, replicas: one.replicas + 1 } : one,
-        ),
-        options,
-      );
+  const needsExtraPod = (workload: ScheduledWorkload) =>
+    needsOneMore(workload, room.rollouts, restarts);
+  if (!workloads.some(needsExtraPod) || !room.nodes.complete) return undefined;
+
+  // The running pods stay where they are, and keep others away by their own rules.
+  if (action === 'upgrade') {
+    const extraPods = workloads
+      .filter(needsExtraPod)
+      .map((workload) => ({ ...workload, replicas: 1 }));
+    return tryPlacing(room, extraPods, { ...options, ownPods: 'stay' });
+  }
+
+  // Before an install, the replicas need a place, too.
+  const allPods = workloads.map((workload) =>
+    needsExtraPod(workload) ? { ...workload, replicas: workload.replicas + 1 } : workload,
+  );
+  return tryPlacing(room, allPods, options);
 }
 
 /**
- * Without a name, uses the default class if there is exactly one. Of several, Kubernetes takes the
- * newest, and their age is unknown.
+ * Finds the StorageClass of this name or, without a name, the only default class. Of several
+ * defaults Kubernetes takes the newest, and their age is unknown.
  */
 function classOf(name: string, classes: ValueOf<typeof storageClasses> = []) {
   if (name) return classes.find((one) => one.name === name);

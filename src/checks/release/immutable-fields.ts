@@ -11,7 +11,7 @@ import {
 } from '../../cluster/objects/immutable-fields.ts';
 import { allWorkloadsOf, claimsOf } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
@@ -36,6 +36,21 @@ import {
   warnOfKept,
 } from './kept-volumes.ts';
 
+/** A rendered object, compared with the live one. */
+interface Comparison {
+  readonly name: string;
+  /** Its value is undefined if the object does not exist yet. */
+  readonly live: ApiResult<unknown>;
+  readonly differences: readonly ImmutableDifference[];
+}
+
+/** A change that the API server would refuse. */
+interface Refusal {
+  readonly difference: ImmutableDifference;
+  /** What the existing PVCs keep in that field, even if their StatefulSet is replaced. */
+  readonly keptSetting: KeptSetting | undefined;
+}
+
 /**
  * Finds changes of immutable fields. The API server would refuse them in the middle of the upgrade,
  * after helm has recorded a new revision. Warns if PVCs will not follow their claim template.
@@ -45,63 +60,102 @@ async function findProblems(
   api: ReadApi,
   cluster: ClusterReader,
 ): Promise<CheckResult[]> {
-  const { target, objects, isRollback } = input;
-  const { namespace } = target;
-  const [workloads, claims, kept] = await Promise.all([
-    Promise.all(
-      allWorkloadsOf(objects).map(async ({ kind, name, object }) => {
-        const path = `${collectionOf(kind, namespace)}/${name}`;
-        const live = await optional(api.get(path, workload));
-        const differences =
-          live.ok && live.value ? workloadDifferences(kind, live.value, object) : [];
-        return { name, live, differences };
-      }),
-    ),
-    Promise.all(
-      claimsOf(objects).map(async (wanted) => {
-        const path = `${paths.claims(namespace)}/${wanted.metadata.name}`;
-        const live = await optional(api.get(path, persistentVolumeClaim));
-        const differences = live.ok && live.value ? claimDifferences(live.value, wanted) : [];
-        return { live, differences };
-      }),
-    ),
+  const { objects, isRollback } = input;
+  const [workloads, pvcs, keptSettings] = await Promise.all([
+    compareWorkloads(input, api),
+    compareClaims(input, api),
     findKeptSettings(objects, cluster),
   ]);
-  const compared = [...workloads, ...claims];
-  const refused = compared
+  const comparisons = [...workloads, ...pvcs];
+
+  const refusals = comparisons
     .flatMap(({ differences }) => differences)
-    .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback));
-  const keptBy = ({ name, field }: ImmutableDifference) =>
-    kept.find((one) => one.statefulSet === name && one.field === field);
-  const failures = refused.map(async (difference) => {
-    const object = `${difference.kind}/${difference.name}`;
-    const problem = toProblem(difference, input, keptBy(difference));
-    const empty = await findEmptyClaims(difference, input, api);
-    if (!empty)
-      return {
-        ...report('fail', problem, await fix(difference, input, cluster)),
-        [subjects]: [object],
-      };
-    const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(target, empty)}`;
-    return { ...report('fail', { ...problem, next }), [subjects]: [object, 'emptyClaims'] };
-  });
-  const warnings = kept.flatMap((setting) => {
-    if (refused.some((difference) => keptBy(difference) === setting)) return [];
-    const { live } = workloads.find(({ name }) => name === setting.statefulSet) ?? {};
-    const isNew = live?.ok === true && !live.value;
-    // Another default class changes nothing for a running release, until it adds a PVC.
-    if (setting.isDefault && !isNew && setting.added === 0) return [];
-    return [warnOfKept(setting, isNew && !isRollback)];
-  });
-  const answers = compared.map(({ live }) => live);
-  return [
-    ...(await Promise.all(failures)),
-    ...warnings,
-    ...unanswered('the live workload and PVCs', answers),
-  ];
+    .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
+    .map(
+      (difference): Refusal => ({
+        difference,
+        keptSetting: keptSettings.find(
+          ({ statefulSet, field }) => statefulSet === difference.name && field === difference.field,
+        ),
+      }),
+    );
+  const failures = await Promise.all(
+    refusals.map((refusal) => reportRefusal(refusal, input, api, cluster)),
+  );
+
+  // A setting that has a failure needs no warning.
+  const warnings = keptSettings
+    .filter((setting) => !refusals.some(({ keptSetting }) => keptSetting === setting))
+    .flatMap((setting) => judgeKeptSetting(setting, workloads, input));
+
+  const answers = comparisons.map(({ live }) => live);
+  return [...failures, ...warnings, ...unanswered('the live workload and PVCs', answers)];
 }
 
-/** A class that has given no volume is probably the mistake, so the fix must not return to it. */
+function compareWorkloads({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
+  return Promise.all(
+    allWorkloadsOf(objects).map(async ({ kind, name, object }) => {
+      const path = `${collectionOf(kind, target.namespace)}/${name}`;
+      const live = await optional(api.get(path, workload));
+      const differences =
+        live.ok && live.value ? workloadDifferences(kind, live.value, object) : [];
+      return { name, live, differences };
+    }),
+  );
+}
+
+function compareClaims({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
+  return Promise.all(
+    claimsOf(objects).map(async (claim) => {
+      const { name } = claim.metadata;
+      const path = `${paths.claims(target.namespace)}/${name}`;
+      const live = await optional(api.get(path, persistentVolumeClaim));
+      const differences = live.ok && live.value ? claimDifferences(live.value, claim) : [];
+      return { name, live, differences };
+    }),
+  );
+}
+
+/** Warns that existing PVCs keep a setting that differs from their claim template. */
+function judgeKeptSetting(
+  setting: KeptSetting,
+  workloads: readonly Comparison[],
+  { isRollback }: CheckInput,
+): CheckResult[] {
+  const { live } = workloads.find(({ name }) => name === setting.statefulSet) ?? {};
+  const isNew = live?.ok === true && !live.value;
+  // Another default class changes nothing for a running release, until it adds a PVC.
+  if (setting.isDefault && !isNew && setting.added === 0) return [];
+  return [warnOfKept(setting, isNew && !isRollback)];
+}
+
+/** Reports a refusal as a failure, with a way out: undo the change, or delete empty PVCs. */
+async function reportRefusal(
+  { difference, keptSetting }: Refusal,
+  input: CheckInput,
+  api: ReadApi,
+  cluster: ClusterReader,
+): Promise<CheckResult> {
+  const { kind, name, field, live, wanted } = difference;
+  const object = `${kind}/${name}`;
+  const problem: Problem = {
+    message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
+    why: 'This field of an existing object is immutable.',
+    next: advise(difference, input, keptSetting),
+  };
+
+  // A class that has given no volume is probably the mistake, so the fix must not return to it.
+  const emptyClaims = await findEmptyClaims(difference, input, api);
+  if (emptyClaims) {
+    const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(input.target, emptyClaims)}`;
+    return { ...report('fail', { ...problem, next }), [subjects]: [object, 'emptyClaims'] };
+  }
+
+  const fixes = await offerLiveValue(difference, input, cluster);
+  return { ...report('fail', problem, fixes), [subjects]: [object] };
+}
+
+/** Finds the PVCs whose class would change, if none of them has a volume yet. */
 async function findEmptyClaims(
   { kind, name, field }: ImmutableDifference,
   input: CheckInput,
@@ -123,62 +177,59 @@ function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
   return field.endsWith(sizeField) && isSmaller(wanted, live);
 }
 
-function toProblem(
-  difference: ImmutableDifference,
-  input: CheckInput,
-  kept: KeptSetting | undefined,
-): Problem {
-  const { kind, name, field, live, wanted } = difference;
-  return {
-    message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
-    why: 'This field of an existing object is immutable.',
-    next: remedy(difference, input, kept),
-  };
-}
-
-function remedy(
+/** Says how to go on: undo the change or, where that helps, replace the object. */
+function advise(
   { kind, name, field, live }: ImmutableDifference,
   { target, isRollback }: CheckInput,
-  kept: KeptSetting | undefined,
+  keptSetting: KeptSetting | undefined,
 ): string {
   if (kind === 'PersistentVolumeClaim')
     return 'Set it back to the live value. Smaller or different volumes need a new PVC and a copy of the data.';
-  const back = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
-  if (field.endsWith('.storage')) return `${back}: volumes cannot shrink.`;
+
+  const undoAdvice = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
+  if (field.endsWith('.storage')) return `${undoAdvice}: volumes cannot shrink.`;
   if (kind !== 'StatefulSet')
-    return `${back}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;
-  const orphan = kubectlCommand(target, 'delete', 'statefulset', name, '--cascade=orphan');
-  const replace = `replace the StatefulSet while its pods and PVCs stay, then run this again: ${orphan}`;
-  return kept
-    ? `${back}: ${describeKept(kept)} in any case. ${describeMove(kept)} To give only new volumes ${kept.wanted}, ${replace}`
-    : `${back}. Or ${replace}`;
+    return `${undoAdvice}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;
+
+  const orphanCommand = kubectlCommand(target, 'delete', 'statefulset', name, '--cascade=orphan');
+  const replaceAdvice = `replace the StatefulSet while its pods and PVCs stay, then run this again: ${orphanCommand}`;
+  return keptSetting
+    ? `${undoAdvice}: ${describeKept(keptSetting)} in any case. ${describeMove(keptSetting)} To give only new volumes ${keptSetting.wanted}, ${replaceAdvice}`
+    : `${undoAdvice}. Or ${replaceAdvice}`;
 }
 
-/** Sets an immutable field back to its live value. */
-async function fix(
+/** Offers the fix that sets an immutable field back to its live value. */
+async function offerLiveValue(
   { kind, name, field }: ImmutableDifference,
   { live, values, isRollback }: CheckInput,
   cluster: ClusterReader,
 ): Promise<readonly Remedy[]> {
   // A kept PVC limits an install, too. A rollback takes no values.
   if (isRollback || (!live && kind !== 'PersistentVolumeClaim')) return [];
-  const [set, found] = await awaitAll([cluster.hint(currentWorkload), cluster.hint(claims)]);
-  const back = (path: Path, value: unknown): Remedy[] => [
+
+  const [liveWorkload, liveClaims] = await awaitAll([
+    cluster.hint(currentWorkload),
+    cluster.hint(claims),
+  ]);
+  const leaveAt = (path: Path, value: unknown): Remedy[] => [
     {
       text: `Leave it at ${value === undefined ? 'the default' : value}.`,
       changes: [{ path, value }],
     },
   ];
-  if (field === 'spec.podManagementPolicy' && set)
-    return back(['podManagementPolicy'], set.podManagementPolicy);
+  if (field === 'spec.podManagementPolicy' && liveWorkload)
+    return leaveAt(['podManagementPolicy'], liveWorkload.podManagementPolicy);
+
   const section = values.dispatch.backend === 'raft' ? 'storage' : 'persistence';
   const claim =
-    section === 'storage' ? set?.claimTemplates.at(0) : found?.find((one) => one.name === name);
+    section === 'storage'
+      ? liveWorkload?.claimTemplates.at(0)
+      : liveClaims?.find((one) => one.name === name);
   if (!claim) return [];
-  if (field.endsWith('requests.storage')) return back([section, 'size'], claim.size);
+  if (field.endsWith('requests.storage')) return leaveAt([section, 'size'], claim.size);
   if (field.endsWith('storageClassName'))
-    return back(storageClassPath(values) ?? [section], claim.storageClass || undefined);
-  if (field.endsWith('accessModes')) return back([section, 'accessMode'], claim.accessModes[0]);
+    return leaveAt(storageClassPath(values) ?? [section], claim.storageClass || undefined);
+  if (field.endsWith('accessModes')) return leaveAt([section, 'accessMode'], claim.accessModes[0]);
   return [];
 }
 

@@ -44,41 +44,72 @@ export function findReleased(
   volumes: readonly PersistentVolume[],
   namespace: string,
 ): ReleasedVolumes[] {
-  const taken = new Set<PersistentVolume>();
-  const judged = claims.map(({ name, storageClass, size }) => {
-    const ofClass = volumes.filter(({ spec }) => (spec.storageClassName ?? '') === storageClass);
-    const isNamed = ({ spec: { claimRef } }: PersistentVolume) =>
-      claimRef?.namespace === namespace && claimRef.name === name;
-    const released = ofClass.filter(
-      ({ spec, status }) =>
-        status.phase === 'Released' &&
-        spec.persistentVolumeReclaimPolicy === 'Retain' &&
-        spec.claimRef?.namespace === namespace &&
-        // The phase lags behind when someone frees the volume.
-        spec.claimRef.uid,
-    );
-    const usable = ofClass.filter(
-      (one) =>
-        !released.includes(one) &&
-        (isNamed(one) || !one.spec.claimRef) &&
-        !isSmaller(String(one.spec.capacity.storage ?? '0'), size),
-    );
-    return { name, released, own: released.filter(isNamed), usable };
-  });
   // Free volumes go to PVCs without a Released one first, so that the advice is enough for all.
-  return judged
-    .sort((one, other) => one.own.length - other.own.length)
-    .flatMap(({ name, released, own, usable }) => {
-      const free = usable.find((one) => !taken.has(one));
-      if (free) taken.add(free);
-      if (free || released.length === 0) return [];
-      const isOwn = own.length > 0;
-      const names = (isOwn ? own : released).map(({ metadata }) => metadata.name);
-      return [{ claim: name, volumes: names, isOwn }];
-    });
+  const queue = claims
+    .map((claim) => findCandidates(claim, volumes, namespace))
+    .sort((one, other) => one.ownLeftovers.length - other.ownLeftovers.length);
+
+  const takenVolumes = new Set<PersistentVolume>();
+  const blockedClaims: ReleasedVolumes[] = [];
+  for (const { claim, usableVolumes, leftovers, ownLeftovers } of queue) {
+    const freeVolume = usableVolumes.find((volume) => !takenVolumes.has(volume));
+    if (freeVolume) takenVolumes.add(freeVolume);
+    else if (leftovers.length > 0) {
+      const isOwn = ownLeftovers.length > 0;
+      const names = (isOwn ? ownLeftovers : leftovers).map(({ metadata }) => metadata.name);
+      blockedClaims.push({ claim, volumes: names, isOwn });
+    }
+  }
+  return blockedClaims;
 }
 
-/** Only a warning: someone may still add or free a volume, and the PVC then binds. */
+interface Candidates {
+  readonly claim: string;
+  /** The volumes that the PVC can bind to as they are. */
+  readonly usableVolumes: readonly PersistentVolume[];
+  /** The volumes that deleted PVCs of its namespace left as Released. */
+  readonly leftovers: readonly PersistentVolume[];
+  /** The leftovers of a PVC with the same name. */
+  readonly ownLeftovers: readonly PersistentVolume[];
+}
+
+/** Finds the volumes of a PVC's class that it can use, and those that someone must free first. */
+function findCandidates(
+  { name, storageClass, size }: StaticClaim,
+  volumes: readonly PersistentVolume[],
+  namespace: string,
+): Candidates {
+  const isReservedForClaim = ({ spec: { claimRef } }: PersistentVolume) =>
+    claimRef?.namespace === namespace && claimRef.name === name;
+
+  const classVolumes = volumes.filter(({ spec }) => (spec.storageClassName ?? '') === storageClass);
+  const leftovers = classVolumes.filter((volume) => isLeftover(volume, namespace));
+  const usableVolumes = classVolumes.filter(
+    (volume) =>
+      !leftovers.includes(volume) &&
+      (isReservedForClaim(volume) || !volume.spec.claimRef) &&
+      !isSmaller(String(volume.spec.capacity.storage ?? '0'), size),
+  );
+  return {
+    claim: name,
+    usableVolumes,
+    leftovers,
+    ownLeftovers: leftovers.filter(isReservedForClaim),
+  };
+}
+
+/** Whether a deleted PVC of this namespace left the volume, and nobody has freed it since. */
+const isLeftover = ({ spec, status }: PersistentVolume, namespace: string): boolean =>
+  status.phase === 'Released' &&
+  spec.persistentVolumeReclaimPolicy === 'Retain' &&
+  spec.claimRef?.namespace === namespace &&
+  // Freeing a volume removes the uid at once, while the phase lags behind.
+  Boolean(spec.claimRef.uid);
+
+/**
+ * Warns of PVCs that get no volume because the volumes are Released. It is no failure: someone may
+ * still add or free a volume, and the PVC then binds.
+ */
 export async function releasedProblems(
   api: ReadApi,
   claims: readonly StaticClaim[],
@@ -87,22 +118,26 @@ export async function releasedProblems(
   if (claims.length === 0) return [];
   const volumes = await api.list(paths.volumes, persistentVolume);
   if (!volumes.ok) return unanswered('the PersistentVolumes', [volumes]);
-  const found = findReleased(claims, volumes.value, namespace);
-  const [first, ...others] = found.map(
+
+  const blockedClaims = findReleased(claims, volumes.value, namespace);
+  const [first, ...others] = blockedClaims.map(
     (one) => `PVC ${one.claim} gets no volume: ${describeReleased(one)}.`,
   );
-  return first ? [warn(first, { evidence: others, remedies: releasedRemedies(found) })] : [];
+  return first
+    ? [warn(first, { evidence: others, remedies: releasedRemedies(blockedClaims) })]
+    : [];
 }
 
-/** A clause, without the full stop. */
+/** Says why a PVC gets no volume, as a clause without a full stop. */
 export function describeReleased({ volumes, isOwn }: ReleasedVolumes): string {
-  const is = volumes.length === 1 ? 'is' : 'are';
-  return `PersistentVolume ${volumes.join(', ')} ${is} Released, with the data of ${isOwn ? 'an earlier install' : 'another PVC'}, and no other volume is free`;
+  const verb = volumes.length === 1 ? 'is' : 'are';
+  return `PersistentVolume ${volumes.join(', ')} ${verb} Released, with the data of ${isOwn ? 'an earlier install' : 'another PVC'}, and no other volume is free`;
 }
 
-export function releasedRemedies(found: readonly ReleasedVolumes[]): Remedy[] {
-  const own = found.flatMap(({ volumes, isOwn }) => (isOwn ? volumes : []));
-  if (own.length === 0)
+/** Advises how to get a volume. Only a PVC's own old volume gets a command that frees it. */
+export function releasedRemedies(blockedClaims: readonly ReleasedVolumes[]): Remedy[] {
+  const ownVolumes = blockedClaims.flatMap(({ volumes, isOwn }) => (isOwn ? volumes : []));
+  if (ownVolumes.length === 0)
     return [
       {
         text: 'Create another PersistentVolume of this class. Or, if nobody needs that data, erase it on the storage and remove the claimRef of the Released volume.',
@@ -111,7 +146,7 @@ export function releasedRemedies(found: readonly ReleasedVolumes[]): Remedy[] {
   return [
     {
       text: 'Free the volume for the new PVC. XERV then finds its old data, unless you erase that on the storage first:',
-      command: freeVolumes(own),
+      command: freeVolumes(ownVolumes),
     },
     { text: 'Or create another PersistentVolume of this class.' },
   ];
@@ -119,10 +154,13 @@ export function releasedRemedies(found: readonly ReleasedVolumes[]): Remedy[] {
 
 // The patches are YAML, because shells disagree about the quotes of JSON.
 
-/** Without the uid, a volume stays reserved for a PVC of the same name: no neighbour gets its data. */
+/**
+ * Builds the command that lets Released volumes bind again. It removes only the uid, so a volume
+ * stays reserved for a PVC of the same name, and no neighbour gets its data.
+ */
 export const freeVolumes = (names: readonly string[]): Command =>
   cmd`kubectl patch pv ${names} -p ${'spec: {claimRef: {uid: null}}'}`;
 
-/** Only for volumes that a provisioner has made: it then deletes them. */
+/** Builds the command that has a provisioner delete the Released volumes that it has made. */
 export const eraseVolumes = (names: readonly string[]): Command =>
   cmd`kubectl patch pv ${names} -p ${'spec: {persistentVolumeReclaimPolicy: Delete}'}`;
